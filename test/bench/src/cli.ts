@@ -30,7 +30,7 @@ Usage: npm run bench -- store [options]
   --quick          short: one round of one second, 10,000 keys
   --json FILE      write the report as JSON too
   --etcd PATH      the etcd to measure against (default: 3.7.3 built with Go; else the one on PATH, else Debian's)
-  --peer FOLDER    has the kube-apiserver and etcd to measure the API against (default: the cache's; else ours alone)
+  --peer FOLDER    has the kube-apiserver and etcd to measure the API against (default: built with Go; else ours alone)
   --only WORK,...  store: ${storeWorks.join(', ')}
                    api: ${apiWorks.join(', ')}
   --clients N,...  default 1,10,100,1000; for api 1,10,100

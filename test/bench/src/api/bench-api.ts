@@ -7,12 +7,13 @@ import { busyCores, describeEnvironment } from '../report/environment.ts';
 import { type Figure, type Report, type Row, spreadOf } from '../report/report.ts';
 import { byTurns, endpointsOf } from '../run/by-turns.ts';
 import type { Running, Sides } from '../run/contender.ts';
+import { wantedKubernetes } from '../run/kubernetes-program.ts';
 import { isInMemory, openWorkshop } from '../run/processes.ts';
 import { profileFlags } from '../run/profile.ts';
 import { createSession, type Session, settle } from '../run/session.ts';
 import type { ApiCluster } from './api-cluster.ts';
 import { judgeApi } from './demands.ts';
-import { findPeer, type PeerPrograms, wantedKubernetes } from './find-peer.ts';
+import { findPeer, type PeerPrograms } from './find-peer.ts';
 import type { ApiBenchOptions } from './options.ts';
 import { startOurMembers } from './our-members.ts';
 import { startPeerMembers } from './peer-members.ts';
@@ -25,7 +26,7 @@ const marginMs = 180_000;
 
 /** Measures three of our members, and three kube-apiservers on etcd if there are any, in one run. */
 export async function benchApi(options: ApiBenchOptions, say: (line: string) => void): Promise<Report> {
-  const peer = await findPeer(options.peer);
+  const peer = await findPeer(options.peer, say);
   say(
     `peer: ${peer ? peer.title : 'none, so only ours is measured. Name a folder with kube-apiserver and etcd by --peer'}`,
   );

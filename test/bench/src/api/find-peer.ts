@@ -1,11 +1,7 @@
-import { execFile } from 'node:child_process';
 import { existsSync } from 'node:fs';
-import { join } from 'node:path';
-import { promisify } from 'node:util';
-import { cacheFolder } from '../store/find-etcd.ts';
-
-/** The release to compare with. */
-export const wantedKubernetes = '1.36.0';
+import { resolve } from 'node:path';
+import { findKubernetesProgram } from '../run/kubernetes-program.ts';
+import { findEtcd } from '../store/find-etcd.ts';
 
 export interface PeerPrograms {
   readonly etcd: string;
@@ -14,17 +10,15 @@ export interface PeerPrograms {
   readonly title: string;
 }
 
-/** Finds kube-apiserver and etcd in `named`, or in the cache of built programs. Undefined if there are none. */
-export async function findPeer(named: string | undefined): Promise<PeerPrograms | undefined> {
-  const folder = named ?? join(cacheFolder(), `kube-apiserver-${wantedKubernetes}`);
-  const [etcd, apiserver] = [join(folder, 'etcd'), join(folder, 'kube-apiserver')];
-  const missing = [etcd, apiserver].filter((file) => !existsSync(file));
-  if (missing.length === 0) {
-    const version = async (program: string): Promise<string> =>
-      /v?(\d+\.\d+\.\d+)/.exec((await promisify(execFile)(program, ['--version'])).stdout)?.[1] ?? 'unknown';
-    const title = `kube-apiserver ${await version(apiserver)} on etcd ${await version(etcd)}`;
-    return { etcd, apiserver, title };
-  }
-  if (named !== undefined) throw new Error(`--peer ${named}: ${missing.join(' and ')} are missing`);
-  return undefined;
+/** Finds kube-apiserver and etcd in the folder of `--peer`, or builds them. Undefined if one of them cannot be had. */
+export async function findPeer(
+  folder: string | undefined,
+  say: (line: string) => void,
+): Promise<PeerPrograms | undefined> {
+  const apiserver = await findKubernetesProgram('kube-apiserver', folder, say);
+  if (!apiserver) return undefined;
+  const named = folder && resolve(folder, 'etcd');
+  if (named && !existsSync(named)) throw new Error(`--peer ${folder}: ${named} is missing`);
+  const etcd = await findEtcd(named, say);
+  return etcd && { etcd: etcd.path, apiserver: apiserver.path, title: `${apiserver.title} on etcd ${etcd.version}` };
 }
