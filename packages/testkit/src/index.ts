@@ -10,6 +10,8 @@
  * await time.advance(1000);
  */
 
+export { createDigest, type Digest } from './digest.ts';
+export { createEventLoop, type EventLoop } from './event-loop.ts';
 export { createFailingDisk, type FailingDisk } from './failing-disk.ts';
 export {
   createMemoryDisk,

@@ -1,5 +1,5 @@
 import type { Time, Timer } from '@trireme/ports';
-import type { EventLoop } from './event-loop.ts';
+import type { EventLoop } from '@trireme/testkit';
 
 /**
  * The clock of one machine. It runs at its own rate, its wall time can jump, and its processes can be suspended as by

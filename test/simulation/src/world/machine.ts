@@ -1,8 +1,7 @@
 import { hasCode, messageOf } from '@trireme/base';
 import type { Kv, Logger, PeerTransport } from '@trireme/ports';
 import { createMember, type Member, type MemberOptions, type MemberPeer } from '@trireme/store';
-import type { PeerNetwork, SeededRandom } from '@trireme/testkit';
-import type { EventLoop } from './event-loop.ts';
+import type { EventLoop, PeerNetwork, SeededRandom } from '@trireme/testkit';
 import { createHardware, type Hardware } from './hardware.ts';
 import { createMachineClock, type MachineClock } from './machine-clock.ts';
 import { createMachineCalls } from './machine-kv.ts';

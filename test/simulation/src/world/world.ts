@@ -1,9 +1,16 @@
 import { silentLogger } from '@trireme/ports';
 import type { Member, MemberStatus } from '@trireme/store';
-import { createPeerNetwork, createSeededRandom, type PeerNetwork, type SeededRandom } from '@trireme/testkit';
+import {
+  createDigest,
+  createEventLoop,
+  createPeerNetwork,
+  createSeededRandom,
+  type Digest,
+  type EventLoop,
+  type PeerNetwork,
+  type SeededRandom,
+} from '@trireme/testkit';
 import { choosePlan, type PlanOptions } from './choose-plan.ts';
-import { createDigest, type Digest } from './digest.ts';
-import { createEventLoop, type EventLoop } from './event-loop.ts';
 import { createHarms, type Harms } from './harms.ts';
 import { createMachine, type Machine } from './machine.ts';
 import type { NetworkPlan, Plan } from './plan.ts';
