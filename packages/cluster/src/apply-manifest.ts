@@ -1,7 +1,7 @@
 import { builtinKinds } from '@trireme/api';
 import { type Bytes, CodedError, isJsonObject, type JsonObject } from '@trireme/base';
-import type { ApiClient } from '@trireme/client';
-import { type ApiObject, apiVersionOf } from '@trireme/schema';
+import { type ApiClient, createDiscovery } from '@trireme/client';
+import { type ApiObject, apiVersionOf, type ResourceRef } from '@trireme/schema';
 import { parseYamlDocuments } from '@trireme/schema/yaml';
 
 /**
@@ -28,7 +28,9 @@ async function applyObject(client: ApiClient, value: unknown): Promise<ApiObject
   const name = isJsonObject(metadata) ? metadata.name : undefined;
   if (typeof apiVersion !== 'string' || typeof kind !== 'string' || typeof name !== 'string')
     throw new CodedError('bad-manifest', 'apply a manifest: an object lacks apiVersion, kind or metadata.name.');
-  const ref = builtinKinds.find((known) => known.ref.kind === kind && apiVersionOf(known.ref) === apiVersion)?.ref;
+  const isWanted = ({ ref }: { readonly ref: ResourceRef<ApiObject> }): boolean =>
+    ref.kind === kind && apiVersionOf(ref) === apiVersion;
+  const ref = (builtinKinds.find(isWanted) ?? (await createDiscovery(client).read()).find(isWanted))?.ref;
   if (!ref) throw new CodedError('unknown-kind', `apply ${kind} ${name}: ${apiVersion} has no such kind.`);
   const given = isJsonObject(metadata) && typeof metadata.namespace === 'string' ? metadata.namespace : 'default';
   const target = { name, ...(ref.namespaced ? { namespace: given } : {}) };

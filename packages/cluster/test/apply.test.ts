@@ -23,6 +23,24 @@ items:
   expect(items.map(({ metadata }) => metadata.name)).toEqual(['a', 'b', 'kube-root-ca.crt']);
 });
 
+it('applies custom resources once their definition is established', async () => {
+  await using cluster = await createCluster({ time: 'virtual' });
+  const site = '{ apiVersion: example.com/v1, kind: Site, metadata: { name: blog } }';
+  await expect(cluster.apply(site)).rejects.toThrow('example.com/v1 has no such kind');
+  await cluster.apply(`
+apiVersion: apiextensions.k8s.io/v1
+kind: CustomResourceDefinition
+metadata: { name: sites.example.com }
+spec:
+  group: example.com
+  scope: Namespaced
+  names: { kind: Site, plural: sites }
+  versions: [{ name: v1, served: true, storage: true, schema: { openAPIV3Schema: { type: object } } }]
+`);
+  await cluster.sleep(1000);
+  expect(await cluster.apply(site)).toMatchObject([{ kind: 'Site', metadata: { namespace: 'default' } }]);
+});
+
 it('accepts a UTF-16 file with Windows line ends', async () => {
   await using cluster = await createCluster({ time: 'virtual' });
   const text = 'apiVersion: v1\r\nkind: ConfigMap\r\nmetadata: { name: windows }\r\ndata: { greeting: Grüße }\r\n';
