@@ -64,9 +64,9 @@ export function createClusterMember<R extends ContainerRuntime>(
 
   const start = async (own: Lifetime): Promise<void> => {
     incarnation += 1;
-    const { tokens, encryption, verifySignature } = world;
+    const { tokens, encryption, verifySignature, linkToApi } = world;
     const random = world.random(`${name}/${incarnation}`);
-    const ports = { tokens, encryption, verifySignature, dialNode, connectRemote };
+    const ports = { tokens, encryption, verifySignature, linkToApi, dialNode, connectRemote };
     const deps = { life: own, random, logger, ...ports, ...machine.attach(() => !own.ended) };
     const started = await own.during(startMemberProcess(deps, { ...options, name, incarnation }));
     running = started;

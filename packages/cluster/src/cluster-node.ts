@@ -5,7 +5,7 @@ import type { ContainerRuntime, HttpHandler, HttpTransport } from '@trireme/port
 import type { AddressPlan } from './address-plan.ts';
 import { createNodeAgent, type NodeAgent } from './composition/create-node-agent.ts';
 import { peerOf, subjects } from './composition/subjects.ts';
-import { createLifetime, handlerWithLifetime, type Lifetime } from './lifetime.ts';
+import { createLifetime, handlerWithLifetime, type Lifetime, portWithLifetime } from './lifetime.ts';
 import type { ClusterWorld, NodeCapacity } from './world.ts';
 
 /** A node: a container runtime, and a kubelet that drives it. */
@@ -17,6 +17,8 @@ export interface ClusterNode<R extends ContainerRuntime = ContainerRuntime> {
   readonly running: boolean;
   /** Stops the kubelet. Containers continue, but the cluster gets no more reports about them. */
   stop(): Promise<void>;
+  /** Ends the kubelet at once, as `kill -9` does. With `runtime.killAll()` it is a power failure. */
+  kill(): void;
   /** Starts a kubelet, which takes over the running containers. Resolves when the node is registered. */
   start(): Promise<void>;
 }
@@ -25,8 +27,6 @@ export interface ClusterNode<R extends ContainerRuntime = ContainerRuntime> {
 export interface InnerNode<R extends ContainerRuntime> extends ClusterNode<R> {
   /** The apiserver's connection to the kubelet. */
   readonly kubelet: HttpTransport;
-  /** Ends the kubelet at once. */
-  end(): void;
 }
 
 interface Process {
@@ -63,9 +63,11 @@ export function createClusterNode<R extends ContainerRuntime>(
     starts += 1;
     const life = createLifetime(world.time, name);
     const { time } = life;
-    const client = createApiClient(createDirectTransport(api, peerOf(subjects.kubelet(name))), { time });
+    const direct = portWithLifetime(createDirectTransport(api, peerOf(subjects.kubelet(name))), life);
+    const client = createApiClient(world.linkToApi?.(name, life, direct) ?? direct, { time });
+    const runtime = portWithLifetime(place.runtime, life);
     const agent = createNodeAgent(
-      { ...place, client, time, random: world.random(`${name}/${starts}`), logger },
+      { ...place, runtime, client, time, random: world.random(`${name}/${starts}`), logger },
       {
         nodeName: name,
         facts: factsOf(name, hostIps, options.capacity),
@@ -99,7 +101,7 @@ export function createClusterNode<R extends ContainerRuntime>(
       if (!process) throw new CodedError('unreachable', `the kubelet of ${name} does not run. Start it first.`);
       return await process.handler(request, peer);
     }, peerOf(subjects.kubeletClient)),
-    end() {
+    kill() {
       process?.life.end();
       process = undefined;
     },

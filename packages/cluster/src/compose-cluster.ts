@@ -154,7 +154,7 @@ function assembleCluster<R extends ContainerRuntime>(
   const life = createLifetime(time, 'the cluster');
   const pass = (ms: number): Promise<void> => drive(life.during(sleep(time, ms)));
   const stop = async (): Promise<void> => {
-    for (const node of nodes) node.end();
+    for (const node of nodes) node.kill();
     for (const member of members) member.kill();
     life.end();
   };

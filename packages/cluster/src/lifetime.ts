@@ -66,6 +66,17 @@ export function createLifetime(time: Time, name: string): Lifetime {
   };
 }
 
+/** A port with asynchronous calls, as one process sees it. After the end of the process, calls have no effect and never settle. */
+export function portWithLifetime<Port extends object>(port: Port, life: Lifetime): Port {
+  return new Proxy(port, {
+    get(target, name) {
+      const member: unknown = Reflect.get(target, name);
+      if (typeof member !== 'function') return member;
+      return (...args: unknown[]) => (life.ended ? new Promise(() => undefined) : member.apply(target, args));
+    },
+  });
+}
+
 /** A handler that ends with its process: later requests are rejected with 'unreachable', and open responses break off. */
 export function handlerWithLifetime(handler: HttpHandler, life: Lifetime, name: string): HttpHandler {
   return async (request, peer) => {

@@ -24,8 +24,9 @@ import type { Member, MemberOptions, MemberPeer, StateLevel } from '@trireme/sto
 import type { AddressPlan } from './address-plan.ts';
 import { type MemberAccess, startMember } from './composition/start-member.ts';
 import { peerOf, subjects } from './composition/subjects.ts';
-import { type ControlLoops, createControlLoops } from './control-loops.ts';
+import { type ControlLoop, type ControlLoops, createControlLoops } from './control-loops.ts';
 import { handlerWithLifetime, type Lifetime } from './lifetime.ts';
+import type { LinkToApi } from './world.ts';
 
 export interface MemberProcessDeps {
   readonly life: Lifetime;
@@ -35,7 +36,8 @@ export interface MemberProcessDeps {
   readonly level: () => StateLevel;
   readonly transport: PeerTransport;
   readonly tokens: TokenSigner;
-  readonly encryption: EncryptionOptions;
+  readonly encryption: EncryptionOptions | undefined;
+  readonly linkToApi?: LinkToApi | undefined;
   readonly verifySignature?: VerifySignature | undefined;
   readonly dialNode: NodeDialer;
   readonly connectRemote: ConnectRemoteServer;
@@ -104,9 +106,11 @@ export async function startMemberProcess(
     },
   );
   const handler = handlerWithLifetime(member.api.handler, life, options.name);
-  const clientOf = (subject: (typeof subjects)['controllers' | 'scheduler']) =>
-    createApiClient(createDirectTransport(handler, peerOf(subject)), { time });
-  const clients = { controllers: clientOf(subjects.controllers), scheduler: clientOf(subjects.scheduler) };
+  const clientOf = (loop: ControlLoop) => {
+    const direct = createDirectTransport(handler, peerOf(subjects[loop]));
+    return createApiClient(deps.linkToApi?.(`${options.name}/${loop}`, life, direct) ?? direct, { time });
+  };
+  const clients = { controllers: clientOf('controllers'), scheduler: clientOf('scheduler') };
   const loops = createControlLoops(
     { time, random, logger, clients, metrics },
     { ...options, identity: `${options.name}_${options.incarnation}`, podCidr, serviceCidr },

@@ -3,6 +3,7 @@ import type {
   ConnectRemoteServer,
   ContainerRuntime,
   Disk,
+  HttpTransport,
   Logger,
   NodeFiles,
   PeerTransport,
@@ -12,6 +13,7 @@ import type {
   VerifySignature,
 } from '@trireme/ports';
 import type { StateLevel } from '@trireme/store';
+import type { Lifetime } from './lifetime.ts';
 
 /** The surroundings of a cluster, real or simulated. */
 export interface ClusterWorld<R extends ContainerRuntime> {
@@ -21,16 +23,21 @@ export interface ClusterWorld<R extends ContainerRuntime> {
   random(part: string): Random;
   machine(id: bigint): Machine;
   readonly tokens: TokenSigner;
-  /** The cluster's keys for Secrets in the store. */
-  readonly encryption: Pick<EncryptionOptions, 'ciphers' | 'ring'>;
+  /** The cluster's keys for Secrets in the store. Undefined: they are not encrypted. */
+  readonly encryption: Pick<EncryptionOptions, 'ciphers' | 'ring'> | undefined;
   runtime(place: NodePlace): NodeRuntime<R>;
   /** Connects to servers outside of the cluster. Absent: there are none. */
   readonly connectRemote?: ConnectRemoteServer;
   /** Verifies the tokens of issuers outside of the cluster. Absent: no such token is valid. */
   readonly verifySignature?: VerifySignature;
+  /** Absent: components call the API without delays and losses. */
+  readonly linkToApi?: LinkToApi;
   /** Makes time pass until the work has settled. On a real clock it returns the work. */
   drive<T>(work: Promise<T>): Promise<T>;
 }
+
+/** Puts a network between the API and one process, such as 'node-1' or 'member-2/scheduler'. */
+export type LinkToApi = (name: string, life: Lifetime, api: HttpTransport) => HttpTransport;
 
 /** The machine of a member: its disk, database and network outlive the member's processes. */
 export interface Machine {

@@ -4,7 +4,7 @@ import { createCluster, createVirtualTime } from '../src/node/index.ts';
 import { type Life, liveThrough } from './life-of-a-cluster.ts';
 import { webManifest } from './manifests.ts';
 import { playRandomFaults } from './random-faults.ts';
-import { rolledOut } from './watching.ts';
+import { rolledOut, scale } from './watching.ts';
 
 describe('a cluster on a virtual clock', () => {
   const lives = new Map<number, Promise<Life>>();
@@ -50,6 +50,19 @@ describe('a cluster on a virtual clock', () => {
     const before = (await list()).items.map(({ metadata, status }) => [metadata.uid, status?.podIP]);
     await cluster.sleep(1_800_000);
     expect((await list()).items.map(({ metadata, status }) => [metadata.uid, status?.podIP])).toEqual(before);
+  });
+
+  it('lets a killed kubelet do nothing more, while its containers continue', async () => {
+    await using cluster = await createCluster({ time: 'virtual' });
+    const [node] = cluster.nodes;
+    await cluster.apply(webManifest);
+    await cluster.waitFor('the rollout', () => rolledOut(cluster));
+    node?.kill();
+    await scale(cluster, 1);
+    await cluster.sleep(5000);
+    expect(node?.runtime.runningContainers()).toHaveLength(3);
+    await node?.start();
+    await cluster.waitFor('one container', () => node?.runtime.runningContainers().length === 1);
   });
 
   it("runs on the caller's own clock", async () => {

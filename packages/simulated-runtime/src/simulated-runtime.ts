@@ -1,5 +1,5 @@
 import type { ContainerRuntime, Random, Time } from '@trireme/ports';
-import type { ImageBehaviour, SimulatedAnswer } from './behaviour.ts';
+import type { ContainerView, ImageBehaviour, SimulatedAnswer } from './behaviour.ts';
 import { containerCalls } from './calls/container-calls.ts';
 import { imageCalls } from './calls/image-calls.ts';
 import { runningCalls } from './calls/running-calls.ts';
@@ -11,7 +11,14 @@ import { createSimulatedLogs, type SimulatedLogs } from './logs.ts';
 import { answerOf, steerProbes } from './probes.ts';
 import { stopSandbox } from './sandboxes.ts';
 import { type MachineStats, machineStatsOf } from './stats.ts';
-import { containerOf, type ProbeOutcome, type ProbeSelector, type SimulatedDelays, type World } from './world.ts';
+import {
+  containerOf,
+  type ProbeOutcome,
+  type ProbeSelector,
+  type SimulatedDelays,
+  viewOf,
+  type World,
+} from './world.ts';
 
 export interface SimulatedRuntimeOptions {
   /** The range for the addresses of sandboxes, or one of each family: '10.244.0.0/24,fd00::/64'. Default 10.244.0.0/24. */
@@ -39,6 +46,8 @@ export interface SimulatedRuntime extends ContainerRuntime {
   crash(containerId: string, exitCode?: number, reason?: string): void;
   /** Ends all containers and sandboxes, like a reboot of the node. */
   killAll(): void;
+  /** The containers that run now, also while the runtime is not available. */
+  runningContainers(): readonly ContainerView[];
   /** The usage of the whole node: its containers, and a little for its own services. */
   machineStats(): MachineStats;
   /** With false, all calls fail with the code `unavailable`, while containers keep running. */
@@ -92,6 +101,8 @@ function switches(world: World): Omit<SimulatedRuntime, keyof ContainerRuntime> 
     crash(containerId, exitCode = 137, reason = 'Error') {
       endContainer(world, containerOf(world, containerId), exitCode, reason);
     },
+    runningContainers: () =>
+      [...world.containers.values()].filter(({ state }) => state === 'running').map((one) => viewOf(world, one)),
     machineStats: () => machineStatsOf(world),
     killAll() {
       for (const sandbox of world.sandboxes.values()) stopSandbox(world, sandbox);

@@ -8,6 +8,7 @@ import { createAddressPlan } from '../address-plan.ts';
 import { type Cluster, composeCluster } from '../compose-cluster.ts';
 import type { MemberAccess } from '../composition/start-member.ts';
 import type { NodeCapacity } from '../world.ts';
+import { createDrive } from './drive.ts';
 import type { HttpsEndpoint } from './https-endpoint.ts';
 import { createRealWorld, createVirtualWorld, type SimulatedWorld } from './worlds.ts';
 
@@ -84,7 +85,12 @@ export async function createCluster(options: CreateClusterOptions = {}): Promise
   const { https = false, time = 'real' } = options;
   if (https && time !== 'real')
     throw new CodedError('bad-options', 'create a cluster: sockets need the real clock. Leave out https or time.');
-  const world = createWorld(options);
+  return await startCluster(createWorld(options), options);
+}
+
+/** Starts a cluster in a world of the caller. The world ends with the cluster. */
+export async function startCluster(world: SimulatedWorld, options: CreateClusterOptions): Promise<SimulatedCluster> {
+  const { https = false, time = 'real' } = options;
   try {
     // Certificates and sockets would double the import time, and few tests need them.
     const sockets = https ? await import('./https-endpoint.ts') : undefined;
@@ -132,7 +138,8 @@ function createWorld({
 }: CreateClusterOptions): SimulatedWorld {
   const options = { seed, logger, images, delays };
   if (time === 'real') return createRealWorld(options);
-  return createVirtualWorld(options, time === 'virtual' ? createVirtualTime() : time);
+  const clock = time === 'virtual' ? createVirtualTime() : time;
+  return createVirtualWorld(options, clock, createDrive(clock));
 }
 
 function withHttps(

@@ -15,11 +15,9 @@ import {
   createSeededRandom,
   type PeerNetwork,
   type SeededRandom,
-  type VirtualTime,
 } from '@trireme/testkit';
 import { createLifetime } from '../lifetime.ts';
 import type { ClusterWorld, NodePlace } from '../world.ts';
-import { createDrive } from './drive.ts';
 import { createMemoryMachine } from './memory-machine.ts';
 import { createLocalTokenSigner } from './token-signer.ts';
 
@@ -72,10 +70,10 @@ const connectOnFirstUse: ConnectRemoteServer = (server) => {
 };
 
 /** A world on a virtual clock. Messages and disk syncs take a time that depends on the seed. */
-export function createVirtualWorld(options: WorldOptions, time: VirtualTime): SimulatedWorld {
+export function createVirtualWorld(options: WorldOptions, time: Time, drive: Pace['drive']): SimulatedWorld {
   return createWorld(options, {
     time,
-    drive: createDrive(time),
+    drive,
     random: (part) => seededFor(options.seed, part),
     peerDelayMs: (random) => 1 + random.below(4),
     syncMs: (random) => random.below(4),
@@ -147,6 +145,6 @@ function promptTimers(time: Timers, soon: Timers['soon']): Timers {
 }
 
 /** Each part has a source of its own, derived from its name, so adding a part does not change the numbers of the others. */
-function seededFor(seed: number, part: string): SeededRandom {
+export function seededFor(seed: number, part: string): SeededRandom {
   return createSeededRandom(createHash('sha256').update(`${seed}/${part}`).digest().readUInt32LE());
 }
