@@ -149,9 +149,8 @@ export function createObjectFeed(
     });
     await waiter.reached.promise.finally(() => timer.cancel());
   };
-  const currentRevision = shareNext(
-    async () => (await kv.range({ ...range, limit: 1, keysOnly: true })).header.revision,
-  );
+  // Any linearizable read tells the revision. A range would count its keys, even with a limit.
+  const currentRevision = shareNext(async () => (await kv.range({ key: range.key })).header.revision);
 
   return {
     get revision() {
