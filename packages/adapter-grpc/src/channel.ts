@@ -36,7 +36,7 @@ interface Open {
   readonly codec: GrpcCodec;
 }
 
-/** Loads the gRPC library and connects with the first call. */
+/** Loads the gRPC library and connects with the first call. The path of an abstract socket begins with a zero byte. */
 export function createGrpcChannel(socketPath: string, loadCodec: () => Promise<GrpcCodec>): GrpcChannel {
   let opening: Promise<Open> | undefined;
   let closed = false;
@@ -45,7 +45,7 @@ export function createGrpcChannel(socketPath: string, loadCodec: () => Promise<G
     if (closed) throw new GrpcError(grpcCodes.unavailable, `call ${socketPath}: this client was closed`);
     opening ??= (async () => {
       const [{ Client, credentials }, codec] = await Promise.all([import('@grpc/grpc-js'), loadCodec()]);
-      return { client: new Client(`unix://${socketPath}`, credentials.createInsecure(), channelOptions), codec };
+      return { client: new Client(`unix:${socketPath}`, credentials.createInsecure(), channelOptions), codec };
     })();
     return opening;
   };

@@ -151,14 +151,10 @@ function ownPaths(
   groupVersions: () => readonly GroupVersion[],
   fair: FairFlowControl | undefined,
 ): ServerPaths {
-  const { feed, catalogue, kv } = core;
+  const { catalogue, kv } = core;
   const version = versionInfo(deps.options ?? {});
   observeServer(core.metrics.all, { ...core, version, startedMs: state.startedMs });
-  const health = healthChecks(
-    () => feed.ready,
-    () => state.bootstrapped,
-    kv,
-  );
+  const health = healthChecks(core, () => state.bootstrapped);
   const others: readonly [string, () => HttpResponse | Promise<HttpResponse>][] = [
     ['/', () => respondJson({ paths: rootPaths })],
     ['/metrics', createMetricsPath(core.metrics.all, kv)],

@@ -3,7 +3,7 @@ import type { Bytes } from '@trireme/base';
 import type { EncryptedKey, KeyService } from '@trireme/ports';
 
 /** Version 2 of Kubernetes' KMS API. */
-const schema = `syntax = "proto3";
+export const keyServiceSchema = `syntax = "proto3";
 package v2;
 service KeyManagementService {
   rpc Status(StatusRequest) returns (StatusResponse);
@@ -20,8 +20,8 @@ message EncryptResponse { bytes ciphertext = 1; string key_id = 2; map<string, b
 
 /** Connects to a KMS plugin on a unix socket: 'unix:///run/plugin.sock', or 'unix:///@name' for an abstract one. */
 export function connectKeyService(endpoint: string, timeoutMs: number): KeyService {
-  const path = endpoint.replace(/^unix:(\/\/)?/, '').replace(/^\/@/, '@');
-  const channel = createGrpcChannel(path, () => createGrpcCodec(schema));
+  const path = endpoint.replace(/^unix:(\/\/)?/, '').replace(/^\/@/, '\0');
+  const channel = createGrpcChannel(path, () => createGrpcCodec(keyServiceSchema));
   const call = <Answer>(method: string, request: object): Promise<Answer> =>
     channel.unary<Answer>('KeyManagementService', method, request, { timeoutMs });
   return {

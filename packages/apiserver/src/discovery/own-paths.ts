@@ -1,7 +1,8 @@
-import type { HttpResponse, Kv } from '@trireme/ports';
+import type { HttpResponse } from '@trireme/ports';
 import { type ApiServerOptions, kubernetesVersion } from '../api-server.ts';
 import type { TokenSigner } from '../auth/token-signer.ts';
 import { respondJson } from '../request/respond.ts';
+import type { ServerCore } from '../server-core.ts';
 import type { ServerPathsOptions } from './server-paths.ts';
 
 /** The content of /version: Kubernetes' version, which clients compare, and our own build. */
@@ -23,7 +24,10 @@ export function versionInfo({ build = {} }: ApiServerOptions): Readonly<Record<s
   };
 }
 
-export function healthChecks(synced: () => boolean, bootstrapped: () => boolean, kv: Kv): ServerPathsOptions['health'] {
+export function healthChecks(
+  { feed, kv, encryption }: Pick<ServerCore, 'feed' | 'kv' | 'encryption'>,
+  bootstrapped: () => boolean,
+): ServerPathsOptions['health'] {
   const ping = { name: 'ping', check: () => undefined };
   const storage = {
     name: 'etcd',
@@ -36,12 +40,18 @@ export function healthChecks(synced: () => boolean, bootstrapped: () => boolean,
       }
     },
   };
-  const caches = { name: 'informer-sync', check: () => (synced() ? undefined : 'the caches are not filled yet') };
+  const caches = { name: 'informer-sync', check: () => (feed.ready ? undefined : 'the caches are not filled yet') };
   const started = {
     name: 'poststarthook/bootstrap',
     check: () => (bootstrapped() ? undefined : 'the default objects of the cluster do not exist yet'),
   };
-  return { healthz: [ping, storage], livez: [ping, storage], readyz: [ping, storage, caches, started] };
+  // Not in /livez: a restart of the server does not help a plugin.
+  const plugins = encryption?.configuration ? [{ name: 'kms-providers', check: encryption.healthProblem }] : [];
+  return {
+    healthz: [ping, storage, ...plugins],
+    livez: [ping, storage],
+    readyz: [ping, storage, ...plugins, caches, started],
+  };
 }
 
 /** The paths with which others can verify service account tokens (OpenID Connect discovery). */

@@ -1,5 +1,15 @@
 import { concatBytes, fromUtf8, messageOf, utf8 } from '@trireme/base';
-import type { KeyValue, Kv, KvEvent, Logger, Op, OpResponse, TxnRequest, TxnResponse } from '@trireme/ports';
+import type {
+  KeyValue,
+  Kv,
+  KvEvent,
+  Logger,
+  Op,
+  OpResponse,
+  TxnRequest,
+  TxnResponse,
+  WatchStream,
+} from '@trireme/ports';
 import { prefixOfKey } from '../store/keys.ts';
 import { decryptValue, isEncrypted, loadKeys } from './decrypt-value.ts';
 import type { RecordVersion, StoreEncryption } from './store-encryption.ts';
@@ -29,6 +39,7 @@ export interface EncryptedKvDeps {
 export function createEncryptedKv(kv: Kv, { encryption, metrics, logger }: EncryptedKvDeps): EncryptedKv {
   let unreadable: KeyValue | undefined;
   let generation = 0;
+  const watches = new Set<WatchStream>();
 
   const needsProvider = ({ value }: KeyValue): boolean =>
     value.length > 0 && (encryption.refusesPlainValues || isEncrypted(value));
@@ -116,12 +127,19 @@ export function createEncryptedKv(kv: Kv, { encryption, metrics, logger }: Encry
         cancel: () => stream.cancel(),
         requestProgress: () => stream.requestProgress(),
         async *[Symbol.asyncIterator]() {
-          for await (const response of stream) {
-            if (begun !== generation) {
-              yield { type: 'compacted', compactRevision: 0 };
-              return;
+          watches.add(stream);
+          try {
+            for await (const response of stream) {
+              if (begun !== generation) {
+                yield { type: 'compacted', compactRevision: 0 };
+                return;
+              }
+              yield response.type === 'events'
+                ? { ...response, events: await decryptEvents(response.events) }
+                : response;
             }
-            yield response.type === 'events' ? { ...response, events: await decryptEvents(response.events) } : response;
+          } finally {
+            watches.delete(stream);
           }
         },
       };
@@ -131,7 +149,10 @@ export function createEncryptedKv(kv: Kv, { encryption, metrics, logger }: Encry
       if (!last) return;
       unreadable = undefined;
       const [found] = await decryptAll([last]);
-      if (found && originOf(found.value)?.type !== 'unreadable') generation++;
+      if (!found || originOf(found.value)?.type === 'unreadable') return;
+      generation++;
+      // A watch ends with its next response, and an idle store sends none.
+      for (const stream of watches) stream.requestProgress();
     },
   };
 }

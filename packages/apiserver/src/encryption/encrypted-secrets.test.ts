@@ -1,6 +1,6 @@
 import { systemCiphers } from '@trireme/adapter-system';
 import { fromUtf8, toBase64, utf8 } from '@trireme/base';
-import type { Kv } from '@trireme/ports';
+import type { KeyService, Kv } from '@trireme/ports';
 import { createMemoryKv, createVirtualTime } from '@trireme/testkit';
 import { describe, expect, it } from 'vitest';
 import { configMap, startTestServer, type TestServer } from '../testing/harness.ts';
@@ -182,5 +182,72 @@ describe('an EncryptionConfiguration', () => {
     await before.server.stop();
     const server = await start(store, { configuration: configuration(['secrets'], aescbc) });
     expect(await tokenOf(server, 'plain')).toMatch(/no matching prefix found$/);
+  });
+
+  describe('with a KMS plugin', () => {
+    function createPlugin() {
+      const plugin = { keyId: 'key-one', isDown: false };
+      const answer = <Value>(value: Value): Promise<Value> =>
+        plugin.isDown ? Promise.reject(new Error('connection refused')) : Promise.resolve(value);
+      const service: KeyService = {
+        status: () => answer({ version: 'v2', healthz: 'ok', keyId: plugin.keyId }),
+        encrypt: (plain) => answer({ ciphertext: plain.toReversed(), keyId: plugin.keyId, annotations: {} }),
+        decrypt: ({ ciphertext }) => answer(ciphertext.toReversed()),
+        close: () => undefined,
+      };
+      const kms = { apiVersion: 'v2', name: 'vault', endpoint: 'unix:///run/vault.sock' };
+      return {
+        plugin,
+        options: { configuration: configuration(['secrets'], { kms }), connectKeyService: () => service },
+      };
+    }
+
+    it('follows its key, and reads the values of former keys after a restart', async () => {
+      const store = createStore();
+      const { plugin, options } = createPlugin();
+      const before = await start(store, options);
+      await before.ask('POST', secretsPath, secret('a'));
+      plugin.keyId = 'key-two';
+      await store.time.advance(61_000);
+      await before.ask('POST', secretsPath, secret('b'));
+      await before.server.stop();
+      expect(await stored(store, 'a')).toMatch(/^k8s:enc:kms:v2:vault:.*key-one/s);
+      expect(await stored(store, 'b')).toMatch(/^k8s:enc:kms:v2:vault:.*key-two/s);
+      const server = await start(store, options);
+      expect([await tokenOf(server, 'a'), await tokenOf(server, 'b')]).toEqual([markerText, markerText]);
+    });
+
+    it('is alive but not ready while the plugin is down, and refuses writes after three minutes', async () => {
+      const store = createStore();
+      const { plugin, options } = createPlugin();
+      const server = await start(store, options);
+      plugin.isDown = true;
+      await store.time.advance(61_000);
+      expect((await server.ask('GET', '/readyz')).text).toContain('[-]kms-providers failed');
+      expect((await server.ask('GET', '/readyz/kms-providers')).text).toContain('KMS plugin vault: connection refused');
+      expect((await server.ask('GET', '/livez')).status).toBe(200);
+      expect((await server.ask('POST', secretsPath, secret('a'))).status).toBe(201);
+      await store.time.advance(120_000);
+      expect((await server.ask('POST', secretsPath, secret('b'))).status).toBe(500);
+      expect(await tokenOf(server, 'a')).toBe(markerText);
+      plugin.isDown = false;
+      await store.time.advance(11_000);
+      expect((await server.ask('GET', '/readyz')).status).toBe(200);
+      expect((await server.ask('POST', secretsPath, secret('b'))).status).toBe(201);
+    });
+
+    it('reads and lists the Secrets when the plugin starts later than the server', async () => {
+      const store = createStore();
+      const { plugin, options } = createPlugin();
+      const before = await start(store, options);
+      await before.ask('POST', secretsPath, secret('a'));
+      await before.server.stop();
+      plugin.isDown = true;
+      const server = await start(store, options);
+      expect(await tokenOf(server, 'a')).toMatch(/failed to decrypt DEK, error: connection refused$/);
+      plugin.isDown = false;
+      await store.time.advance(30_000);
+      expect((await server.ask('GET', secretsPath)).text).toContain(markerText);
+    });
   });
 });

@@ -19,6 +19,7 @@ export interface DataKeys {
   open(object: EncryptedObject): Bytes;
   load?(object: EncryptedObject): Promise<void> | undefined;
   readonly started?: Promise<void>;
+  readonly healthProblem?: () => string | undefined;
   close?(): void;
 }
 
@@ -71,6 +72,7 @@ export function createEnvelopeProvider(name: string, keys: DataKeys, { ciphers, 
     },
     load: keys.load && ((encrypted) => keys.load?.(decodeEncryptedObject(encrypted))),
     started: keys.started,
+    healthProblem: keys.healthProblem,
     close: () => keys.close?.(),
   };
 }

@@ -18,6 +18,8 @@ export interface Provider {
   readonly load?: ((encrypted: Bytes) => Promise<void> | undefined) | undefined;
   /** Settled once a first attempt to get a key for new values is over. It never rejects. */
   readonly started?: Promise<void> | undefined;
+  /** The result of the last health check of a KMS plugin. Undefined: it passed. */
+  readonly healthProblem?: (() => string | undefined) | undefined;
   /** Ends connections and timers. */
   close?(): void;
 }

@@ -35,6 +35,7 @@ export function createServiceKeys(name: string, { service, time, random, logger 
   let current: DataKey | undefined;
   let expiresMs = 0;
   let version = '';
+  let problem: string | undefined = 'it has not answered yet';
 
   const renew = async (keyId: string): Promise<void> => {
     if (current?.encrypted.keyId === keyId) return;
@@ -54,19 +55,20 @@ export function createServiceKeys(name: string, { service, time, random, logger 
     await renew(status.keyId);
     expiresMs = askedMs + coastMs;
   };
-  const checkAndLog = async (): Promise<boolean> => {
+  const checkAndLog = async (): Promise<void> => {
     try {
       await check();
-      return true;
+      problem = undefined;
     } catch (error) {
-      logger.log('warn', 'the KMS plugin failed its health check', { name, error: messageOf(error) });
-      return false;
+      problem = messageOf(error);
+      logger.log('warn', 'the KMS plugin failed its health check', { name, error: problem });
     }
   };
-  const keepChecking = async (isHealthy: boolean): Promise<void> => {
-    for (let healthy = isHealthy; ; healthy = await checkAndLog()) {
-      await sleep(time, healthy ? healthyMs : retryMs, stopping.signal);
+  const keepChecking = async (): Promise<void> => {
+    for (;;) {
+      await sleep(time, problem === undefined ? healthyMs : retryMs, stopping.signal);
       if (stopping.signal.aborted) return;
+      await checkAndLog();
     }
   };
   const first = checkAndLog();
@@ -84,7 +86,8 @@ export function createServiceKeys(name: string, { service, time, random, logger 
     get writeKey() {
       return current?.encrypted.keyId ?? '';
     },
-    started: first.then(() => undefined),
+    started: first,
+    healthProblem: () => problem && `KMS plugin ${name}: ${problem}`,
     current() {
       if (!current) throw new Error('got unexpected nil transformer');
       if (time.now() <= expiresMs) return current;

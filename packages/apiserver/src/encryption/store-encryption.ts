@@ -28,6 +28,8 @@ export interface StoreEncryption {
   providersAt(prefix: string): readonly Provider[];
   /** Writes to this resource are valid only at this version of the record. Undefined: always. */
   guardAt(prefix: string): Promise<RecordVersion | undefined>;
+  /** Says why a KMS plugin is unhealthy. Undefined if all are healthy, or if there is none. */
+  healthProblem(): string | undefined;
   /** Reads which of the cluster's keys is in use. */
   refresh(): Promise<void>;
   /** Replaces the configuration. Throws, and keeps the present one, if the new one is impossible. */
@@ -87,6 +89,7 @@ export function createStoreEncryption(deps: StoreEncryptionDeps): StoreEncryptio
       if (!record) await refresh();
       return record;
     },
+    healthProblem: () => configured?.providers.map((provider) => provider.healthProblem?.()).find(Boolean),
     refresh,
     configure(configuration) {
       const before = configured;
@@ -107,7 +110,7 @@ function configuredBy(configuration: EncryptionConfiguration, cluster: Provider,
   try {
     // Values from before the configuration stay readable.
     const readable = rules.map((rule) => ({ ...rule, providers: [...rule.providers, cluster] }));
-    return { configuration, providersAt: createProviderRules(readable), refusesPlainValues, close };
+    return { configuration, providers, providersAt: createProviderRules(readable), refusesPlainValues, close };
   } catch (error) {
     close();
     throw error;
