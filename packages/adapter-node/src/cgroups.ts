@@ -75,11 +75,17 @@ export async function cgroupProcesses(hierarchies: CgroupHierarchies, group: str
   return [...pids];
 }
 
+/** Kills the processes in the group and all groups below it. Returns their number. */
+export async function killCgroup(hierarchies: CgroupHierarchies, group: string): Promise<number> {
+  const pids = await cgroupProcesses(hierarchies, group);
+  signalAll(pids, 'SIGKILL');
+  return pids.length;
+}
+
 /** Kills the processes of the group, and removes the group, all groups below it, and parents that are empty then. */
 export async function removeCgroup(hierarchies: CgroupHierarchies, group: string): Promise<void> {
   for (let attempt = 0; attempt < 50; attempt++) {
-    const pids = await cgroupProcesses(hierarchies, group);
-    signalAll(pids, 'SIGKILL');
+    await killCgroup(hierarchies, group);
     const left = await Promise.all(hierarchies.mounts.map(({ path }) => removeTree(join(path, group))));
     if (!left.includes(true)) break;
     await pause(20);

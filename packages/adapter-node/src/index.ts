@@ -20,6 +20,7 @@ export {
   type CgroupMode,
   cgroupProcesses,
   ensureCgroup,
+  killCgroup,
   readCgroupHierarchies,
   removeCgroup,
 } from './cgroups.ts';

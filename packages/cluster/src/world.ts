@@ -7,6 +7,7 @@ import type {
   Logger,
   NodeFiles,
   PeerTransport,
+  PodWatchdog,
   Prober,
   Random,
   Time,
@@ -65,6 +66,8 @@ export interface NodeRuntime<R extends ContainerRuntime> {
   readonly runtime: R;
   readonly files: NodeFiles;
   readonly prober: Prober;
+  /** Absent: the node does not fence, so its pods do not fail over. */
+  readonly watchdog?: PodWatchdog | undefined;
 }
 
 export interface NodeCapacity {

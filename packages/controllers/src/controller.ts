@@ -22,8 +22,8 @@ export interface Controller {
    * server's resources change, as with a new custom resource; every object is then reported as added once more.
    */
   readonly watchServed?: (ref: ResourceRef<ApiObject>) => Watch;
-  /** Pure. `nowMs` is wall time in milliseconds since the epoch. */
-  reconcile(key: string, view: View, nowMs: number): Plan;
+  /** Pure. `nowMs` is wall time in milliseconds since the epoch. `monotonicMs` never jumps; only tests leave it out. */
+  reconcile(key: string, view: View, nowMs: number, monotonicMs?: number): Plan;
 }
 
 /** Maps an added, changed or deleted object of `ref` to the keys to reconcile. `old` is set for changes. */

@@ -11,6 +11,7 @@ import { createEndpointsController } from './endpoints/reconcile.ts';
 import { createEndpointSliceController } from './endpointslice/reconcile.ts';
 import { createEndpointSliceMirroringController } from './endpointslice-mirroring/reconcile.ts';
 import { createEphemeralVolumeController } from './ephemeral-volume/reconcile.ts';
+import { createFailoverController } from './failover/reconcile.ts';
 import { createFlowSchemaController } from './flow-schema/reconcile.ts';
 import { createGarbageCollector } from './garbage-collector/reconcile.ts';
 import { createGatewayControllers } from './gateway/reconcile.ts';
@@ -64,6 +65,7 @@ export function createControllers(options: ControllersOptions): readonly Control
     createReplicaSetController(),
     createDaemonSetController(),
     createStatefulSetController(),
+    createFailoverController(),
     createReplicationControllerController(),
     createNamespaceController(),
     createServiceAccountController(),

@@ -59,7 +59,7 @@ export const container = (name = 'app', more: Partial<Container> = {}): Containe
 export async function createTestNode(
   features?: () => Promise<RuntimeFeatures>,
   options: Partial<KubeletOptions> = {},
-  change: (runtime: SimulatedRuntime) => void = () => undefined,
+  change: (runtime: SimulatedRuntime, api: FakeApi, time: VirtualTime) => void = () => undefined,
 ): Promise<TestNode> {
   const time = createVirtualTime();
   const random = createSeededRandom(7);
@@ -70,13 +70,14 @@ export async function createTestNode(
   const machine = { totalMemoryBytes: testFacts.memoryBytes, usage: runtime.machineStats };
   const files = withProcFiles(written, machine);
   const drivers = createSimulatedDrivers(written, '/var/lib/kubelet/plugins_registry');
-  change(runtime);
+  change(runtime, api, time);
   const deps = {
     client: api,
     runtime,
     files,
     prober: createAnsweringProber(runtime.answer),
     storage: drivers,
+    watchdog: runtime.watchdog,
     time,
     random,
     logger: silentLogger,

@@ -14,6 +14,15 @@
 export { apiObjectReference } from './api-object-reference.ts';
 export { containersOf, isSidecar, sidecarsOf } from './containers.ts';
 export { disruptionAllowedCondition, withAllowedDisruptions } from './disruption-budget.ts';
+export {
+  type Fencing,
+  fencingAnnotation,
+  fencingMarkOf,
+  fencingOf,
+  fencingTimes,
+  nodeLeaseNamespace,
+  withFencing,
+} from './fencing.ts';
 export { hostPortKeys, hostPortsOf, isHostPortUsed } from './host-ports.ts';
 export { defaultPullPolicy, type PullPolicy, pullPolicyOf } from './image-pull-policy.ts';
 export { type ImageReference, parseImageReference, withDefaultTag } from './image-reference.ts';

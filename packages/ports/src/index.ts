@@ -110,6 +110,7 @@ export {
 export type { ConnectionTable, NodeRoute, PacketFilter, RouteTable, UdpFlow } from './node-network.ts';
 export { createPace } from './pace.ts';
 export type { PeerAddress, PeerTransport } from './peer-transport.ts';
+export type { PodWatchdog } from './pod-watchdog.ts';
 export type { HttpProbe, ProbeOutcome, Prober, ProbeTarget } from './prober.ts';
 export { type Random, randomSuffix, randomUuid } from './random.ts';
 export type { ConnectRemoteServer, RemoteServer, RemoteServerTls, ServerRoute } from './remote-server.ts';

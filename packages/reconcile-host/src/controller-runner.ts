@@ -107,7 +107,7 @@ export function createControllerRunner(
 
   const decide = (key: string): Plan | undefined => {
     try {
-      return controller.reconcile(key, view, time.now());
+      return controller.reconcile(key, view, time.now(), time.monotonic());
     } catch (error) {
       return reportPanic(key, error);
     }

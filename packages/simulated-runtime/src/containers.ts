@@ -44,10 +44,11 @@ export function startContainer(world: World, container: Container): void {
   if (container.state !== 'created') {
     throw new RuntimeError('failed', `start container ${container.id}: it is ${container.state}, not created`);
   }
-  const behaviour = behaviourOf(world, container.config.image);
-  if (behaviour?.startError !== undefined) {
-    endContainer(world, container, 128, 'StartError', behaviour.startError);
-    throw new RuntimeError('failed', behaviour.startError);
+  const { sandbox, config } = container;
+  const refusal = sandbox.ready ? behaviourOf(world, config.image)?.startError : `sandbox ${sandbox.id} is not running`;
+  if (refusal !== undefined) {
+    endContainer(world, container, 128, 'StartError', refusal);
+    throw new RuntimeError('failed', refusal);
   }
   container.state = 'running';
   container.startedAtMs = world.time.now();

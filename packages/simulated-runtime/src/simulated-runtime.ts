@@ -1,4 +1,4 @@
-import type { ContainerRuntime, Random, Time } from '@trireme/ports';
+import type { ContainerRuntime, PodWatchdog, Random, Time } from '@trireme/ports';
 import type { ContainerView, ImageBehaviour, SimulatedAnswer } from './behaviour.ts';
 import { containerCalls } from './calls/container-calls.ts';
 import { imageCalls } from './calls/image-calls.ts';
@@ -11,6 +11,7 @@ import { createSimulatedLogs, type SimulatedLogs } from './logs.ts';
 import { answerOf, steerProbes } from './probes.ts';
 import { stopSandbox } from './sandboxes.ts';
 import { type MachineStats, machineStatsOf } from './stats.ts';
+import { createWatchdog } from './watchdog.ts';
 import {
   containerOf,
   type ProbeOutcome,
@@ -52,6 +53,8 @@ export interface SimulatedRuntime extends ContainerRuntime {
   machineStats(): MachineStats;
   /** With false, all calls fail with the code `unavailable`, while containers keep running. */
   setAvailable(available: boolean): void;
+  /** The watchdog of the node. It also works while the runtime is unavailable. */
+  readonly watchdog: PodWatchdog;
 }
 
 const defaultDelays: SimulatedDelays = { sandboxMs: 60, createMs: 10, startMs: 40, pullMs: 200, termMs: 20 };
@@ -104,6 +107,7 @@ function switches(world: World): Omit<SimulatedRuntime, keyof ContainerRuntime> 
     runningContainers: () =>
       [...world.containers.values()].filter(({ state }) => state === 'running').map((one) => viewOf(world, one)),
     machineStats: () => machineStatsOf(world),
+    watchdog: createWatchdog(world),
     killAll() {
       for (const sandbox of world.sandboxes.values()) stopSandbox(world, sandbox);
     },

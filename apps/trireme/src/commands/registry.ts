@@ -26,6 +26,7 @@ import { registerToken } from './token/command.ts';
 import { registerUp } from './up/command.ts';
 import { registerUser } from './user/command.ts';
 import { registerVersion } from './version/command.ts';
+import { registerWatchdog } from './watchdog/command.ts';
 
 /** All subcommands, in the order of the help text. */
 export const commands: readonly ((program: Command) => void)[] = [
@@ -54,6 +55,7 @@ export const commands: readonly ((program: Command) => void)[] = [
   registerControllers,
   registerProxy,
   registerHttpProxy,
+  registerWatchdog,
   registerDaemon,
   registerCheckObjects,
 ];

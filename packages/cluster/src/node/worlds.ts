@@ -117,7 +117,12 @@ function createWorld(options: WorldOptions, pace: Pace): SimulatedWorld {
         options: { podCidr: podCidrs.join(','), hostIps, logs: files, delays, images: options.images },
       });
       const machine = { totalMemoryBytes: capacity.memoryBytes, usage: runtime.machineStats };
-      return { runtime, files: withProcFiles(files, machine), prober: createAnsweringProber(runtime.answer) };
+      return {
+        runtime,
+        files: withProcFiles(files, machine),
+        prober: createAnsweringProber(runtime.answer),
+        watchdog: runtime.watchdog,
+      };
     },
   };
 }

@@ -1,9 +1,9 @@
 import { semanticEqual } from '@trireme/api-machinery';
-import { attachmentName } from '@trireme/pod';
-import { nodes } from '@trireme/schema/resources';
-import type { AttachedVolume, Node } from '@trireme/schema/types/core/v1';
+import { attachmentName, claimNamesOf } from '@trireme/pod';
+import { nodes, persistentvolumeclaims } from '@trireme/schema/resources';
+import type { AttachedVolume, Node, Pod } from '@trireme/schema/types/core/v1';
 import { unchangedTargetOf } from '../actions.ts';
-import type { Action } from '../controller.ts';
+import type { Action, View } from '../controller.ts';
 
 /** True if the node reports that it uses the volume of this VolumeAttachment. */
 export function isInUse({ metadata, status }: Node, attachment: string): boolean {
@@ -55,4 +55,11 @@ export function hasNewVolumes(node: Node, old: Node | undefined): boolean {
 
 export function isHealthy({ status }: Pick<Node, 'status'>): boolean {
   return status?.conditions?.find(({ type }) => type === 'Ready')?.status === 'True';
+}
+
+/** The names of the persistent volumes of a pod. */
+export function volumesOf(pod: Pod, view: View): readonly string[] {
+  return claimNamesOf(pod).flatMap(
+    (name) => view.get(persistentvolumeclaims, name, pod.metadata.namespace)?.spec.volumeName ?? [],
+  );
 }

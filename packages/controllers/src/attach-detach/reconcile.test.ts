@@ -1,4 +1,4 @@
-import { attachmentName, attachmentVolumeName } from '@trireme/pod';
+import { attachmentName, attachmentVolumeName, withFencing } from '@trireme/pod';
 import type { ApiObject } from '@trireme/schema';
 import type { Node, PersistentVolume, PersistentVolumeClaim, Pod } from '@trireme/schema/types/core/v1';
 import type { CSIDriver, VolumeAttachment } from '@trireme/schema/types/storage/v1';
@@ -60,6 +60,16 @@ const unattachable: CSIDriver = {
   metadata: { name: driver },
   spec: { attachRequired: false },
 };
+const revoking = (name: string) =>
+  withFencing(
+    {
+      apiVersion: 'coordination.k8s.io/v1',
+      kind: 'Lease',
+      metadata: { name: 'x', namespace: 'kube-node-lease' },
+      spec: {},
+    },
+    { pods: [], revoked: [{ uid: 'p', volumes: [name] }] },
+  );
 const done = { attached: true };
 const used = { attached: true, inUse: true };
 const failed = { ...used, ready: false };
@@ -96,6 +106,12 @@ it.each<[string, readonly ApiObject[], readonly string[]]>([
     [pod('p', 'x', deleted, running), node('x', done), attachment('x', done)],
     [],
   ],
+  [
+    'takes the volume of a pod that has failed over',
+    [node('x', failed), attachment('x', done), revoking('pvc-1')],
+    [forbid('x'), detach('x')],
+  ],
+  ['leaves the other volumes of that node', [node('x', failed), attachment('x', done), revoking('pvc-2')], []],
   ['waits for a failed node', [node('x', failed), attachment('x', done)], []],
   [
     'takes the volume from a node that is out of service',

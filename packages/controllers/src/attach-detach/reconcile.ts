@@ -1,18 +1,27 @@
-import { attachmentName, attachmentVolumeName, claimNamesOf, isPodTerminal } from '@trireme/pod';
+import {
+  attachmentName,
+  attachmentVolumeName,
+  claimNamesOf,
+  fencingOf,
+  isPodTerminal,
+  nodeLeaseNamespace,
+} from '@trireme/pod';
 import {
   csidrivers,
+  leases,
   nodes,
   persistentvolumeclaims,
   persistentvolumes,
   pods,
   volumeattachments,
 } from '@trireme/schema/resources';
+import type { Lease } from '@trireme/schema/types/coordination/v1';
 import type { PersistentVolume, Pod } from '@trireme/schema/types/core/v1';
 import type { VolumeAttachment } from '@trireme/schema/types/storage/v1';
 import { createAction, eventAction, targetOf } from '../actions.ts';
 import { type Action, type Controller, type Plan, type View, watchOf, watchSelf } from '../controller.ts';
 import { isOutOfService } from '../pod-gc/reconcile.ts';
-import { hasNewVolumes, isHealthy, isInUse, isListed, list, unlist } from './attachments.ts';
+import { hasNewVolumes, isHealthy, isInUse, isListed, list, unlist, volumesOf } from './attachments.ts';
 
 /** Names that `attachmentName` makes. Attachments with other names belong to other programs. */
 const ownName = /^csi-[0-9a-f]{64}$/;
@@ -35,7 +44,7 @@ export function createAttachDetachController(): Controller {
 
   return {
     name: 'attachdetach',
-    reads: [persistentvolumes, persistentvolumeclaims, pods, nodes, volumeattachments, csidrivers],
+    reads: [persistentvolumes, persistentvolumeclaims, pods, nodes, volumeattachments, csidrivers, leases],
     watches: [
       watchSelf(persistentvolumes),
       watchOf(volumeattachments, ({ spec }) =>
@@ -57,6 +66,7 @@ export function createAttachDetachController(): Controller {
           ...needed.flatMap((pod) => volumesOf(pod, view)),
         ];
       }),
+      watchOf(leases, revokedVolumes),
       watchOf(csidrivers, ({ metadata }, view) =>
         view
           .list(persistentvolumes)
@@ -104,10 +114,9 @@ function isNeeding(pod: Pod): string | undefined {
   return isOver ? undefined : pod.spec.nodeName;
 }
 
-function volumesOf(pod: Pod, view: View): readonly string[] {
-  return claimNamesOf(pod).flatMap(
-    (name) => view.get(persistentvolumeclaims, name, pod.metadata.namespace)?.spec.volumeName ?? [],
-  );
+/** The volumes of pods that have failed over from the node of this Lease. */
+function revokedVolumes(lease: Lease | undefined): readonly string[] {
+  return fencingOf(lease)?.revoked.flatMap(({ volumes }) => volumes) ?? [];
 }
 
 /** The pods that need the volume attached to their node. */
@@ -157,7 +166,9 @@ function detach(attachment: VolumeAttachment, view: View, forceAfterMs: number):
   const isFree = node && !isInUse(node, name);
   const isOut = node && isOutOfService(node);
   const hasFailed = !node || !isHealthy(node);
-  if (!isFree && !isOut && !(hasFailed && forceAfterMs <= 0)) {
+  const lease = view.get(leases, attachment.spec.nodeName, nodeLeaseNamespace);
+  const isDue = forceAfterMs <= 0 || revokedVolumes(lease).includes(attachment.spec.source.persistentVolumeName ?? '');
+  if (!isFree && !isOut && !(hasFailed && isDue)) {
     return { actions: [], ...(hasFailed && { requeueAfterMs: forceAfterMs }) };
   }
   const forbid = node && isListed(node, name) ? [unlist(node, name)] : [];

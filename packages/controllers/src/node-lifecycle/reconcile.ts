@@ -1,6 +1,6 @@
 import { getCondition, isConditionTrue, semanticEqual, setCondition, timeText } from '@trireme/api-machinery';
 import type { JsonObject } from '@trireme/base';
-import { isPodReady } from '@trireme/pod';
+import { isPodReady, nodeLeaseNamespace } from '@trireme/pod';
 import { leases, nodes, pods } from '@trireme/schema/resources';
 import type { Node, NodeCondition, Pod } from '@trireme/schema/types/core/v1';
 import { eventAction, unchangedTargetOf, updateStatusAction } from '../actions.ts';
@@ -15,7 +15,6 @@ export interface NodeLifecycleOptions {
   readonly nodeStartupGracePeriodMs?: number | undefined;
 }
 
-const leaseNamespace = 'kube-node-lease';
 const watchedConditions = ['Ready', 'MemoryPressure', 'DiskPressure', 'PIDPressure'] as const;
 
 /** Detects nodes without heartbeats, and updates their conditions, their taints and the readiness of their pods. */
@@ -27,7 +26,7 @@ export function createNodeLifecycleController(options: NodeLifecycleOptions = {}
     reads: [nodes, leases, pods],
     watches: [
       watchSelf(nodes),
-      watchOf(leases, ({ metadata }) => (metadata.namespace === leaseNamespace ? [metadata.name] : [])),
+      watchOf(leases, ({ metadata }) => (metadata.namespace === nodeLeaseNamespace ? [metadata.name] : [])),
       // A pod can appear on a node that is already lost. It must be marked too.
       watchOf(pods, ({ spec }, _, old) =>
         spec.nodeName && spec.nodeName !== old?.spec.nodeName ? [spec.nodeName] : [],
@@ -45,7 +44,7 @@ export function createNodeLifecycleController(options: NodeLifecycleOptions = {}
 
   function silence(node: Node, view: View, seen: Heartbeats, nowMs: number): Silence {
     const { name } = node.metadata;
-    const lastMs = seen.observe(node, view.get(leases, name, leaseNamespace), nowMs);
+    const lastMs = seen.observe(node, view.get(leases, name, nodeLeaseNamespace), nowMs);
     const reported = getCondition(node.status?.conditions, 'Ready') !== undefined;
     return { sinceMs: lastMs, graceMs: reported ? nodeMonitorGracePeriodMs : nodeStartupGracePeriodMs };
   }

@@ -1,7 +1,9 @@
 import { selectorOf } from '@trireme/api-machinery';
+import { fencingAnnotation } from '@trireme/pod';
 import { statefulsets } from '@trireme/schema/resources';
 import type { StatefulSet } from '@trireme/schema/types/apps/v1';
 import type { Pod, PodTemplateSpec } from '@trireme/schema/types/core/v1';
+import { wantsFailover } from '../failover/wants-failover.ts';
 import type { OwnerKind } from '../workload/owner-kind.ts';
 import { podFromTemplate } from '../workload/pods.ts';
 import { claimNameFor } from './claim-names.ts';
@@ -51,6 +53,7 @@ export function statefulPod(set: StatefulSet, template: PodTemplateSpec, revisio
       ...named,
       name,
       labels: { ...metadata.labels, ...identityLabels(set, ordinal), [revisionLabel]: revision },
+      ...(wantsFailover(set) && { annotations: { ...metadata.annotations, [fencingAnnotation]: 'always' } }),
     },
     spec: { ...spec, hostname: name, subdomain: set.spec.serviceName, volumes: [...claimed, ...own] },
   };

@@ -1,7 +1,16 @@
 import type { Metrics } from '@trireme/base/metrics';
 import type { ApiClient, InformerFactory } from '@trireme/client';
 import { volumesDirectoryAnnotation } from '@trireme/pod';
-import type { ContainerRuntime, Logger, NodeFiles, Prober, Random, StorageDrivers, Time } from '@trireme/ports';
+import type {
+  ContainerRuntime,
+  Logger,
+  NodeFiles,
+  PodWatchdog,
+  Prober,
+  Random,
+  StorageDrivers,
+  Time,
+} from '@trireme/ports';
 import type { Taint } from '@trireme/schema/types/core/v1';
 import type { EvictionPolicy } from '../node/eviction-policy.ts';
 import type { ImageDiskLimits } from '../node/image-garbage.ts';
@@ -18,6 +27,8 @@ export interface KubeletDeps {
   readonly runtime: ContainerRuntime;
   readonly files: NodeFiles;
   readonly prober: Prober;
+  /** Absent: the node does not fence, so its pods do not fail over. */
+  readonly watchdog?: PodWatchdog | undefined;
   /** Absent: the node has no storage drivers. */
   readonly storage?: StorageDrivers | undefined;
   readonly time: Time;

@@ -24,6 +24,7 @@ import {
 import { createCgroupKeeper } from './node/cgroup-keeper.ts';
 import { createLocalNode } from './node/local-node.ts';
 import { endPods } from './node/node-shutdown.ts';
+import { createPodFencing } from './node/pod-fencing.ts';
 import { createPodIsolation } from './node/pod-isolation.ts';
 import { createPressureGauge } from './node/pressure-gauge.ts';
 import { createObjectReader } from './object-reader.ts';
@@ -64,7 +65,7 @@ export interface Kubelet {
 }
 
 export function createKubelet(deps: KubeletDeps, options: KubeletOptions): Kubelet {
-  const { client, informers, files, time, random, logger } = deps;
+  const { client, informers, files, time, random, logger, watchdog } = deps;
   const { nodeName, facts } = options;
   const settings = podSettings(options);
   const registry = deps.metrics ?? createMetrics();
@@ -79,8 +80,13 @@ export function createKubelet(deps: KubeletDeps, options: KubeletOptions): Kubel
     { files, runtime, time },
     { rootDirectory: settings.rootDirectory, facts, policy: options.eviction },
   );
+  const boundPods = () => (informer.resourceVersion > 0 ? informer.lister.list() : undefined);
+  const onChange = (): void => {
+    for (const worker of manager.list()) worker.checkFence();
+  };
+  const fencing = watchdog && createPodFencing({ ...deps, watchdog, nodeName, boundPods, onChange });
   const node = createLocalNode(
-    { client, runtime, gauge, time, random, logger, recorder },
+    { client, runtime, gauge, time, random, logger, recorder, fencing },
     {
       settings: nodeSettings(options),
       statusReportMs: options.statusReportMs ?? 300_000,
@@ -110,6 +116,7 @@ export function createKubelet(deps: KubeletDeps, options: KubeletOptions): Kubel
     objects,
     view,
     node,
+    fencing,
     settings,
     prober: deps.prober,
     services: serviceInformer.lister,
@@ -160,6 +167,8 @@ export function createKubelet(deps: KubeletDeps, options: KubeletOptions): Kubel
         serviceInformer.whenSynced(),
         // Admission compares pods with the Node object.
         node.whenRegistered(),
+        // The Lease tells which pods have failed over.
+        fencing && node.lease.whenRenewed(),
         firstList({ view, time, logger }, signal),
       ]);
       await nodePods.refresh(() => true);
@@ -167,6 +176,8 @@ export function createKubelet(deps: KubeletDeps, options: KubeletOptions): Kubel
       // Pods that run already need their storage drivers at once. One that hangs must not delay the others.
       await Promise.race([storage.syncDrivers().catch(() => undefined), sleep(time, driverWaitMs, signal)]);
       manager.start();
+      // The first renewal may not have known the pods.
+      if (fencing) node.lease.renew();
       running = Promise.all([
         parts.cgroups.adopt(nodePods.list().filter((pod) => view.has(podUid(pod)))),
         runChores(parts, chores, signal),

@@ -1,4 +1,5 @@
 import type { Pod } from '@trireme/schema/types/core/v1';
+import type { Fence } from '../node/fence.ts';
 import type { PodMemory, Reason } from './memory.ts';
 import type { ObservedPod } from './observed.ts';
 
@@ -16,4 +17,5 @@ export interface SyncInput {
   readonly hostIps: readonly string[];
   /** Why the node cannot give running containers the resources of their spec: 'Deferred' or 'Infeasible'. */
   readonly resizeProblem?: Reason | undefined;
+  readonly fence?: Fence | undefined;
 }

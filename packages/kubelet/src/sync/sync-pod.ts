@@ -4,6 +4,7 @@ import { podStatus } from '../status/pod-status.ts';
 import { containerPlan } from './container-plan.ts';
 import { deadlineFailure, deadlineMs, type Ending, endingOf } from './ending.ts';
 import { endingPlan, killStages, removals } from './ending-plan.ts';
+import { fencedPlan, revokedFailure } from './fenced-plan.ts';
 import type { PodMemory } from './memory.ts';
 import { type ObservedPod, type ObservedSandbox, runningContainers } from './observed.ts';
 import type { PodAction } from './pod-action.ts';
@@ -45,9 +46,9 @@ export function statusOnly(input: SyncInput): PodStatus {
   return podStatus({ ...input, ended: ending !== undefined && runningContainers(input.observed).length === 0 });
 }
 
-function withFailure(memory: PodMemory, { pod, gone, nowMs }: SyncInput): PodMemory {
+function withFailure(memory: PodMemory, { pod, gone, nowMs, fence }: SyncInput): PodMemory {
   if (memory.failure || gone || pod.metadata.deletionTimestamp) return memory;
-  const failure = deadlineFailure(pod, memory, nowMs);
+  const failure = fence === 'revoked' ? revokedFailure : deadlineFailure(pod, memory, nowMs);
   return failure ? { ...memory, failure } : memory;
 }
 
@@ -75,6 +76,7 @@ function initCheckAtMs({ pod, observed, nowMs }: SyncInput): number {
 }
 
 function runningPlan(input: SyncInput, memory: PodMemory): Step {
+  if (input.fence) return fencedPlan(input, memory);
   if (!memory.volumesMounted) return step(memory, [{ type: 'mount-volumes' }]);
   const [sandbox] = input.observed.sandboxes;
   if (!sandbox || !isUsable(input, sandbox)) return newSandboxPlan(input, memory, sandbox);

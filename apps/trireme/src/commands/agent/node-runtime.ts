@@ -20,17 +20,19 @@ import {
 import { createNodeFiles, createProber } from '@trireme/adapter-node-files';
 import { CodedError, ipFamilyOf, splitRanges } from '@trireme/base';
 import { createAnsweringProber, createMemoryNodeFiles } from '@trireme/kubelet/testing';
-import type { ContainerRuntime, NodeFiles, Prober, StorageDrivers, Time } from '@trireme/ports';
+import type { ContainerRuntime, NodeFiles, PodWatchdog, Prober, StorageDrivers, Time } from '@trireme/ports';
 import { createSimulatedRuntime } from '@trireme/simulated-runtime';
 import { cacheDirectory } from '../../local-cluster/home.ts';
 import type { Supervisor } from '../../supervise/supervisor.ts';
 import type { World } from '../../world.ts';
+import { createProcessWatchdog } from './process-watchdog.ts';
 
 /** The parts of a node that its kubelet drives. */
 export interface NodeRuntime {
   readonly runtime: ContainerRuntime;
   readonly files: NodeFiles;
   readonly prober: Prober;
+  readonly watchdog: PodWatchdog;
   /** Absent for simulated containers. */
   readonly storage?: StorageDrivers;
   close(): void;
@@ -78,6 +80,7 @@ export async function startRealRuntime(
     runtime,
     files: createNodeFiles({ logger: world.logger }),
     prober: createProber(),
+    watchdog: createProcessWatchdog(world.time, supervisor, paths),
     storage: createStorageDrivers(),
     close: () => runtime.close(),
   };
@@ -99,5 +102,11 @@ async function pidOfContainerd(time: Time, paths: NodePaths): Promise<number> {
 export function startSimulatedRuntime(world: World, podCidr: string): NodeRuntime {
   const files = createMemoryNodeFiles();
   const runtime = createSimulatedRuntime({ time: world.time, random: world.random, options: { podCidr, logs: files } });
-  return { runtime, files, prober: createAnsweringProber(runtime.answer), close: () => undefined };
+  return {
+    runtime,
+    files,
+    prober: createAnsweringProber(runtime.answer),
+    watchdog: runtime.watchdog,
+    close: () => undefined,
+  };
 }

@@ -31,6 +31,7 @@ import { checkKernelParameters } from './kernel-parameters.ts';
 import type { NodeIdentity } from './node-identity.ts';
 import { type NodeRuntime, requireContainerHost, startRealRuntime, startSimulatedRuntime } from './node-runtime.ts';
 import { podRangeOf } from './pod-range.ts';
+import { rootCgroupOf } from './process-watchdog.ts';
 import { pullEnvironment } from './pull-environment.ts';
 import { isMachineStopping, shutdownGrace } from './shutdown-grace.ts';
 
@@ -165,7 +166,7 @@ async function startKubelet(
     hostConfiguration: place.hostConfiguration,
     // Imported at the start of the agent, so they cannot be pulled again.
     keptImages: [defaultSandboxImage, ...busyboxNames],
-    rootCgroup: `${paths.cgroupParent}/kubepods`,
+    rootCgroup: rootCgroupOf(paths),
     clusterDns: [network.dnsAddress],
     clusterDomain: network.clusterDomain,
     nodeDns: await readMachineResolvConf(),

@@ -259,6 +259,11 @@ const ownPermissions: typeof permissions = {
       'update',
     ]),
   ],
+  'failover-controller': [
+    rule('', 'pods', ['delete', 'patch']),
+    rule('coordination.k8s.io', 'leases', ['update']),
+    events,
+  ],
   'ingress-controller': [
     rule('', 'services', ['create', 'delete', 'update']),
     rule('networking.k8s.io', 'ingressclasses', ['create', 'delete']),

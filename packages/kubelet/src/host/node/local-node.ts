@@ -3,8 +3,9 @@ import type { ContainerRuntime, Logger, Random, Time } from '@trireme/ports';
 import type { Node } from '@trireme/schema/types/core/v1';
 import type { DownwardFacts } from '../../container/downward-api.ts';
 import type { NodeSettings } from '../../node/node-status.ts';
-import { createNodeLease } from './node-lease.ts';
+import { createNodeLease, type NodeLease } from './node-lease.ts';
 import { createNodeRegistrar } from './node-registrar.ts';
+import type { PodFencing } from './pod-fencing.ts';
 import type { PressureGauge } from './pressure-gauge.ts';
 
 /** The node that this kubelet runs on. */
@@ -16,6 +17,7 @@ export interface LocalNode {
   current(): Node | undefined;
   /** Reads the Node object again. */
   refresh(): Promise<void>;
+  readonly lease: Pick<NodeLease, 'renew' | 'whenRenewed'>;
   /** The node takes no more pods. */
   readonly isShuttingDown: boolean;
 }
@@ -37,6 +39,7 @@ export interface LocalNodeDeps {
   readonly random: Random;
   readonly logger: Logger;
   readonly recorder: EventRecorder;
+  readonly fencing: PodFencing | undefined;
 }
 
 export interface LocalNodeOptions {
@@ -55,10 +58,11 @@ export function createLocalNode(deps: LocalNodeDeps, options: LocalNodeOptions):
     name: settings.nodeName,
     hostIps: settings.facts.internalIps,
     current,
+    lease,
     refresh: registrar.refresh,
     start() {
       registrar.start();
-      lease.start();
+      lease.renew();
     },
     whenRegistered: registrar.whenRegistered,
     get isShuttingDown() {

@@ -1,95 +1,94 @@
 import { isStatus, microTimeText } from '@trireme/api-machinery';
 import { messageOf } from '@trireme/base';
 import type { ApiClient } from '@trireme/client';
-import { type Logger, type Random, sleep, type Time } from '@trireme/ports';
+import { fencingOf, nodeLeaseNamespace as namespace, withFencing } from '@trireme/pod';
+import type { Logger, Random, Time } from '@trireme/ports';
 import { leases } from '@trireme/schema/resources';
 import type { Lease } from '@trireme/schema/types/coordination/v1';
 import type { Node } from '@trireme/schema/types/core/v1';
+import { createRepeatedTask, type NextRun } from '../pods/repeated-task.ts';
 import { withDeadline } from '../with-deadline.ts';
+import type { PodFencing } from './pod-fencing.ts';
 
 /** The heartbeat of the node: a Lease that is renewed four times within its duration. */
 export interface NodeLease {
-  start(): void;
+  /** Renews the Lease now, and regularly from then on. */
+  renew(): void;
+  /** Resolves after the first renewal, or at the stop. */
+  whenRenewed(): Promise<void>;
   stop(): Promise<void>;
 }
 
-const namespace = 'kube-node-lease';
-const retryMs = 1000;
+export interface NodeLeaseDeps {
+  readonly client: ApiClient;
+  readonly time: Time;
+  readonly random: Random;
+  readonly logger: Logger;
+  readonly fencing: PodFencing | undefined;
+}
 
 export function createNodeLease(
-  deps: { readonly client: ApiClient; readonly time: Time; readonly random: Random; readonly logger: Logger },
+  deps: NodeLeaseDeps,
   nodeName: string,
   currentNode: () => Node | undefined,
   durationSeconds: number,
 ): NodeLease {
-  const { client, time, random, logger } = deps;
+  const { client, time, random, logger, fencing } = deps;
   const resource = client.resource(leases);
-  const controller = new AbortController();
+  const first = Promise.withResolvers<void>();
   let held: Lease | undefined;
-  let running: Promise<void> | undefined;
 
-  const renewed = (lease: Lease): Lease => {
-    const owner = currentNode();
-    const ownerReferences = owner?.metadata.uid
-      ? [{ apiVersion: 'v1', kind: 'Node', name: nodeName, uid: owner.metadata.uid }]
-      : lease.metadata.ownerReferences;
+  const renewed = (lease: Lease | undefined): Lease => {
+    const uid = currentNode()?.metadata.uid;
+    const owners = uid ? { ownerReferences: [{ apiVersion: 'v1', kind: 'Node', name: nodeName, uid }] } : {};
     return {
-      ...lease,
-      metadata: { ...lease.metadata, ...(ownerReferences ? { ownerReferences } : {}) },
+      apiVersion: 'coordination.k8s.io/v1',
+      kind: 'Lease',
+      metadata: { ...lease?.metadata, name: nodeName, namespace, ...owners },
       spec: { holderIdentity: nodeName, leaseDurationSeconds: durationSeconds, renewTime: microTimeText(time.now()) },
     };
   };
 
-  const read = async (): Promise<Lease | undefined> => {
-    try {
-      return await withDeadline(time, 'read the lease', (signal) =>
-        resource.get({ name: nodeName, namespace }, { signal }),
-      );
-    } catch (error) {
-      if (isStatus(error, 'NotFound')) return undefined;
-      throw error;
-    }
+  const run = async (): Promise<NextRun> => {
+    const current = held ?? (await readLease(deps, nodeName));
+    held = undefined;
+    const record = await fencing?.beforeRenewal(fencingOf(current));
+    const sentAtMs = time.monotonic();
+    const next = withFencing(renewed(current), record);
+    held = await withDeadline(time, 'write the lease', (signal) =>
+      current ? resource.update(next, { signal }) : resource.create(next, { signal }),
+    );
+    const hasNews = await fencing?.afterRenewal(record, sentAtMs);
+    first.resolve();
+    return hasNews ? 'now' : { afterMs: ((durationSeconds * 1000) / 4) * (1 + 0.04 * random.float()) };
   };
 
-  const renew = async (): Promise<void> => {
-    const current = held ?? (await read());
-    const fresh: Lease = {
-      apiVersion: 'coordination.k8s.io/v1',
-      kind: 'Lease',
-      metadata: { name: nodeName, namespace },
-      spec: {},
-    };
-    try {
-      held = await withDeadline(time, 'write the lease', (signal) =>
-        current ? resource.update(renewed(current), { signal }) : resource.create(renewed(fresh), { signal }),
-      );
-    } catch (error) {
-      held = undefined;
-      throw error;
-    }
-  };
-
-  const loop = async (): Promise<void> => {
-    while (!controller.signal.aborted) {
-      let delayMs = (durationSeconds * 1000) / 4;
-      try {
-        await renew();
-        delayMs *= 1 + 0.04 * random.float();
-      } catch (error) {
-        logger.log('warn', 'renewing the lease of the node failed and will be retried', { error: messageOf(error) });
-        delayMs = retryMs;
-      }
-      await sleep(time, delayMs, controller.signal);
-    }
-  };
+  const renewals = createRepeatedTask(time, {
+    run,
+    onFailure(error) {
+      logger.log('warn', 'renewing the lease of the node failed and will be retried', { error: messageOf(error) });
+    },
+    retry: { initialMs: 1000, maxMs: 1000 },
+  });
 
   return {
-    start() {
-      running ??= loop();
-    },
+    renew: renewals.wake,
+    whenRenewed: () => first.promise,
     async stop() {
-      controller.abort();
-      await running;
+      first.resolve();
+      await renewals.stop();
+      fencing?.stop();
     },
   };
+}
+
+async function readLease({ client, time }: NodeLeaseDeps, name: string): Promise<Lease | undefined> {
+  try {
+    return await withDeadline(time, 'read the lease', (signal) =>
+      client.resource(leases).get({ name, namespace }, { signal }),
+    );
+  } catch (error) {
+    if (isStatus(error, 'NotFound')) return undefined;
+    throw error;
+  }
 }

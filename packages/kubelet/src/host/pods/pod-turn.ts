@@ -8,6 +8,7 @@ import { needsResize } from '../../sync/resize.ts';
 import type { SyncInput } from '../../sync/sync-input.ts';
 import { type SyncPlan, statusOnly, syncPod } from '../../sync/sync-pod.ts';
 import { type ActionDeps, performAction } from '../actions/perform-action.ts';
+import type { PodFencing } from '../node/pod-fencing.ts';
 import type { ProbeRunner } from '../probes/probe-runner.ts';
 import type { RuntimeView } from '../runtime/runtime-view.ts';
 import type { NextRun } from './repeated-task.ts';
@@ -28,6 +29,7 @@ export interface PodState {
 
 export interface TurnDeps extends ActionDeps {
   readonly view: RuntimeView;
+  readonly fencing: Pick<PodFencing, 'fenceOf'> | undefined;
   /** Why the node cannot give a running pod the resources of its spec. */
   resizeProblem(pod: Pod): Reason | undefined;
 }
@@ -36,7 +38,8 @@ export function syncInput(deps: TurnDeps, { pod, gone, observed, memory }: PodSt
   const { time, view, node } = deps;
   const { runtimeName } = view;
   const resizeProblem = needsResize(pod, observed, memory) ? deps.resizeProblem(pod) : undefined;
-  return { pod, gone, observed, memory, nowMs: time.now(), runtimeName, hostIps: node.hostIps, resizeProblem };
+  const fence = deps.fencing?.fenceOf(pod);
+  return { pod, gone, observed, memory, nowMs: time.now(), runtimeName, hostIps: node.hostIps, resizeProblem, fence };
 }
 
 /** Observes the pod in the runtime, plans the next actions and performs them. Resolves to the time of the next turn. */

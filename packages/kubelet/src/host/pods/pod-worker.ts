@@ -3,6 +3,7 @@ import type { Histogram } from '@trireme/base/metrics';
 import { isPodTerminal } from '@trireme/pod';
 import type { Pod, PodStatus } from '@trireme/schema/types/core/v1';
 import { describePod, podUid } from '../../identity.ts';
+import type { Fence } from '../../node/fence.ts';
 import { endingOf } from '../../sync/ending.ts';
 import { emptyMemory, type Failure, withVerdicts } from '../../sync/memory.ts';
 import { emptyObservation, podIpsOf } from '../../sync/observed.ts';
@@ -11,7 +12,7 @@ import { reportedResources } from '../../sync/resize.ts';
 import { downwardFacts } from '../node/local-node.ts';
 import { createProbeRunner, type ProbeDeps } from '../probes/probe-runner.ts';
 import { type PodState, reportStatus, syncInput, type TurnDeps, takeTurn } from './pod-turn.ts';
-import { createRepeatedTask } from './repeated-task.ts';
+import { createRepeatedTask, type RepeatedTask } from './repeated-task.ts';
 
 /** Drives one pod to the state that its spec asks for, turn by turn. */
 export interface PodWorker {
@@ -25,6 +26,8 @@ export interface PodWorker {
   update(pod: Pod, gone: boolean): void;
   /** Starts a turn, because the runtime may have changed. */
   wake(): void;
+  /** Starts a turn if the fence of the pod has changed. */
+  checkFence(): void;
   refreshVolumes(): Promise<void>;
   /** Ends the pod for the sake of the node. Returns false if the pod is ending already. */
   fail(failure: Required<Failure>): boolean;
@@ -88,6 +91,8 @@ export function createPodWorker(deps: PodWorkerDeps, options: PodWorkerOptions):
     retry,
   });
   const isEnding = (): boolean => endingOf(syncInput(deps, state), state.memory) !== undefined;
+  const checkFence = fenceCheck(deps, state, turns);
+  checkFence();
 
   return {
     get uid() {
@@ -110,6 +115,7 @@ export function createPodWorker(deps: PodWorkerDeps, options: PodWorkerOptions):
       } = state;
       state.pod = next;
       state.gone = isGone;
+      checkFence();
       // Cancels an image pull, a hook or a long grace period.
       if (endsSooner(old, wasGone, next, isGone)) turns.cancel();
       const isSame = wasGone === isGone && status !== undefined && differsInStatusOnly(old, next);
@@ -118,6 +124,7 @@ export function createPodWorker(deps: PodWorkerDeps, options: PodWorkerOptions):
       else turns.wake();
     },
     wake: turns.wake,
+    checkFence,
     async refreshVolumes() {
       if (!state.memory.volumesMounted || isEnding()) return;
       const podIps = podIpsOf(state.pod, state.observed, deps.node.hostIps);
@@ -137,6 +144,19 @@ export function createPodWorker(deps: PodWorkerDeps, options: PodWorkerOptions):
       probes.stop();
       await turns.stop();
     },
+  };
+}
+
+function fenceCheck({ fencing, node }: PodWorkerDeps, state: PodState, turns: RepeatedTask): () => void {
+  let known: Fence | undefined;
+  return () => {
+    const fence = fencing?.fenceOf(state.pod);
+    if (fence === known) return;
+    known = fence;
+    if (fence === 'unlisted') node.lease.renew();
+    // Cancels an image pull, a hook or a long grace period.
+    else if (fence) turns.cancel();
+    turns.wake();
   };
 }
 

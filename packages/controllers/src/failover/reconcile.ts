@@ -1,0 +1,118 @@
+import { controllerOf, objectKey, splitObjectKey } from '@trireme/api-machinery';
+import {
+  fencingAnnotation,
+  fencingMarkOf,
+  fencingOf,
+  fencingTimes,
+  nodeLeaseNamespace,
+  withFencing,
+} from '@trireme/pod';
+import {
+  leases,
+  nodes,
+  persistentvolumeclaims,
+  persistentvolumes,
+  pods,
+  statefulsets,
+} from '@trireme/schema/resources';
+import type { StatefulSet } from '@trireme/schema/types/apps/v1';
+import type { Lease } from '@trireme/schema/types/coordination/v1';
+import type { Pod } from '@trireme/schema/types/core/v1';
+import { eventAction, unchangedTargetOf, updateAction } from '../actions.ts';
+import { isHealthy, volumesOf } from '../attach-detach/attachments.ts';
+import { type Action, type Controller, nothing, type Plan, type View, watchOf } from '../controller.ts';
+import { otherNodesFor } from './other-nodes.ts';
+import { wantsFailover } from './wants-failover.ts';
+
+/** The delay until nodes and volumes are checked again for a pod of a silent node. On other nodes, each renewal causes a check. */
+const recheckMs = 5000;
+
+/**
+ * Deletes the pods of StatefulSets with failover from nodes that have certainly killed them, so that their sets create them again.
+ * It marks such pods for their kubelets, waits until a Lease has expired, revokes the pod in that Lease, and deletes the pod. Each
+ * write is guarded by the version that was read, so a stale view causes only conflicts. Keys are pods.
+ */
+export function createFailoverController(): Controller {
+  /** By pod: when its node's last renewal was first seen. A new leader starts without this, so it only waits longer. */
+  const seen = new Map<string, { readonly renewal: string; readonly atMs: number }>();
+
+  const silenceMs = (key: string, lease: Lease, monotonicMs: number): number => {
+    const renewal = `${lease.metadata.uid} ${lease.spec.renewTime}`;
+    const known = seen.get(key);
+    if (known?.renewal === renewal) return monotonicMs - known.atMs;
+    seen.set(key, { renewal, atMs: monotonicMs });
+    return 0;
+  };
+
+  return {
+    name: 'failover',
+    reads: [statefulsets, pods, nodes, leases, persistentvolumeclaims, persistentvolumes],
+    watches: [
+      watchOf(pods, (pod, view) => (fencingMarkOf(pod) || failoverSetOf(pod, view) ? [objectKey(pod)] : [])),
+      watchOf(statefulsets, (set, view, old) =>
+        old && wantsFailover(old) === wantsFailover(set) ? [] : podsOf(set, view).map(objectKey),
+      ),
+      watchOf(leases, ({ metadata }, view) =>
+        (metadata.namespace === nodeLeaseNamespace ? view.list(statefulsets).filter(wantsFailover) : [])
+          .flatMap((set) => podsOf(set, view))
+          .filter(({ spec }) => spec.nodeName === metadata.name)
+          .map(objectKey),
+      ),
+    ],
+    reconcile(key, view, nowMs, monotonicMs = nowMs) {
+      const { name, namespace } = splitObjectKey(key);
+      const pod = view.get(pods, name, namespace);
+      if (!pod || !fencingMarkOf(pod)) seen.delete(key);
+      if (!pod?.spec.nodeName) return nothing;
+      const marking = markActions(pod, view);
+      const lease = view.get(leases, pod.spec.nodeName, nodeLeaseNamespace);
+      if (marking.length > 0 || !lease || !fencingMarkOf(pod)) return { actions: marking };
+      return failOver(pod, lease, view, silenceMs(key, lease, monotonicMs));
+    },
+  };
+}
+
+function podsOf({ metadata }: StatefulSet, view: View): readonly Pod[] {
+  return view.controlledBy(pods, metadata.uid ?? '');
+}
+
+function failoverSetOf(pod: Pod, view: View): StatefulSet | undefined {
+  const owner = controllerOf(pod);
+  const set = owner && view.get(statefulsets, owner.name, pod.metadata.namespace);
+  return set && set.metadata.uid === owner.uid && wantsFailover(set) ? set : undefined;
+}
+
+/** A pod that cannot move loses its mark, because stopping it would gain nothing. */
+function markActions(pod: Pod, view: View): readonly Action[] {
+  const set = failoverSetOf(pod, view);
+  const isWanted = set !== undefined && otherNodesFor(pod, view).length > 0;
+  if (pod.metadata.deletionTimestamp || isWanted === (fencingMarkOf(pod) !== undefined)) return [];
+  const patch = { metadata: { annotations: { [fencingAnnotation]: isWanted ? 'added' : null } } };
+  const message = `Pod ${pod.metadata.name} stays on node ${pod.spec.nodeName}: no other node can take over its volumes`;
+  return [
+    { type: 'patch', ref: pods, target: unchangedTargetOf(pod), patch },
+    ...(set && !isWanted ? [eventAction(set, 'Warning', 'NoFailover', message)] : []),
+  ];
+}
+
+function failOver(pod: Pod, lease: Lease, view: View, silenceMs: number): Plan {
+  const { uid = '', name, deletionGracePeriodSeconds } = pod.metadata;
+  const fencing = fencingOf(lease);
+  // The node kills a listed pod. It has not started an unlisted pod that always had the mark.
+  const isFenced = fencing && (fencing.pods.includes(uid) || fencingMarkOf(pod) === 'always');
+  if (!isFenced || deletionGracePeriodSeconds === 0) return nothing;
+  const message = `Deleted pod ${name}: node ${lease.metadata.name} did not renew its lease for ${fencingTimes.revokeMs / 1000} s`;
+  const deletion: readonly Action[] = [
+    { type: 'delete', ref: pods, target: unchangedTargetOf(pod), gracePeriodSeconds: 0 },
+    eventAction(failoverSetOf(pod, view) ?? pod, 'Warning', 'Failover', message),
+  ];
+  if (fencing.revoked.some((each) => each.uid === uid)) return { actions: deletion };
+  if (silenceMs < fencingTimes.revokeMs)
+    return { actions: [], requeueAfterMs: Math.ceil(fencingTimes.revokeMs - silenceMs) };
+  const node = view.get(nodes, lease.metadata.name);
+  // The scheduler would choose a node again that still counts as ready.
+  const canMove = !(node && isHealthy(node)) && otherNodesFor(pod, view).some(isHealthy);
+  if (!canMove) return { actions: [], requeueAfterMs: recheckMs };
+  const revoked = [...fencing.revoked, { uid, volumes: volumesOf(pod, view) }];
+  return { actions: [updateAction(leases, withFencing(lease, { ...fencing, revoked })), ...deletion] };
+}
