@@ -182,7 +182,7 @@ async function listAll(kv: Kv): Promise<{ readonly kvs: readonly KeyValue[]; rea
   let revision = 0;
   let from: Uint8Array = range.key;
   for (;;) {
-    const page = await kv.range({ key: from, rangeEnd: range.rangeEnd, limit: pageSize, revision });
+    const page = await kv.range({ key: from, rangeEnd: range.rangeEnd, limit: pageSize, revision, withoutCount: true });
     if (revision === 0) revision = page.header.revision;
     for (const one of page.kvs) kvs.push(one);
     const last = page.kvs.at(-1);
