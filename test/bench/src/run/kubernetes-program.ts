@@ -15,13 +15,14 @@ export interface KubernetesProgram {
 
 /**
  * Finds a program of Kubernetes, such as kube-scheduler, in the folder of `--peer`. Without that option it builds the
- * program once, and returns undefined if that fails.
+ * program once, and returns undefined if that fails. `--peer none` asks for no peer.
  */
 export async function findKubernetesProgram(
   name: string,
   peerFolder: string | undefined,
   say: (line: string) => void,
 ): Promise<KubernetesProgram | undefined> {
+  if (peerFolder === 'none') return undefined;
   const program = goProgramOf(name);
   const path = peerFolder === undefined ? builtPathOf(program) : resolve(peerFolder, name);
   if (!existsSync(path)) {
