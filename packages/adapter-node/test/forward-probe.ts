@@ -23,6 +23,12 @@ table inet open {
     type filter hook forward priority filter; policy accept;
   }
 }
+table ip trireme-policies {
+  chain forward {
+    type filter hook forward priority -105; policy accept;
+    ip saddr 10.244.0.9 drop
+  }
+}
 table ip trireme_x {
   chain forward {
     type filter hook forward priority filter; policy drop;

@@ -63,7 +63,7 @@ export function foreignForwardChains(listing: string, family: IpFamily): readonl
 
 /** iptables fails on its chains if they hold rules that nft added, so only iptables may change them. */
 function isOwnOrIptables({ family, table, name }: { family: string; table: string; name: string }): boolean {
-  return /^trireme(_|$)/.test(table) || (family !== 'inet' && table === 'filter' && name === 'FORWARD');
+  return /^trireme([-_]|$)/.test(table) || (family !== 'inet' && table === 'filter' && name === 'FORWARD');
 }
 
 /** Identifies this cluster's rules in the chains of other programs. */
