@@ -1,5 +1,5 @@
 /**
- * A machine's packet filter, tracked connections, routes and virtual addresses, by the programs nft, conntrack and ip. They change
+ * A machine's packet filter, tracked connections, routes, tunnels and virtual addresses, by nft, conntrack and iproute2. They change
  * the network namespace of this process.
  *
  * @example
@@ -13,8 +13,10 @@
  * await createVirtualAddresses({ logger }).hold('10.0.0.50', 30);
  */
 export { createConntrack } from './conntrack.ts';
+export { readMachineLink, readPodMtu } from './machine-link.ts';
 export { createNftables, type NftablesOptions } from './nftables.ts';
 export { createRoutes, type RoutesOptions } from './routes.ts';
 export type { ToolDeps, ToolErrorCode } from './run-tool.ts';
 export { tuneConntrack } from './tune-conntrack.ts';
+export { createTunnels } from './tunnels.ts';
 export { createVirtualAddresses } from './virtual-addresses.ts';

@@ -1,6 +1,6 @@
-import type { CommandResult } from '@trireme/adapter-system';
 import type { VirtualAddresses } from '@trireme/ports';
-import { runTool, type ToolDeps, toolError } from './run-tool.ts';
+import { iproute, type ShownLink, type ShownRoute, withPrefix } from './iproute.ts';
+import { runTool, type ToolDeps } from './run-tool.ts';
 
 /** Neighbours may miss the first announcement, for example while a switch learns the port. */
 const announcements = 2;
@@ -9,19 +9,15 @@ const announcements = 2;
 export function createVirtualAddresses(deps: ToolDeps): VirtualAddresses {
   const held = new Map<string, { readonly link: string; readonly announced: number }>();
 
-  const ip = async (args: readonly string[], action: string, tolerates = /^$/): Promise<CommandResult> => {
-    const argv = ['ip', ...args];
-    const result = await runTool(deps, argv);
-    if (result.code === 0 || tolerates.test(result.stderr)) return result;
-    throw toolError('ip-failed', action, argv, result);
-  };
+  const ip = <Entry extends object = ShownLink>(args: readonly string[], action: string, tolerates?: RegExp) =>
+    iproute<Entry>(deps, action, ['ip', ...args], { tolerates });
 
   /** The link that has the address, or is connected to its network. */
   const linkOf = async (address: string): Promise<string | undefined> => {
     const action = `find the link for ${address}`;
-    const [present] = parse(await ip(['-j', 'address', 'show', 'to', address], action));
+    const [present] = await ip(['-j', 'address', 'show', 'to', address], action);
     if (present?.ifname) return present.ifname;
-    const [route] = parse(await ip(['-j', 'route', 'get', address], action, /unreachable/i));
+    const [route] = await ip<ShownRoute>(['-j', 'route', 'get', address], action, /unreachable/i);
     return route?.gateway === undefined && route?.type === undefined ? route?.dev : undefined;
   };
 
@@ -34,7 +30,7 @@ export function createVirtualAddresses(deps: ToolDeps): VirtualAddresses {
       // The second does not exist on a machine without IPv6.
       await runTool(deps, ['sh', '-c', 'if [ -e "$0" ]; then echo 1 > "$0"; fi', `/proc/sys/net/${setting}`]);
     }
-    const [{ address: hardware = '' } = {}] = parse(await ip(['-j', 'link', 'show', 'dev', link], `read ${link}`));
+    const [{ address: hardware = '' } = {}] = await ip(['-j', 'link', 'show', 'dev', link], `read ${link}`);
     const renewed = await runTool(deps, ['ip', 'link', 'set', 'dev', link, 'address', hardware]);
     // Some drivers refuse this while the link is up.
     const sent =
@@ -54,7 +50,7 @@ export function createVirtualAddresses(deps: ToolDeps): VirtualAddresses {
       const lifetime = ['valid_lft', String(seconds), 'preferred_lft', '0'];
       const isIpv6 = address.includes(':');
       const options = [...lifetime, ...(isIpv6 ? ['nodad'] : [])];
-      const args = ['address', 'replace', `${address}/${isIpv6 ? 128 : 32}`, 'dev', link, ...options];
+      const args = ['address', 'replace', withPrefix(address), 'dev', link, ...options];
       await ip(args, `add the address ${address}`);
       if (announced < announcements) await announce(link, address);
       held.set(address, { link, announced: announced + 1 });
@@ -62,26 +58,10 @@ export function createVirtualAddresses(deps: ToolDeps): VirtualAddresses {
     },
     async release(address) {
       held.delete(address);
-      const [present] = parse(await ip(['-j', 'address', 'show', 'to', address], `find the link of ${address}`));
+      const [present] = await ip(['-j', 'address', 'show', 'to', address], `find the link of ${address}`);
       if (!present?.ifname) return;
-      const args = ['address', 'del', `${address}/${address.includes(':') ? 128 : 32}`, 'dev', present.ifname];
+      const args = ['address', 'del', withPrefix(address), 'dev', present.ifname];
       await ip(args, `remove the address ${address}`, /Cannot assign requested address/);
     },
   };
-}
-
-/** An entry of `ip -j`: of an address, a link or a route. */
-interface Entry {
-  readonly ifname?: string;
-  readonly address?: string;
-  readonly dev?: string;
-  readonly gateway?: string;
-  /** 'local' for an address of this machine. Absent for an ordinary route. */
-  readonly type?: string;
-}
-
-function parse({ stdout }: CommandResult): readonly Entry[] {
-  const shown: unknown = JSON.parse(stdout.trim() === '' ? '[]' : stdout);
-  // Some versions of ip list links without a match as {}.
-  return Array.isArray(shown) ? shown.filter((entry) => Object.keys(entry).length > 0) : [];
 }

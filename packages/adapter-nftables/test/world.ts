@@ -63,7 +63,26 @@ export async function missingForWorld(): Promise<string | undefined> {
   return undefined;
 }
 
-async function ask(from: string, ...words: readonly (string | number)[]): Promise<readonly string[]> {
+/** Starts `probe.mjs serve`, and adds it to `servers`, which the caller ends. */
+export async function startServer(
+  servers: ChildProcess[],
+  netns: string,
+  name: string,
+  address: string,
+  port: number,
+): Promise<void> {
+  const [command = '', ...args] = inside(netns, process.execPath, probe, 'serve', name, address, String(port));
+  // The program ends when its standard input closes, also if this process is killed.
+  const server = spawn(command, args, { stdio: ['pipe', 'pipe', 'inherit'] });
+  servers.push(server);
+  await new Promise<void>((resolve, reject) => {
+    server.stdout?.once('data', () => resolve());
+    server.once('exit', (code) => reject(new Error(`the server ${name} ended with ${code}`)));
+  });
+}
+
+/** Runs `probe.mjs ask` in a namespace. */
+export async function ask(from: string, ...words: readonly (string | number)[]): Promise<readonly string[]> {
   return JSON.parse(await run(...inside(from, process.execPath, probe, 'ask', ...words.map(String))));
 }
 
@@ -90,16 +109,7 @@ export async function createWorld(): Promise<World> {
     remove,
     ask: (from, protocol, host, port, count = 1) => ask(from, protocol, host, port, count, 60_000),
     isSilent: async (from, host, port) => (await ask(from, 'tcp', host, port, 1, 1_000))[0] === 'silence',
-    async serve(netns, name, address, port) {
-      const [command = '', ...args] = inside(netns, process.execPath, probe, 'serve', name, address, String(port));
-      // The program ends when its standard input closes, also if this process is killed.
-      const server = spawn(command, args, { stdio: ['pipe', 'pipe', 'inherit'] });
-      servers.push(server);
-      await new Promise<void>((resolve, reject) => {
-        server.stdout?.once('data', () => resolve());
-        server.once('exit', (code) => reject(new Error(`the server ${name} ended with ${code}`)));
-      });
-    },
+    serve: (netns, name, address, port) => startServer(servers, netns, name, address, port),
   };
 }
 

@@ -1,4 +1,5 @@
 import { splitRanges } from '@trireme/base';
+import { podBridge } from '@trireme/ports';
 
 export interface CniConfigOptions {
   /** The name of the network. It must be unique for each node, because CNI uses it as the key for cached results. */
@@ -20,7 +21,7 @@ export function cniConfig(options: CniConfigOptions): string {
     plugins: [
       {
         type: 'bridge',
-        bridge: options.bridge ?? 'cni0',
+        bridge: options.bridge ?? podBridge,
         isDefaultGateway: true,
         hairpinMode: true,
         // The service proxy masquerades traffic, and CNI must not add other rules.

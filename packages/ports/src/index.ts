@@ -107,7 +107,18 @@ export {
   NodeFilesError,
   type NodeFilesErrorCode,
 } from './node-files.ts';
-export type { ConnectionTable, NodeRoute, PacketFilter, RouteTable, UdpFlow } from './node-network.ts';
+export {
+  type ConnectionTable,
+  type MachineLink,
+  type NodeRoute,
+  type PacketFilter,
+  podBridge,
+  type RouteTable,
+  type Tunnel,
+  type TunnelPeer,
+  type Tunnels,
+  type UdpFlow,
+} from './node-network.ts';
 export { createPace } from './pace.ts';
 export type { PeerAddress, PeerTransport } from './peer-transport.ts';
 export type { PodWatchdog } from './pod-watchdog.ts';

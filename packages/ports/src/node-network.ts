@@ -38,6 +38,8 @@ export interface NodeRoute {
   /** '10.244.1.0/24' */
   readonly cidr: string;
   readonly via: string;
+  /** The tunnel in which `via` is a gateway. Absent: `via` is in a network of this node. */
+  readonly device?: string | undefined;
 }
 
 /** The proxy's routes in the main table of a node. Routes of other programs are not listed or removed. */
@@ -47,4 +49,45 @@ export interface RouteTable {
   replace(route: NodeRoute): Promise<void>;
   /** Does nothing if the route does not exist. */
   remove(route: NodeRoute): Promise<void>;
+}
+
+/** The bridge that connects the pods of a node. */
+export const podBridge = 'cni0';
+
+/** The link over which a machine reaches other nodes. */
+export interface MachineLink {
+  /** The ranges that it reaches without a router. */
+  readonly networks: readonly string[];
+  readonly mtu: number;
+}
+
+/** A VXLAN device with fixed peers, all of one IP family. It neither learns addresses nor floods packets. */
+export interface Tunnel {
+  readonly device: string;
+  /** The VXLAN network identifier. */
+  readonly id: number;
+  /** The UDP port on all nodes. */
+  readonly port: number;
+  readonly mtu: number;
+  /** The address of this node, from which encapsulated packets leave. */
+  readonly outerAddress: string;
+  /** The source of the node's own packets within the tunnel. */
+  readonly innerAddress: string;
+  readonly mac: string;
+  readonly peers: readonly TunnelPeer[];
+}
+
+export interface TunnelPeer {
+  readonly outerAddress: string;
+  /** The address by which routes name this peer. */
+  readonly gateway: string;
+  readonly mac: string;
+}
+
+/** The tunnels of a node. */
+export interface Tunnels {
+  /** Creates or changes the device. Traffic to unchanged peers goes on, unless the device's own addresses change. */
+  replace(tunnel: Tunnel): Promise<void>;
+  /** Removes the device and its routes. Does nothing if it does not exist. */
+  remove(device: string): Promise<void>;
 }

@@ -4,20 +4,14 @@ import type { InformerFactory } from '@trireme/client';
 import type { ConnectionTable, Logger, PacketFilter, RouteTable, Time } from '@trireme/ports';
 import { endpointslices, nodes, services } from '@trireme/schema/resources';
 import type { Node } from '@trireme/schema/types/core/v1';
-import {
-  healthChecks,
-  nftFamily,
-  nodeRoutes,
-  type RuleSet,
-  type ServiceRulesOptions,
-  serviceRules,
-} from '@trireme/service-proxy';
+import { healthChecks, nftFamily, type RuleSet, type ServiceRulesOptions, serviceRules } from '@trireme/service-proxy';
 import { clusterAddresses } from './cluster-addresses.ts';
+import { createRouteHost } from './create-route-host.ts';
 import { createHealthService, type OpenHealthPort } from './health/health-service.ts';
 import { createProxyMetrics } from './proxy-metrics.ts';
-import { createRouteKeeper } from './route-keeper.ts';
 import { createRuleKeeper } from './rule-keeper.ts';
 import { createSyncLoop } from './sync-loop.ts';
+import type { TunnelPorts } from './tunnel-keeper.ts';
 
 export interface ProxyHostDeps {
   readonly informers: InformerFactory;
@@ -25,6 +19,8 @@ export interface ProxyHostDeps {
   readonly conntrack: ConnectionTable;
   /** Absent if something else routes between nodes. */
   readonly routes?: RouteTable | undefined;
+  /** Needed if nodes are in different networks. */
+  readonly tunnels?: TunnelPorts | undefined;
   /** Opens the ports on which load balancers check this proxy and Services. Default: there are none. */
   readonly openHealthPort?: OpenHealthPort | undefined;
   readonly time: Time;
@@ -70,7 +66,7 @@ export function createProxyHost(deps: ProxyHostDeps, options: ProxyHostOptions):
     const measured = metrics.of(family);
     return { family, measured, rules: createRuleKeeper({ ...deps, refused: measured.refused }) };
   });
-  const routes = deps.routes && createRouteKeeper(deps.routes, deps.logger);
+  const routes = deps.routes && createRouteHost({ ...deps, routes: deps.routes }, { ...options, resyncMs });
   const { openHealthPort: open } = deps;
   const node = (): Node | undefined => nodeInformer.lister.get(nodeName);
   const health = open && createHealthService({ ...deps, open, node, families }, options.nodeAddresses[0] ?? '0.0.0.0');
@@ -99,11 +95,6 @@ export function createProxyHost(deps: ProxyHostDeps, options: ProxyHostOptions):
       for (const { family, measured, rules } of tables) {
         await measured.sync(() => rules.keep(wantedRules(family), isResync));
       }
-      const all = nodeInformer.lister.list();
-      const wantedRoutes = families.flatMap((family) =>
-        nodeRoutes({ nodes: all, self: nodeName, family: nftFamily(family) }),
-      );
-      await routes?.keep(wantedRoutes, isResync);
       await health?.synced(healthChecks(serviceInformer.lister.list(), sliceInformer.lister.list(), nodeName));
     },
   );
@@ -129,7 +120,7 @@ export function createProxyHost(deps: ProxyHostDeps, options: ProxyHostOptions):
         nodeInformer.subscribe({
           added: request,
           deleted: request,
-          // Heartbeats update nodes all the time. Rules and routes depend on these fields only.
+          // Heartbeats update nodes all the time. Rules depend on these fields only.
           updated(node, old) {
             const same = rangesOf(old) === rangesOf(node) && addressesOf(old) === addressesOf(node);
             if (!same || zoneOf(old) !== zoneOf(node)) request();
@@ -137,11 +128,11 @@ export function createProxyHost(deps: ProxyHostDeps, options: ProxyHostOptions):
         }),
       );
       request();
-      await loop.whenDone();
+      await Promise.all([loop.whenDone(), routes?.start()]);
     },
     async stop() {
       for (const each of leave.splice(0)) each();
-      await loop.stop();
+      await Promise.all([loop.stop(), routes?.stop()]);
       await health?.stop();
     },
   };

@@ -1,7 +1,7 @@
 /**
  * Computes the kernel configuration of a node's network: rule sets that make Services work and enforce network policies, their
- * nftables scripts, the minimal script from one rule set to the next, the UDP connections to forget, and the routes to other
- * nodes. Pure: equal input gives equal text.
+ * nftables scripts, the minimal script from one rule set to the next, the UDP connections to forget, and the routes and tunnels
+ * to other nodes. Pure: equal input gives equal text.
  *
  * @example
  * import { changeNft, nodeRoutes, renderNft, serviceRules, staleConnections } from '@trireme/service-proxy';
@@ -13,6 +13,17 @@
  * for (const filter of staleConnections(before, after)) await conntrack.forget(filter);
  */
 export { announcedAddresses, announcedByAnnotation } from './announced-addresses.ts';
+export { countPaths, type PathCounts } from './between-nodes/count-paths.ts';
+export { type NodeLink, nodeLinkAnnotation, type RouteMode } from './between-nodes/node-link.ts';
+export {
+  type GuardedTunnel,
+  type NodeRoutesInput,
+  nodeRoutes,
+  nodeTunnel,
+  type Route,
+} from './between-nodes/node-routes.ts';
+export { podMtu, tunnelDevices } from './between-nodes/tunnel.ts';
+export { tunnelTable } from './between-nodes/tunnel-rules.ts';
 export { changeNft } from './change-nft.ts';
 export { type Place, type Targets, targetsOf } from './endpoints.ts';
 export { healthChecks, type ServiceHealthCheck } from './health-checks.ts';
@@ -21,8 +32,7 @@ export {
   networkPolicyRules,
   networkPolicyTable,
 } from './network-policy/network-policy-rules.ts';
-export { type NodeRoutesInput, nodeRoutes, type Route } from './node-routes.ts';
-export { renderNft } from './render-nft.ts';
+export { deleteNft, renderNft } from './render-nft.ts';
 export { renewNft } from './renew-nft.ts';
 export { type Family, type NftChain, type NftSet, nftFamily, type RuleSet, type UdpFrontend } from './rule-set.ts';
 export { type ServiceRulesInput, type ServiceRulesOptions, serviceRules } from './service-rules.ts';

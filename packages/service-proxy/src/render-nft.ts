@@ -2,9 +2,13 @@ import { isMap, type NftChain, type NftSet, type RuleSet } from './rule-set.ts';
 
 /** A script that replaces the table of this name in one transaction. */
 export function renderNft(ruleSet: RuleSet): string {
-  const { family, table } = ruleSet;
+  return `${deleteNft(ruleSet)}${tableBlock(ruleSet).join('\n')}\n`;
+}
+
+/** A script that deletes the table, if it exists. */
+export function deleteNft({ family, table }: Pick<RuleSet, 'family' | 'table'>): string {
   // 'delete' fails if the table does not exist, so it is added first.
-  return [`table ${family} ${table}`, `delete table ${family} ${table}`, ...tableBlock(ruleSet), ''].join('\n');
+  return `table ${family} ${table}\ndelete table ${family} ${table}\n`;
 }
 
 /** The lines that add the table. Sets and chains that exist already must have the same definition. */

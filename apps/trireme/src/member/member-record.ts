@@ -24,6 +24,10 @@ export function memberKubeconfig(dataDirectory: string): string {
   return join(dataDirectory, 'admin.kubeconfig');
 }
 
+export function memberProcessTable(dataDirectory: string): string {
+  return join(dataDirectory, 'run', 'server.json');
+}
+
 export function readMemberRecord(dataDirectory: string): MemberRecord | undefined {
   const file = join(dataDirectory, fileName);
   return existsSync(file) ? (JSON.parse(readFileSync(file, 'utf8')) as MemberRecord) : undefined;

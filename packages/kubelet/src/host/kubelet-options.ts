@@ -61,6 +61,7 @@ export interface KubeletOptions {
   /** The port of the HTTPS API, as the node's status shows it. Default 10250. */
   readonly port?: number | undefined;
   readonly labels?: Readonly<Record<string, string>> | undefined;
+  readonly annotations?: Readonly<Record<string, string>> | undefined;
   readonly taints?: readonly Taint[] | undefined;
   readonly podCidrs?: readonly string[] | undefined;
   /** The kubelet version in the node's status. Default v1.36.0. */
@@ -133,6 +134,7 @@ export function nodeSettings(options: KubeletOptions): NodeSettings {
     kubeletPort: options.port ?? 10_250,
     labels: options.labels ?? {},
     annotations: {
+      ...options.annotations,
       [volumesDirectoryAnnotation]: persistentVolumesDirectory({ rootDirectory: options.rootDirectory ?? defaultRoot }),
     },
     taints: options.taints ?? [],

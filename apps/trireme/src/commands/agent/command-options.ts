@@ -2,6 +2,7 @@ import type { TokenSource } from '../../join/read-token.ts';
 import type { Egress } from '../../network/egress.ts';
 import type { ContainerOptions } from '../options/container-options.ts';
 import type { EvictionOptions } from './eviction-options.ts';
+import type { NetworkOptions } from './network-options.ts';
 
 export interface ReservedResources {
   readonly cpuMillis: number;
@@ -9,7 +10,7 @@ export interface ReservedResources {
   readonly pids: number;
 }
 
-export interface AgentOptions extends EvictionOptions, ContainerOptions, TokenSource {
+export interface AgentOptions extends EvictionOptions, ContainerOptions, NetworkOptions, TokenSource {
   readonly dataDir: string;
   readonly logDir: string;
   readonly podManifestPath?: string;

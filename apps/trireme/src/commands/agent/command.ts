@@ -18,6 +18,7 @@ import {
 import { tokenFileOption, tokenOption } from '../options/token.ts';
 import type { AgentOptions } from './command-options.ts';
 import { withEviction } from './eviction-options.ts';
+import { withNetwork } from './network-options.ts';
 import { reservedResources } from './reserved-resources.ts';
 
 export function registerAgent(program: Command): void {
@@ -94,7 +95,7 @@ export function registerAgent(program: Command): void {
         .default(120_000, '2m')
         .argParser(timeout),
     );
-  withEviction(withContainers(command))
+  withEviction(withContainers(withNetwork(command)))
     .addHelpText('after', examples('agent --join 10.0.0.1:6443 --token-file token'))
     .action(async (options: AgentOptions) => {
       const { runAgent } = await import('./run-agent.ts');

@@ -29,6 +29,7 @@ import { holdName } from './hold-name.ts';
 import { identifyNode } from './identify-node.ts';
 import { checkKernelParameters } from './kernel-parameters.ts';
 import type { NodeIdentity } from './node-identity.ts';
+import { readNodeNetwork } from './node-network.ts';
 import { type NodeRuntime, requireContainerHost, startRealRuntime, startSimulatedRuntime } from './node-runtime.ts';
 import { podRangeOf } from './pod-range.ts';
 import { rootCgroupOf } from './process-watchdog.ts';
@@ -69,8 +70,9 @@ export async function runAgent(options: AgentOptions): Promise<void> {
   const egress = options.egress ?? identity.network.egress ?? 'on';
   const pulls = pullEnvironment(options.pullProxy, egress, [identity.network.podCidr, identity.network.serviceCidr]);
   const streamIdleTimeoutMs = options.streamingConnectionIdleTimeout;
+  const network = host && (await readNodeNetwork(logger, options, addresses, podCidr));
   const runtime = host
-    ? await startRealRuntime(world, supervisor, { paths, host, podCidr, streamIdleTimeoutMs }, pulls)
+    ? await startRealRuntime(world, supervisor, { paths, host, podCidr, mtu: network?.mtu, streamIdleTimeoutMs }, pulls)
     : startSimulatedRuntime(world, podCidr);
   if (host) keepProxy(supervisor, root, ['--node-ip', addresses.join(), '--pod-cidr', podCidr, '--egress', egress]);
   const port = options.kubeletPort;
@@ -80,6 +82,7 @@ export async function runAgent(options: AgentOptions): Promise<void> {
     addresses,
     port,
     podCidr,
+    annotations: network?.annotations,
     logDir: options.logDir,
     staticPodPath: options.podManifestPath,
     reserved: options.systemReserved,
@@ -124,6 +127,7 @@ interface KubeletPlace {
   /** 0: the system chooses one. */
   readonly port: number;
   readonly podCidr: string;
+  readonly annotations: Readonly<Record<string, string>> | undefined;
   readonly logDir: string;
   readonly staticPodPath: string | undefined;
   readonly reserved: ReservedResources | undefined;
@@ -157,6 +161,7 @@ async function startKubelet(
   const agent = createNodeAgent(ports, {
     nodeName,
     facts: { ...(await readMachineFacts(root)), maxPods, reserved, internalIps: addresses },
+    annotations: place.annotations,
     rootDirectory: join(root, 'kubelet'),
     logDirectory: join(place.logDir, 'pods'),
     staticPodPath: place.staticPodPath,

@@ -111,6 +111,8 @@ function agentSpec(
     spec.nodes.length > 1 ? ['--log-dir', join(home.directory, 'nodes', node.name, 'pod-logs')] : [],
     ['--node-name', node.name],
     ['--node-ip', node.address],
+    // These nodes share a bridge, so their pods need no room for a tunnel.
+    ['--node-routes', 'direct'],
     ['--kubelet-port', String(node.kubeletPort)],
     ['--join', `${spec.controlPlaneHost}:${spec.port}`, '--token-file', tokenFiles.agent],
     ['--runtime', spec.runtime],

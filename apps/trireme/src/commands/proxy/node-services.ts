@@ -1,9 +1,9 @@
 import { availableParallelism } from 'node:os';
-import { createConntrack, createNftables, createRoutes, tuneConntrack } from '@trireme/adapter-nftables';
+import { createConntrack, createNftables, createRoutes, createTunnels, tuneConntrack } from '@trireme/adapter-nftables';
 import { acceptForwarding } from '@trireme/adapter-node';
 import { ipFamilyOf, splitRanges } from '@trireme/base';
 import { createPolicyHost, createProxyHost, createSyncLoop } from '@trireme/proxy-host';
-import { networkPolicyTable, nftFamily } from '@trireme/service-proxy';
+import { networkPolicyTable, nftFamily, tunnelTable } from '@trireme/service-proxy';
 import type { NodeContext, NodePart } from './node-part.ts';
 import { openHealthPort } from './open-health-port.ts';
 
@@ -21,6 +21,7 @@ export function createNodeServices(context: NodeContext): NodePart {
       nft: createNftables({ logger }),
       conntrack: createConntrack({ logger }),
       routes: createRoutes({ logger }, { families: ranges.map((range) => nftFamily(ipFamilyOf(range))) }),
+      tunnels: { devices: createTunnels({ logger }), nft: createNftables({ logger }, { table: tunnelTable }) },
       openHealthPort,
     },
     {

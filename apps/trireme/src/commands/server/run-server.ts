@@ -10,7 +10,8 @@ import { followEncryptionFile } from '../../member/encryption-file.ts';
 import { explainFullDisk } from '../../member/full-disk.ts';
 import { keepKubeconfig } from '../../member/keep-kubeconfig.ts';
 import { keepVirtualAddress } from '../../member/keep-virtual-address.ts';
-import { memberKubeconfig } from '../../member/member-record.ts';
+import { memberKubeconfig, memberProcessTable } from '../../member/member-record.ts';
+import { publishMember } from '../../member/publish-member.ts';
 import { readAdmissionControl } from '../../member/read-admission-control.ts';
 import { followSharedSecrets } from '../../member/shared-secrets.ts';
 import { httpsUrl, parseAddress } from '../../network/addresses.ts';
@@ -54,6 +55,8 @@ export async function runServer(options: ServerOptions): Promise<void> {
       )
     : undefined;
   const { client, store } = member;
+  // Otherwise the name is published with the address of etcd's API.
+  if (!etcdListen) void publishMember(world, store, { name: identity.record.name, clientUrls: [] }, stopping.signal);
   const sharing = { ...world, kv: store.kv, held: identity.held, memberId: identity.record.id, store, client };
   void followSharedSecrets(sharing, stopping.signal);
   void driveRotation(sharing, stopping.signal);
@@ -131,7 +134,7 @@ async function startFromFolder(
 /** Runs scheduler and controllers in a process of their own, since nothing may block the event loop that carries Raft. */
 function keepControlLoops(world: World, options: ServerOptions, { record }: Identity, localUrl: string) {
   const { dataDir } = options;
-  const supervisor = createSupervisor(world, { tableFile: join(dataDir, 'run', 'server.json') });
+  const supervisor = createSupervisor(world, { tableFile: memberProcessTable(dataDir) });
   const self = thisProgram();
   const flags = ['--data-dir', dataDir, '--server', localUrl, '--identity', record.name, ...controlLoopFlags(options)];
   supervisor.keep({

@@ -1,17 +1,19 @@
+import type { PathCounts } from '@trireme/service-proxy';
 import type { Egress } from '../../network/egress.ts';
 
 /** What `status -o json` prints. Sizes are bytes, times milliseconds since the epoch. */
 export interface ClusterStatus {
   readonly name: string;
-  readonly runtime: 'containerd' | 'simulated';
+  /** Only for a cluster of `up`. */
+  readonly runtime?: 'containerd' | 'simulated';
   /** Whether pods, DNS and image pulls may reach beyond the cluster. */
   readonly egress?: Egress;
   /** The free space on the disk with the cluster's data, images and pods. */
   readonly freeDiskBytes?: number;
   /** The address of the API for clients. */
   readonly server: string;
-  /** Certificate files for etcd clients, which connect to the `etcd` addresses of the members. */
-  readonly etcdClient: { readonly ca: string; readonly cert: string; readonly key: string };
+  /** Certificate files for etcd clients, which connect to the `etcd` addresses of the members. Only for a cluster of `up`. */
+  readonly etcdClient?: { readonly ca: string; readonly cert: string; readonly key: string };
   readonly members: readonly MemberStatus[];
   readonly nodes: readonly NodeStatus[];
   readonly processes: readonly ProcessStatus[];
@@ -38,6 +40,8 @@ export interface NodeStatus {
   readonly address: string;
   readonly podCidr: string;
   readonly pods: number;
+  /** Absent for simulated nodes and for those of older versions. */
+  readonly routes?: PathCounts;
 }
 
 export interface ProcessStatus {

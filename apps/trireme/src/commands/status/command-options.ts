@@ -1,4 +1,5 @@
-export interface StatusOptions {
-  readonly name: string;
+import type { ClusterChoice } from '../../local-cluster/find-cluster.ts';
+
+export interface StatusOptions extends ClusterChoice {
   readonly output: 'text' | 'json';
 }

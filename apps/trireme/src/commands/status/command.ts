@@ -1,9 +1,9 @@
 import { type Command, Option } from 'commander';
-import { examples, withName } from '../options/index.ts';
+import { examples, withCluster } from '../options/index.ts';
 import type { StatusOptions } from './command-options.ts';
 
 export function registerStatus(program: Command): void {
-  withName(
+  withCluster(
     program
       .command('status')
       .description('print the state of members, nodes and processes')

@@ -1,6 +1,7 @@
 import { readdirSync } from 'node:fs';
 import { basename, join, relative } from 'node:path';
 import type { Home } from '../../local-cluster/home.ts';
+import { memberProcessTable } from '../../member/member-record.ts';
 import { isRunning, residentBytes } from '../../supervise/process-identity.ts';
 import { type ProcessState, type ProcessTable, readProcessTable } from '../../supervise/process-table.ts';
 import { firstLife } from '../../supervise/restart-delay.ts';
@@ -19,6 +20,13 @@ export function processStatuses(home: Home): ProcessStatus[] {
       ),
     ),
   ];
+}
+
+/** The processes of a member that was started by hand. */
+export function memberProcesses(dataDirectory: string): ProcessStatus[] {
+  const table = readProcessTable(memberProcessTable(dataDirectory));
+  if (!table) return [];
+  return [{ ...keeperStatus(table), name: 'server' }, ...table.processes.map((state) => statusOf(state.name, state))];
 }
 
 /** The process tables of servers and agents. */

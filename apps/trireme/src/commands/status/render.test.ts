@@ -28,3 +28,9 @@ it.each([
   };
   expect(renderStatus(status, 0).includes('NOT SUPERVISED')).toBe(loud);
 });
+
+it('counts the routes of a node by their path', () => {
+  const node = { name: 'n1', ready: true, address: '', podCidr: '', pods: 7, routes: { direct: 1, vxlan: 2, off: 0 } };
+  const status = { name: 'c', server: '', members: [], nodes: [node], processes: [] };
+  expect(renderStatus(status, 0)).toMatch(/^n1 +Ready +7 +1 direct, 2 vxlan$/m);
+});

@@ -1,6 +1,6 @@
 import { diskWarning } from '../../local-cluster/disk-space.ts';
 import { formatBytes, formatDuration, formatTable } from '../../terminal/tables.ts';
-import type { ClusterStatus, ProcessStatus } from './cluster-status.ts';
+import type { ClusterStatus, NodeStatus, ProcessStatus } from './cluster-status.ts';
 
 export function renderStatus(status: ClusterStatus, nowMs: number): string {
   const members = formatTable(
@@ -16,13 +16,14 @@ export function renderStatus(status: ClusterStatus, nowMs: number): string {
     ]),
   );
   const nodes = formatTable(
-    ['NODE', 'STATE', 'ADDRESS', 'POD-CIDR', 'PODS'],
+    ['NODE', 'STATE', 'ADDRESS', 'POD-CIDR', 'PODS', 'ROUTES'],
     status.nodes.map((node) => [
       node.name,
       node.ready ? 'Ready' : 'NotReady',
       node.address,
       node.podCidr,
       String(node.pods),
+      routesText(node),
     ]),
   );
   const processes = formatTable(
@@ -48,4 +49,10 @@ export function renderStatus(status: ClusterStatus, nowMs: number): string {
   const disk = diskWarning(status.freeDiskBytes);
   const warnings = `${disk && `\n${disk}\n`}${unkept}`;
   return `Cluster ${status.name} at ${status.server}\n${simulated || egress}\n${members}\n\n${nodes}\n\n${processes}\n${warnings}`;
+}
+
+/** '1 direct, 2 vxlan' */
+function routesText({ routes }: NodeStatus): string {
+  const used = Object.entries(routes ?? {}).filter(([, count]) => count > 0);
+  return used.map(([path, count]) => `${count} ${path}`).join(', ');
 }

@@ -5,7 +5,7 @@ import { renderStatus } from './render.ts';
 
 /** Exits with 1 if no member is ready, so that scripts can wait for the cluster. */
 export async function runStatus(options: StatusOptions): Promise<void> {
-  const status = await collectStatus(options.name);
+  const status = await collectStatus(options);
   process.stdout.write(
     options.output === 'json'
       ? `${JSON.stringify(status, null, 2)}\n`

@@ -1,6 +1,6 @@
 import type { Node } from '@trireme/schema/types/core/v1';
 import { expect, it } from 'vitest';
-import { nodeRoutes } from './index.ts';
+import { nodeRoutes } from '../index.ts';
 
 const node = (name: string, podCIDR: string | undefined, address: string | undefined, type = 'InternalIP'): Node => ({
   apiVersion: 'v1',
