@@ -1,6 +1,6 @@
 /**
  * Clients create many objects from one template, and most updates leave the spec as it is. So equal parts of objects are one value
- * in memory, and functions that read only such a part compute their result once for it. Results never depend on what is shared.
+ * in memory, and functions that read only such a part compute their result once for it. Sharing never changes a result.
  */
 
 /** The text of shared values in each of two generations, in characters. A pod's spec has a few thousand. */

@@ -37,7 +37,7 @@ export function compareValues(old: JsonValue | undefined, next: JsonValue | unde
   if (old === next) return same;
   if (!isShared(next)) return compareDifferent(old, next, shape);
   if (old === undefined) return compareWithAbsent(next, shape);
-  // Every new object is compared with one that has an empty spec.
+  // Every new object is compared with an object whose spec is empty.
   return isEmptyObject(old) ? compareWithEmpty(next, shape) : compareDifferent(old, next, shape);
 }
 

@@ -43,7 +43,7 @@ export interface FlowControlOptions {
    */
   readonly maxRequestsInFlight: number;
   readonly maxMutatingRequestsInFlight: number;
-  /** False: requests beyond the limits are refused at once, whoever sends them. */
+  /** False: requests beyond the limits are refused at once, for all clients alike. */
   readonly priorityAndFairness: boolean;
 }
 

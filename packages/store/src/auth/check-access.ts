@@ -70,7 +70,7 @@ function checkOp(state: AuthState, caller: StoreCaller, op: Op, leases: Pick<Lea
   }
   const range = op.type === 'put' ? { key: op.request.key } : op.request;
   checkRange(state, caller, range, 'write');
-  // Whoever revokes the lease deletes all its keys, so a user may not join a lease that it could not revoke.
+  // Revoking a lease deletes all its keys, so a user may not join a lease that it could not revoke.
   if (op.type === 'put' && op.request.lease) checkLease(state, caller, leases.get(op.request.lease), 'write');
   if (op.request.prevKv) checkRange(state, caller, range, 'read');
 }
