@@ -44,4 +44,5 @@ export { hostPort, type IpFamily, ipFamilyOf, rangeOfFamily, splitRanges } from 
 export { cloneJson, deepFreeze, equalJson, isJsonObject, type JsonObject, type JsonValue, setOwn } from './json.ts';
 export { remember } from './remember.ts';
 export { changeShared, isShared, rememberShared, shareValue } from './shared-values.ts';
+export { createSortedKeys, type SortedKeys, type TextRange } from './sorted-keys.ts';
 export { countSteps, withinSteps } from './steps.ts';

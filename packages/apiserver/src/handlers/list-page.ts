@@ -33,9 +33,7 @@ export async function readPage(core: PageDeps, kind: Kind, selection: Selection,
   if (at.type === 'newest') await core.feed.whenCurrent();
   if (at.type === 'at-least') await core.feed.whenAt(at.revision);
   if (at.type === 'any') await core.feed.whenReady();
-  const revision = core.feed.revision;
-  const all = core.feed.cache(storageRef(kind)).list(selection.prefix);
-  return await pageOf(kind, selection, request, all, revision);
+  return await fromCache(core, kind, selection, request, core.feed.revision, selection.prefix);
 }
 
 async function continued(core: PageDeps, kind: Kind, selection: Selection, request: PageRequest): Promise<Page> {
@@ -44,32 +42,38 @@ async function continued(core: PageDeps, kind: Kind, selection: Selection, reque
   if (!from.startsWith(selection.prefix)) {
     throw statusErrors.badRequest(`continue key is not valid: ${startKey}`);
   }
-  const cache = core.feed.cache(storageRef(kind));
-  if (revision > 0 && !(core.feed.revision >= revision && cache.changeRevision <= revision)) {
-    return await fromStore(core, kind, selection, request, revision, from);
-  }
-  // Tokens expire with their revision, although the cache still shows it: the resource has not changed since.
-  if (revision > 0)
-    await readRange(core, request, kind, { key: utf8(from), revision, keysOnly: true, serializable: true });
   // -1 requests the latest revision.
-  const at = revision > 0 ? revision : await core.feed.whenCurrent();
-  const rest = cache.list(selection.prefix, from);
-  return await pageOf(kind, selection, request, rest, at);
+  if (revision <= 0) {
+    await core.feed.whenCurrent();
+    return await fromCache(core, kind, selection, request, core.feed.revision, from);
+  }
+  const cache = core.feed.cache(storageRef(kind));
+  const isCached = (): boolean => core.feed.revision >= revision && cache.changeRevision <= revision;
+  // Tokens expire with their revision, although the cache still shows it: the resource has not changed since.
+  if (isCached())
+    await readRange(core, request, kind, { key: utf8(from), revision, keysOnly: true, serializable: true });
+  // The resource can change during that read.
+  return await (isCached() ? fromCache : fromStore)(core, kind, selection, request, revision, from);
 }
 
-async function pageOf(
+/** Reads from the cache, which must show `revision` at the time of the call. */
+async function fromCache(
+  core: PageDeps,
   kind: Kind,
   selection: Selection,
   { limit, pause }: PageRequest,
-  all: readonly StoredObject[],
   revision: number,
+  from: string,
 ): Promise<Page> {
+  const cache = core.feed.cache(storageRef(kind));
+  const all = cache.list(selection.prefix, from, selection.everything && limit > 0 ? limit + 1 : undefined);
+  const count = cache.count(selection.prefix, from);
   await selection.load(all);
   const items: StoredObject[] = [];
   for (let i = 0; i < all.length; i++) {
     const stored = all[i] as StoredObject;
     if (limit > 0 && items.length === limit) {
-      return { items, meta: moreMeta(kind, selection, revision, stored.key, all.length - i) };
+      return { items, meta: moreMeta(kind, selection, revision, stored.key, count - i) };
     }
     // The answer begins before the items are encoded, so this is the last moment for an error.
     stored.requireReadable();
@@ -108,6 +112,7 @@ async function fromStore(
       rangeEnd: end,
       revision,
       limit: limit > 0 ? limit + 1 : 1000,
+      withoutCount: limit === 0 || !selection.everything,
     });
     let left = page.count;
     const found = page.kvs.map((kv) => new StoredObject(fromUtf8(kv.key), kv.modRevision, kv.value));

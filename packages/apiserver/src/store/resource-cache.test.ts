@@ -52,6 +52,8 @@ describe('a resource cache', () => {
         }
         const later = [...model.keys()].filter((key) => key >= `${prefix}ab/x`).sort();
         expect(cache.list(prefix, `${prefix}ab/x`).map(({ key }) => key)).toEqual(later);
+        expect(cache.list(prefix, `${prefix}ab/x`, 2).map(({ key }) => key)).toEqual(later.slice(0, 2));
+        expect(cache.count(prefix, `${prefix}ab/x`)).toBe(later.length);
         expect(cache.sizeBytes).toBe(cache.list(prefix).reduce((sum, { raw }) => sum + raw.length, 0));
         const late: CacheEvent[] = [];
         try {

@@ -1,4 +1,5 @@
 import { statusErrors } from '@trireme/api-machinery';
+import { createSortedKeys } from '@trireme/base';
 import type { CacheEvent, CacheListener } from './cache-event.ts';
 import type { StoredObject } from './stored-object.ts';
 import { Subscriptions, type Topic } from './subscriptions.ts';
@@ -16,9 +17,9 @@ export interface ResourceCache {
    * The objects whose keys start with `prefix`, in key order, from the key `from` on, which has the same prefix. A copy, so the
    * cache may change while the caller reads it.
    */
-  list(prefix: string, from?: string): readonly StoredObject[];
-  /** The number of objects whose keys start with `prefix`, in logarithmic time. */
-  count(prefix: string): number;
+  list(prefix: string, from?: string, limit?: number): readonly StoredObject[];
+  /** The length of `list` without a limit. Visits no object. */
+  count(prefix: string, from?: string): number;
   /**
    * Calls `listener` for all events after `revision`, at once for past ones. Throws 410 if they are no longer
    * available. With a topic, events that it does not concern may be left out. Returns a function that ends the subscription.
@@ -35,15 +36,21 @@ export interface WritableResourceCache extends ResourceCache {
   reset(objects: readonly StoredObject[], revision: number): void;
 }
 
+/** The place of a key, whose text it has. An update replaces only the object. */
+interface Slot {
+  readonly text: string;
+  stored: StoredObject;
+}
+
 /** Above this size the history has fewer events, but at least `fewestEvents`, so that clients can resume their watches. */
 const historyLimitBytes = 32 * 1024 * 1024;
 const fewestEvents = 100;
 
 /** `historySize`: the number of past events that are kept for new subscriptions. */
 export function createResourceCache(prefix: string, historySize: number): WritableResourceCache {
-  let objects = new Map<string, StoredObject>();
-  /** The same objects in key order. */
-  let ordered: StoredObject[] = [];
+  let slots = new Map<string, Slot>();
+  /** The same slots in key order. */
+  let ordered = createSortedKeys<Slot>();
   let history: CacheEvent[] = [];
   let historyBytes = 0;
   let changeRevision = 0;
@@ -51,6 +58,12 @@ export function createResourceCache(prefix: string, historySize: number): Writab
   /** The history may lack events up to this revision, included. */
   let floor = 0;
   const subscriptions = new Subscriptions();
+
+  const add = (stored: StoredObject): void => {
+    const slot = { text: stored.key, stored };
+    slots.set(stored.key, slot);
+    ordered.insert(slot);
+  };
 
   /** Drops the history, and ends all subscriptions with a gap. */
   const startOver = (revision: number): void => {
@@ -82,7 +95,7 @@ export function createResourceCache(prefix: string, historySize: number): Writab
   return {
     prefix,
     get size() {
-      return objects.size;
+      return slots.size;
     },
     get sizeBytes() {
       return sizeBytes;
@@ -90,9 +103,13 @@ export function createResourceCache(prefix: string, historySize: number): Writab
     get changeRevision() {
       return changeRevision;
     },
-    get: (key) => objects.get(key),
-    list: (wanted, from = wanted) => ordered.slice(lowerBound(ordered, from), endOf(ordered, wanted)),
-    count: (wanted) => endOf(ordered, wanted) - lowerBound(ordered, wanted),
+    get: (key) => slots.get(key)?.stored,
+    list(wanted, from = wanted, limit = Number.POSITIVE_INFINITY) {
+      const found: StoredObject[] = [];
+      ordered.visit({ from, to: endOf(wanted) }, ({ stored }) => found.push(stored) < limit);
+      return found;
+    },
+    count: (wanted, from = wanted) => ordered.count(from, endOf(wanted)),
     subscribe(listener, revision, topic) {
       if (revision < floor) {
         throw statusErrors.resourceExpired(`too old resource version: ${revision} (${floor})`);
@@ -101,25 +118,25 @@ export function createResourceCache(prefix: string, historySize: number): Writab
       return subscriptions.add(listener, topic);
     },
     put(stored) {
-      const before = objects.get(stored.key);
-      const at = lowerBound(ordered, stored.key);
-      if (before) ordered[at] = stored;
-      else ordered.splice(at, 0, stored);
-      objects.set(stored.key, stored);
+      const slot = slots.get(stored.key);
+      const before = slot?.stored;
+      if (slot) slot.stored = stored;
+      else add(stored);
       sizeBytes += stored.raw.length - (before?.raw.length ?? 0);
       publish({ type: before ? 'MODIFIED' : 'ADDED', revision: stored.revision, stored, before });
     },
     remove(key, revision) {
-      const before = objects.get(key);
+      const before = slots.get(key)?.stored;
       if (!before) return;
-      objects.delete(key);
-      ordered.splice(lowerBound(ordered, key), 1);
+      slots.delete(key);
+      ordered.remove(key);
       sizeBytes -= before.raw.length;
       publish({ type: 'DELETED', revision, stored: before.at(revision), before });
     },
     reset(all, revision) {
-      objects = new Map(all.map((stored) => [stored.key, stored]));
-      ordered = [...objects.values()].sort(byKey);
+      slots = new Map();
+      ordered = createSortedKeys();
+      for (const stored of all) add(stored);
       sizeBytes = all.reduce((sum, { raw }) => sum + raw.length, 0);
       startOver(revision);
     },
@@ -140,24 +157,7 @@ function eventsAfter(history: readonly CacheEvent[], revision: number): readonly
   return history.slice(low);
 }
 
-/** Keys are ASCII, so code units have the order of bytes. */
-function byKey(a: StoredObject, b: StoredObject): number {
-  return a.key < b.key ? -1 : a.key > b.key ? 1 : 0;
-}
-
-/** The position of the first object with this key or a later one. */
-function lowerBound(ordered: readonly StoredObject[], key: string): number {
-  let low = 0;
-  let high = ordered.length;
-  while (low < high) {
-    const middle = (low + high) >> 1;
-    if ((ordered[middle] as StoredObject).key < key) low = middle + 1;
-    else high = middle;
-  }
-  return low;
-}
-
-/** The position after the last object whose key starts with `prefix`. No key contains the last code unit. */
-function endOf(ordered: readonly StoredObject[], prefix: string): number {
-  return lowerBound(ordered, `${prefix}\uffff`);
+/** A text after all keys that start with `prefix`. No key contains the last code unit. */
+function endOf(prefix: string): string {
+  return `${prefix}\uffff`;
 }

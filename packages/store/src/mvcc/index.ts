@@ -19,7 +19,6 @@ export type { Lease, Leases } from './leases.ts';
 export type { RangeRead, ReadBudget } from './range.ts';
 export { decodeRecord, encodeRecord, isWhole, readHead, type VersionFields } from './record.ts';
 export { RecordDamagedError, StateDamagedError } from './restore.ts';
-export { createSortedKeys, type SortedKeys } from './sorted-keys.ts';
 export { defaultCacheBytes, type KeySpaceMeta, type SpaceOptions, type StoredRecords } from './space.ts';
 export type { GoneVersion } from './sweep.ts';
 export { createWatchHub, type Watcher, type WatchHub } from './watch.ts';

@@ -1,4 +1,4 @@
-import type { Bytes } from '@trireme/base';
+import type { Bytes, TextRange } from '@trireme/base';
 import type { KeyRange } from '@trireme/ports';
 
 /**
@@ -12,11 +12,7 @@ export function keyText(key: Bytes): string {
   return text;
 }
 
-/** A range of key texts: [from, to), or without an end. */
-export interface TextRange {
-  readonly from: string;
-  readonly to: string | undefined;
-}
+export type { TextRange };
 
 export function textRange(range: KeyRange): TextRange {
   const from = keyText(range.key);

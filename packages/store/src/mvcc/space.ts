@@ -1,4 +1,4 @@
-import { type Bytes, emptyBytes } from '@trireme/base';
+import { type Bytes, createSortedKeys, emptyBytes, type SortedKeys } from '@trireme/base';
 import { type KeyValue, KvError, type KvEvent, type Revision } from '@trireme/ports';
 import { ChangeLog } from './change-log.ts';
 import { type DamagedValue, DamagedValueError } from './damaged-value.ts';
@@ -9,7 +9,6 @@ import { createLeases, type Leases } from './leases.ts';
 import { createMarks, type Marks } from './marks.ts';
 import { isWhole, readHead, recordHeadBytes, type VersionFields } from './record.ts';
 import { RecordCache } from './record-cache.ts';
-import { createSortedKeys, type SortedKeys } from './sorted-keys.ts';
 import { type VersionRow, VersionTable } from './version-table.ts';
 
 /** Access to the stored records of a key space. */

@@ -1,4 +1,8 @@
-import type { TextRange } from './key-text.ts';
+/** A range of key texts: [from, to), or without an end. */
+export interface TextRange {
+  readonly from: string;
+  readonly to: string | undefined;
+}
 
 const maxBlock = 512;
 
@@ -13,6 +17,8 @@ export interface SortedKeys<T extends { readonly text: string }> {
   /** The item must not exist yet. */
   insert(item: T): void;
   remove(text: string): void;
+  /** The number of items in a range. It adds up the sizes of blocks, and visits no item. */
+  count(from: string, to: string): number;
   /** Visits items in order until `visit` returns false. No items may be added or removed meanwhile. */
   visit(range: TextRange, visit: (item: T) => boolean | undefined): void;
 }
@@ -72,6 +78,12 @@ export function createSortedKeys<T extends { readonly text: string }>(): SortedK
       block.splice(place, 1);
       size -= 1;
       if (block.length === 0 && blocks.length > 1) blocks.splice(at, 1);
+    },
+    count(from, to) {
+      const [first, last] = [blockOf(from), blockOf(to)];
+      let count = placeIn(blocks[last] as T[], to) - placeIn(blocks[first] as T[], from);
+      for (let at = first; at < last; at++) count += (blocks[at] as T[]).length;
+      return count;
     },
     visit(range, visit) {
       let at = blockOf(range.from);

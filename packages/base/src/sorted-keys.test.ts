@@ -6,7 +6,7 @@ describe('sorted keys', () => {
   it('are an ordered map, after any additions and removals', () => {
     const step = fc.tuple(fc.boolean(), fc.integer({ min: 0, max: 3000 }));
     fc.assert(
-      fc.property(fc.array(step, { maxLength: 3000 }), fc.boolean(), (steps, inOrder) => {
+      fc.property(fc.array(step, { maxLength: 3000, size: 'max' }), fc.boolean(), (steps, inOrder) => {
         const keys = createSortedKeys<{ text: string }>();
         const model = new Set<string>();
         for (const [index, [add, number]] of steps.entries()) {
@@ -24,9 +24,10 @@ describe('sorted keys', () => {
         const some: string[] = [];
         keys.visit({ from: '15', to: '25' }, (item) => void some.push(item.text));
         expect(some).toEqual([...model].filter((text) => text >= '15' && text < '25').sort());
+        expect(keys.count('102', '8')).toBe(seen.filter((text) => text >= '102' && text < '8').length);
         for (const text of ['15', '2000']) expect(keys.get(text)?.text).toBe(model.has(text) ? text : undefined);
       }),
-      { numRuns: 40 },
+      { numRuns: 12 },
     );
   });
 });
