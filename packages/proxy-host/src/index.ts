@@ -41,6 +41,7 @@ export {
 export type { HealthAnswer } from './health/health-answers.ts';
 export type { OpenHealthPort } from './health/health-service.ts';
 export { createHttpHost, type HttpHost, type HttpHostDeps, type HttpHostOptions } from './http/create-http-host.ts';
+export type { DataPathProcess } from './http/data-path-keeper.ts';
 export { createHttpPortsPublisher, type HttpPortsOptions } from './http/publish-http-ports.ts';
 export {
   type ClusterDnsDeps,

@@ -17,7 +17,7 @@ export interface Supervisor {
   keep(spec: ProcessSpec): void;
   /** As `keep`, but calls `specNow` before each start, for processes whose command line depends on the state of the machine. */
   keepAs(name: string, specNow: () => ProcessSpec): void;
-  /** Ends a process and forgets it. */
+  /** Ends a process and forgets it, also one of the previous supervisor that was not adopted. */
   drop(name: string, graceMs?: number): Promise<void>;
   states(): readonly ProcessState[];
   /** Ends all processes at once: SIGTERM, then SIGKILL after `graceMs`. */
@@ -147,7 +147,7 @@ export function createSupervisor(deps: SupervisorDeps, options: SupervisorOption
       } else start(spec, fresh);
     },
     async drop(name, graceMs = 10_000) {
-      const state = kept.get(name)?.state;
+      const state = kept.get(name)?.state ?? before.find((each) => each.name === name);
       if (!state) return;
       kept.delete(name);
       if (isRunning(state)) await endProcess(deps.time, state.pid, state.startMark, graceMs);

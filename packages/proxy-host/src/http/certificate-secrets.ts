@@ -6,6 +6,8 @@ import type { Secret } from '@trireme/schema/types/core/v1';
 export interface CertificateSecrets {
   /** Undefined also until the Secret has been fetched. */
   get(name: string, namespace: string): Secret | undefined;
+  /** True if the server has answered for each Secret. */
+  areFetched(): boolean;
   /** Stops watching Secrets that were not asked for since the last call. */
   forgetUnused(): void;
   stop(): void;
@@ -24,9 +26,11 @@ export function createCertificateSecrets(informers: InformerFactory, changed: ()
         informer = informers.informer(secrets, { namespace, fieldSelector: `metadata.name=${name}` });
         watched.set(key, informer);
         informer.subscribe({ added: changed, updated: changed, deleted: changed });
+        void informer.whenSynced().then(changed);
       }
       return informer.lister.get(name, namespace);
     },
+    areFetched: () => [...watched.values()].every(({ synced }) => synced),
     forgetUnused() {
       for (const [key, informer] of watched) {
         if (used.has(key)) continue;

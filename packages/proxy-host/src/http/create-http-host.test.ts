@@ -1,13 +1,29 @@
 import { type HttpDataPath, type HttpRouting, ingressSource, triremeIngressClass } from '@trireme/http-routing';
 import { endpointslices, ingressclasses, ingresses, secrets } from '@trireme/schema/resources';
-import { expect, it } from 'vitest';
+import type { Ingress } from '@trireme/schema/types/networking/v1';
+import { describe, expect, it } from 'vitest';
 import { createWorld } from '../../test/world.ts';
 import { createHttpHost } from './create-http-host.ts';
 
+const metadata = { name: 'web', namespace: 'default' };
+const ingress: Ingress = {
+  apiVersion: 'networking.k8s.io/v1',
+  kind: 'Ingress',
+  metadata,
+  spec: {
+    ingressClassName: 'trireme',
+    defaultBackend: { service: { name: 'web', port: { number: 80 } } },
+    tls: [{ secretName: 'web' }],
+  },
+};
+const data = { 'tls.crt': btoa('certificate'), 'tls.key': btoa('key') };
+const secret = { apiVersion: 'v1', kind: 'Secret', metadata, data } as const;
+
 function createFakeDataPath() {
-  const state = { starts: 0, stops: 0, routings: [] as HttpRouting[], backends: [] as string[] };
-  const start = (): HttpDataPath => {
-    state.starts++;
+  const state = { starts: 0, isRunning: false, routings: [] as HttpRouting[], backends: [] as string[] };
+  const connect = (): HttpDataPath => {
+    if (!state.isRunning) state.starts++;
+    state.isRunning = true;
     return {
       async route(routing) {
         state.routings.push(routing);
@@ -21,21 +37,22 @@ function createFakeDataPath() {
           state.backends.push(`${key} ${endpoints.map(({ address, port }) => `${address}:${port}`)}`);
         }
       },
-      async stop() {
-        state.stops++;
-      },
+      stop: async () => undefined,
     };
   };
-  return { state, start };
+  const end = async (): Promise<void> => {
+    state.isRunning = false;
+  };
+  return { state, dataPathProcess: { connect, end } };
 }
 
 it('serves HTTP while there is an Ingress, and follows endpoints and certificates', async () => {
   const world = createWorld();
   const { api, time } = world;
   const published: (readonly number[])[] = [];
-  const { state, start } = createFakeDataPath();
+  const { state, dataPathProcess } = createFakeDataPath();
   const host = createHttpHost(
-    { ...world, client: api, startDataPath: start, publish: async (ports) => void published.push(ports) },
+    { ...world, client: api, dataPathProcess, publish: async (ports) => void published.push(ports) },
     { nodeName: 'n1', sources: [ingressSource] },
   );
   await api.resource(ingressclasses).create(triremeIngressClass);
@@ -46,20 +63,10 @@ it('serves HTTP while there is an Ingress, and follows endpoints and certificate
   await started;
   expect(state).toMatchObject({ starts: 0, routings: [] });
 
-  const metadata = { name: 'web', namespace: 'default' };
-  await api.resource(ingresses).create({
-    apiVersion: 'networking.k8s.io/v1',
-    kind: 'Ingress',
-    metadata,
-    spec: {
-      ingressClassName: 'trireme',
-      defaultBackend: { service: { name: 'web', port: { number: 80 } } },
-      tls: [{ secretName: 'web' }],
-    },
-  });
+  await api.resource(ingresses).create(ingress);
   await time.advance(1000);
   expect(state).toMatchObject({ starts: 1, backends: ['default/web:80 10.244.0.5:8080'] });
-  expect(published).toEqual([[80]]);
+  expect(published).toEqual([[], [80]]);
   expect(world.warnings).toEqual(['cannot serve HTTP on this node']);
 
   const [endpoint] = slice.endpoints ?? [];
@@ -68,8 +75,7 @@ it('serves HTTP while there is an Ingress, and follows endpoints and certificate
   expect(state.backends.at(-1)).toBe('default/web:80 10.244.0.6:8080');
   expect(state.routings).toHaveLength(1);
 
-  const data = { 'tls.crt': btoa('certificate'), 'tls.key': btoa('key') };
-  await api.resource(secrets).create({ apiVersion: 'v1', kind: 'Secret', metadata, data });
+  await api.resource(secrets).create(secret);
   await time.advance(1000);
   expect(state.routings.at(-1)?.listeners[1]?.certificates?.[0]?.pair).toEqual({
     certificate: 'certificate',
@@ -79,6 +85,37 @@ it('serves HTTP while there is an Ingress, and follows endpoints and certificate
   await api.resource(ingresses).delete(metadata);
   await time.advance(1000);
   expect(published.at(-1)).toEqual([]);
-  expect(state).toMatchObject({ starts: 1, stops: 1 });
+  expect(state).toMatchObject({ starts: 1, isRunning: false });
   await host.stop();
+});
+
+describe('after a restart', () => {
+  /** The data path of the previous proxy runs. The server does not serve the resources of the second source. */
+  async function restart(world = createWorld()) {
+    const { state, dataPathProcess } = createFakeDataPath();
+    state.isRunning = true;
+    const absent = { reads: [{ ...ingresses, group: 'absent.example' }], route: () => ({ listeners: [] }) };
+    const host = createHttpHost(
+      { ...world, client: world.api, dataPathProcess, publish: async () => undefined },
+      { nodeName: 'n1', sources: [ingressSource, absent] },
+    );
+    void host.start();
+    await world.time.advance(1000);
+    await host.stop();
+    return state;
+  }
+
+  it('sends no routing before it has the certificates, and leaves the data path running', async () => {
+    const world = createWorld();
+    await world.api.resource(ingressclasses).create(triremeIngressClass);
+    await world.api.resource(ingresses).create(ingress);
+    await world.api.resource(secrets).create(secret);
+    const { routings, ...state } = await restart(world);
+    expect(routings.map(({ listeners }) => listeners[1]?.certificates?.[0]?.pair?.key)).toEqual(['key']);
+    expect(state).toMatchObject({ starts: 0, isRunning: true });
+  });
+
+  it('ends the data path if the last Ingress was deleted meanwhile', async () => {
+    expect(await restart()).toMatchObject({ isRunning: false });
+  });
 });

@@ -1,33 +1,18 @@
-import { equalJson } from '@trireme/base';
 import { type ApiClient, createDiscovery, type InformerFactory } from '@trireme/client';
-import {
-  type HttpBackend,
-  type HttpDataPath,
-  type HttpRouting,
-  httpBackend,
-  mergeRoutings,
-  type RoutingSource,
-  type RoutingView,
-  type ServicePort,
-} from '@trireme/http-routing';
-import type { Logger, Time } from '@trireme/ports';
+import { httpBackend, mergeRoutings, type RoutingSource, type RoutingView } from '@trireme/http-routing';
+import type { Time, Timer } from '@trireme/ports';
 import type { ApiObject, ResourceRef } from '@trireme/schema';
 import { endpointslices, secrets, services } from '@trireme/schema/resources';
 import { createSyncLoop } from '../sync-loop.ts';
 import { createCertificateSecrets } from './certificate-secrets.ts';
-import { routedPorts } from './routed-ports.ts';
+import { createDataPathKeeper, type DataPathKeeperDeps } from './data-path-keeper.ts';
 import { followServiceSlices } from './service-slices.ts';
 import { whenServed } from './when-served.ts';
 
-export interface HttpHostDeps {
+export interface HttpHostDeps extends DataPathKeeperDeps {
   readonly client: ApiClient;
   readonly informers: InformerFactory;
   readonly time: Time;
-  readonly logger: Logger;
-  /** Called for the first listener. After the last one, the data path is stopped, so it costs nothing without an Ingress. */
-  readonly startDataPath: () => HttpDataPath;
-  /** Publishes the public ports that this node serves. */
-  readonly publish: (ports: readonly number[]) => Promise<void>;
 }
 
 export interface HttpHostOptions {
@@ -40,23 +25,27 @@ export interface HttpHostOptions {
 export interface HttpHost {
   /** Resolves when all sources take part. */
   start(): Promise<void>;
+  /** The data path goes on serving, so that no request fails while the proxy restarts. */
   stop(): Promise<void>;
 }
 
 const resyncMs = 300_000;
+/** The first routing waits at most this long for objects that the server does not send. */
+const firstReadMs = 30_000;
 
 export function createHttpHost(deps: HttpHostDeps, { nodeName, sources }: HttpHostOptions): HttpHost {
-  const { informers, logger } = deps;
+  const { informers, time } = deps;
   const serviceInformer = informers.informer(services);
   const sliceInformer = informers.informer(endpointslices);
   const discovery = createDiscovery(deps.client);
   const stopped = new AbortController();
   const active = new Set<RoutingSource>();
   const leave: (() => void)[] = [];
-  let dataPath: HttpDataPath | undefined;
-  let routing: HttpRouting = { listeners: [] };
-  let ports: ReadonlyMap<string, ServicePort> = new Map();
-  let sent = new Map<string, HttpBackend>();
+  /** Sources that are neither read yet nor known to be absent. */
+  const unread = new Set(sources);
+  /** A data path may be serving already. A routing of some objects would take hosts or certificates from it. */
+  let needsAllObjects = true;
+  let firstReadLimit: Timer | undefined;
   /** An object that decides about the routing has changed, or the last routing could not be applied. */
   let isRoutingDue = true;
 
@@ -75,55 +64,25 @@ export function createHttpHost(deps: HttpHostDeps, { nodeName, sources }: HttpHo
     list: (ref, namespace) => informers.informer(ref).lister.list(namespace),
   };
 
-  const sendBackends = (isChanged: (service: string) => boolean): void => {
-    const changed: (readonly [string, HttpBackend])[] = [];
-    for (const [key, { namespace, service, port }] of ports) {
-      const name = `${namespace}/${service}`;
-      if (!isChanged(name)) continue;
-      const backend = httpBackend(serviceInformer.lister.get(service, namespace), port, slices.of(name), { nodeName });
-      if (equalJson(sent.get(key), backend)) continue;
-      sent.set(key, backend);
-      changed.push([key, backend]);
-    }
-    if (changed.length > 0) dataPath?.setBackends(changed);
-  };
-
-  const apply = async (next: HttpRouting): Promise<void> => {
-    if (next.listeners.length === 0) {
-      await deps.publish([]);
-      await dataPath?.stop();
-      dataPath = undefined;
-      sent = new Map();
-      return;
-    }
-    dataPath ??= deps.startDataPath();
-    // New rules must find their endpoints.
-    sendBackends(() => true);
-    const states = await dataPath.route(next);
-    for (const { port, problem } of states) {
-      if (problem !== undefined) logger.log('warn', 'cannot serve HTTP on this node', { port, error: problem });
-    }
-    await deps.publish(states.filter(({ problem }) => problem === undefined).map(({ port }) => port));
-  };
+  const dataPath = createDataPathKeeper(deps, ({ namespace, service, port }) =>
+    httpBackend(serviceInformer.lister.get(service, namespace), port, slices.of(`${namespace}/${service}`), {
+      nodeName,
+    }),
+  );
 
   const loop = createSyncLoop(deps, { minPauseMs: 50, resyncMs, what: 'serve HTTP on this node' }, async (isResync) => {
     const changed = slices.takeChanged();
     if (!isRoutingDue && !isResync) {
-      sendBackends((service) => changed.has(service));
+      dataPath.keepBackends((service) => changed.has(service));
       return;
     }
     isRoutingDue = false;
     const next = mergeRoutings(sources.filter((source) => active.has(source)).map((source) => source.route(view)));
     certificates.forgetUnused();
-    const isSame = equalJson(next, routing);
-    ports = routedPorts(next);
-    if (isSame && !isResync) {
-      sendBackends(() => true);
-      return;
-    }
+    if (needsAllObjects && (unread.size > 0 || !certificates.areFetched())) return;
+    needsAllObjects = false;
     try {
-      await apply(next);
-      routing = next;
+      await dataPath.keepRouting(next, isResync);
     } catch (error) {
       isRoutingDue = true;
       throw error;
@@ -131,11 +90,19 @@ export function createHttpHost(deps: HttpHostDeps, { nodeName, sources }: HttpHo
   });
 
   const activate = async (source: RoutingSource): Promise<void> => {
-    if (!(await whenServed(source.reads, { discovery, time: deps.time }, stopped.signal))) return;
+    const markRead = (): void => {
+      if (unread.delete(source)) routingChanged();
+    };
+    if (!(await whenServed(source.reads, { discovery, time }, stopped.signal, markRead))) return;
     const own = source.reads.map((ref) => informers.informer(ref));
     await Promise.all([...own, serviceInformer, sliceInformer].map((informer) => informer.whenSynced()));
     if (stopped.signal.aborted) return;
     active.add(source);
+    markRead();
+    firstReadLimit ??= time.after(firstReadMs, () => {
+      needsAllObjects = false;
+      routingChanged();
+    });
     const handler = { added: routingChanged, updated: routingChanged, deleted: routingChanged };
     leave.push(...own.map((informer) => informer.subscribe(handler)));
     routingChanged();
@@ -150,9 +117,9 @@ export function createHttpHost(deps: HttpHostDeps, { nodeName, sources }: HttpHo
       stopped.abort();
       for (const each of leave.splice(0)) each();
       slices.stop();
-      await loop.stop();
+      firstReadLimit?.cancel();
+      await Promise.all([loop.stop(), dataPath.disconnect()]);
       certificates.stop();
-      await dataPath?.stop();
     },
   };
 }

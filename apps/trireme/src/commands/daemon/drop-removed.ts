@@ -1,4 +1,3 @@
-import { join } from 'node:path';
 import { removeFolder, removeNode } from '@trireme/adapter-node';
 import { messageOf } from '@trireme/base';
 import { type Logger, sleep, type Time } from '@trireme/ports';
@@ -9,6 +8,7 @@ import { readProcessTable } from '../../supervise/process-table.ts';
 import type { Supervisor } from '../../supervise/supervisor.ts';
 import { end } from '../down/end-processes.ts';
 import { removePodLogs } from '../down/remove-pod-logs.ts';
+import { processTablesIn } from '../status/process-statuses.ts';
 
 const everyMs = 1000;
 const graceMs = 10_000;
@@ -16,8 +16,6 @@ const graceMs = 10_000;
 interface Part {
   readonly process: string;
   readonly directory: string;
-  /** The table of the processes that the part itself keeps. */
-  readonly table: string;
   readonly nodeName?: string;
 }
 
@@ -37,7 +35,9 @@ export async function dropRemoved(
     for (const part of kept.filter(({ process }) => !wanted.some((each) => each.process === process))) {
       try {
         await supervisor.drop(part.process);
-        for (const each of readProcessTable(part.table)?.processes ?? []) await end(time, each, graceMs);
+        for (const table of processTablesIn(part.directory)) {
+          for (const each of readProcessTable(table)?.processes ?? []) await end(time, each, graceMs);
+        }
         if (part.nodeName !== undefined) {
           if (spec.runtime === 'containerd') await removeNode(pathsOfNode(home, spec.name, part.nodeName));
           removePodLogs(part.directory);
@@ -56,11 +56,11 @@ function partsOf(home: Home, { members, nodes }: ClusterSpec): readonly Part[] {
   return [
     ...members.map(({ ordinal }) => {
       const directory = home.memberDirectory(ordinal);
-      return { process: `server-${ordinal}`, directory, table: join(directory, 'run', 'server.json') };
+      return { process: `server-${ordinal}`, directory };
     }),
     ...nodes.flatMap(({ name, removed }, index) => {
       const directory = home.nodeDirectory(name);
-      const part = { process: `agent-${index + 1}`, directory, table: join(directory, 'run', 'agent.json') };
+      const part = { process: `agent-${index + 1}`, directory };
       return removed ? [] : [{ ...part, nodeName: name }];
     }),
   ];

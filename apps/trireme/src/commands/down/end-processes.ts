@@ -27,7 +27,7 @@ export async function endProcesses(time: Time, home: Home): Promise<void> {
   );
 }
 
-const keptCommands = ['server', 'agent', 'controllers', 'proxy'];
+const keptCommands = ['server', 'agent', 'controllers', 'proxy', 'http-proxy'];
 
 /** Processes of the cluster that no table lists. A member's table is lost with its folder. */
 async function unlistedProcesses(home: Home): Promise<readonly number[]> {

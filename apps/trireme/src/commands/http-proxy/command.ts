@@ -1,13 +1,17 @@
 import type { Command } from 'commander';
-import { httpProxyCommand } from './messages.ts';
+import type { HttpProxyOptions } from './command-options.ts';
 
-/** Internal: `proxy` runs it in a thread while the cluster has an Ingress. */
+/** Internal: `proxy` keeps this process running while the cluster has an Ingress or a Gateway. */
 export function registerHttpProxy(program: Command): void {
   program
-    .command(httpProxyCommand, { hidden: true })
-    .description('answer the HTTP requests to Ingresses on a node')
-    .action(async () => {
+    .command('http-proxy', { hidden: true })
+    .description('answer the HTTP requests to Ingresses and Gateways on a node')
+    .requiredOption('--directory <path>', "the node's folder")
+    .requiredOption('--node-ip <address>', 'the address to listen on')
+    .requiredOption('--socket <path>', 'the Unix socket for the connection of the proxy')
+    .requiredOption('--revision <text>', 'end when a proxy with another revision connects')
+    .action(async (options: HttpProxyOptions) => {
       const { runHttpProxy } = await import('./run-http-proxy.ts');
-      runHttpProxy();
+      await runHttpProxy(options);
     });
 }

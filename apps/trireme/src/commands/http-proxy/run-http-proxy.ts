@@ -1,23 +1,40 @@
-import { parentPort, workerData } from 'node:worker_threads';
+import { once } from 'node:events';
+import { mkdirSync, rmSync } from 'node:fs';
+import { createServer, type Socket } from 'node:net';
+import { dirname } from 'node:path';
 import { createHttpProxy } from '@trireme/adapter-http-proxy';
-import { CodedError } from '@trireme/base';
-import { createSystemWorld } from '../../world.ts';
-import type { HttpProxyAnswer, HttpProxyData, HttpProxyRequest } from './messages.ts';
+import { createDeferred, messageOf } from '@trireme/base';
+import { createSystemWorld, untilEndSignal } from '../../world.ts';
+import type { HttpProxyOptions } from './command-options.ts';
+import { type HttpProxyRequest, readMessages, writeMessage } from './messages.ts';
 
-/** Serves HTTP as the thread that started this one says. */
-export function runHttpProxy(): void {
-  const port = parentPort;
-  if (!port) throw new CodedError('no-parent', 'serve HTTP: `proxy` runs this command in a thread.');
-  const { host } = workerData as HttpProxyData;
-  const proxy = createHttpProxy(createSystemWorld(), { host });
-  port.on('message', async (request: HttpProxyRequest) => {
-    if (request.type === 'backends') proxy.setBackends(request.backends);
-    else if (request.type === 'route') {
-      const states = await proxy.route(request.routing);
-      port.postMessage({ id: request.id, states } satisfies HttpProxyAnswer);
-    } else {
-      await proxy.stop();
-      port.close();
+/** Serves HTTP by the last routing that a proxy sent, until a signal arrives or a proxy with another revision connects. */
+export async function runHttpProxy(options: HttpProxyOptions): Promise<void> {
+  const { logger } = createSystemWorld();
+  const dataPath = createHttpProxy({ logger }, { host: options.nodeIp });
+  const outdated = createDeferred<string>();
+  const follow = async (socket: Socket): Promise<void> => {
+    for await (const request of readMessages<HttpProxyRequest>(socket)) {
+      if (request.type === 'backends') dataPath.setBackends(request.backends);
+      else if (request.type === 'route') {
+        writeMessage(socket, { id: request.id, states: await dataPath.route(request.routing) });
+      } else if (request.revision !== options.revision) return outdated.resolve('the proxy has another revision');
     }
+  };
+  const server = createServer((socket) => {
+    follow(socket).catch((error: unknown) => {
+      logger.log('warn', 'lost the connection to the proxy; the HTTP routing stays', { error: messageOf(error) });
+    });
   });
+  // Only this user may connect: a client of the socket decides where requests go.
+  mkdirSync(dirname(options.socket), { recursive: true });
+  process.umask(0o077);
+  // A process that was killed leaves its socket behind.
+  rmSync(options.socket, { force: true });
+  await once(server.listen(options.socket), 'listening');
+  const reason = await Promise.race([untilEndSignal(), outdated.promise]);
+  logger.log('info', 'ending the HTTP data path', { reason });
+  server.close();
+  await dataPath.stop();
+  process.exit();
 }

@@ -7,6 +7,7 @@ export const logParts = [
   'agent',
   'kubelet',
   'proxy',
+  'http-proxy',
   'containerd',
 ] as const;
 

@@ -35,7 +35,7 @@ export async function printLogs(part: string, options: LogsOptions): Promise<voi
 function logFileOf(part: LogPart, options: LogsOptions): string {
   const spec = requireSpec(options.name);
   const home: Home = homeOf(options.name);
-  if (spec.runtime === 'simulated' && (part === 'proxy' || part === 'containerd'))
+  if (spec.runtime === 'simulated' && ['proxy', 'http-proxy', 'containerd'].includes(part))
     throw new CodedError(
       'no-log',
       `logs ${part}: the nodes of ${spec.name} are simulated and have no such process. See ./trireme logs kubelet --name ${spec.name}`,

@@ -1,18 +1,25 @@
+import { join } from 'node:path';
+import { nodePaths } from '@trireme/adapter-node';
 import { gatewayRouting } from '@trireme/gateway-api';
 import { ingressSource } from '@trireme/http-routing';
 import { createHttpHost, createHttpPortsPublisher } from '@trireme/proxy-host';
+import { thisProgram } from '../../installation/this-program.ts';
+import { createDataPathProcess } from './data-path-process.ts';
 import type { NodeContext, NodePart } from './node-part.ts';
-import { createWorkerDataPath } from './worker-data-path.ts';
 
-/** Serves the Ingresses and Gateways of the cluster on this node. `program`: the file that this process runs. */
-export function createNodeHttp(context: NodeContext, program: string): NodePart {
-  const { logger, identity, options } = context;
+/** Serves the Ingresses and Gateways of the cluster on this node. */
+export function createNodeHttp(context: NodeContext): NodePart {
+  const { identity, options } = context;
   const { nodeName } = identity;
   const [host = ''] = options.nodeIp;
+  const { directory } = options;
+  // The node's own folder can have a path that is too long for a socket.
+  const { state } = nodePaths({ cluster: identity.clusterName, node: nodeName, home: directory });
+  const socket = join(state, 'http-proxy.sock');
   return createHttpHost(
     {
       ...context,
-      startDataPath: () => createWorkerDataPath(program, { host }, logger),
+      dataPathProcess: createDataPathProcess(context, thisProgram(), { directory, nodeIp: host, socket }),
       publish: createHttpPortsPublisher(context, { nodeName, nodeAddress: host }),
     },
     { nodeName, sources: [ingressSource, gatewayRouting] },

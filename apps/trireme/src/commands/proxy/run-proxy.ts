@@ -2,7 +2,6 @@ import { createHttpsTransport } from '@trireme/adapter-http';
 import { CodedError } from '@trireme/base';
 import { createMetrics } from '@trireme/base/metrics';
 import { createApiClient, createInformerFactory } from '@trireme/client';
-import { thisProgram } from '../../installation/this-program.ts';
 import { metricsSocket, serveMetrics } from '../../metrics/metrics-socket.ts';
 import { createSystemWorld, untilEndSignal } from '../../world.ts';
 import { followIdentity } from '../agent/held-identity.ts';
@@ -12,7 +11,7 @@ import { createNodeDns } from './node-dns.ts';
 import { createNodeHttp } from './node-http.ts';
 import { createNodeServices } from './node-services.ts';
 
-/** Runs until a signal asks it to end. The rules stay, so connections of pods go on. */
+/** Runs until a signal asks it to end. The rules and the HTTP data path stay, so connections go on. */
 export async function runProxy(options: ProxyOptions): Promise<void> {
   const world = createSystemWorld();
   const { time, logger } = world;
@@ -31,16 +30,14 @@ export async function runProxy(options: ProxyOptions): Promise<void> {
   const metrics = createMetrics();
   const context = { ...world, client, informers, metrics, identity: identityNow(), options };
   const parts = [createNodeServices(context), createNodeDns(context), createNodeAddresses(context)];
-  const http = createNodeHttp(context, thisProgram().args.at(-1) ?? '');
+  const http = createNodeHttp(context);
   serveMetrics(metricsSocket(options.directory, 'proxy'), metrics, logger);
   // Not awaited: API servers of an older version do not let nodes read Ingresses.
   void http.start();
   await Promise.all(parts.map((part) => part.start()));
   await untilEndSignal();
   logger.log('info', 'ending; the rules stay');
-  // The DNS goes on while open HTTP requests end.
-  await http.stop();
-  await Promise.all(parts.map((part) => part.stop()));
+  await Promise.all([http, ...parts].map((part) => part.stop()));
   informers.stop();
   process.exit();
 }

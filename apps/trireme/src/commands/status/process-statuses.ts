@@ -29,11 +29,17 @@ export function memberProcesses(dataDirectory: string): ProcessStatus[] {
   return [{ ...keeperStatus(table), name: 'server' }, ...table.processes.map((state) => statusOf(state.name, state))];
 }
 
-/** The process tables of servers and agents. */
+/** The process tables of servers, agents and proxies. */
 export function nestedProcessTables(home: Home): readonly string[] {
   const parts = ['members', 'nodes'].flatMap((kind) => entriesOf(join(home.directory, kind)));
-  const files = parts.flatMap((part) => entriesOf(join(part, 'run')));
-  return files.filter((file) => file.endsWith('.json')).sort();
+  return parts.sort().flatMap(processTablesIn);
+}
+
+/** The process tables in the folder of a member or node. An agent's table comes before that of its proxy. */
+export function processTablesIn(directory: string): readonly string[] {
+  return entriesOf(join(directory, 'run'))
+    .filter((file) => file.endsWith('.json'))
+    .sort();
 }
 
 /** Full paths of the folder's entries; empty if there is no such folder. */

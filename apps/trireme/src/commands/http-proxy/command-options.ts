@@ -1,0 +1,9 @@
+export interface HttpProxyOptions {
+  /** The node's folder. `down` finds the processes of a cluster by it. */
+  readonly directory: string;
+  readonly nodeIp: string;
+  /** The path of the Unix socket at which the process takes its routing. */
+  readonly socket: string;
+  /** Identifies the program and the settings of the proxy that started the process. */
+  readonly revision: string;
+}
