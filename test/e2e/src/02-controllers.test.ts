@@ -1,6 +1,7 @@
 import type { Job } from '@trireme/schema/types/batch/v1';
 import type { Pod, Service } from '@trireme/schema/types/core/v1';
 import { describe, expect } from 'vitest';
+import { nodeAddresses } from './cluster-state.ts';
 import { claim, idle, workload } from './manifests.ts';
 import { kubectl } from './run.ts';
 import { it, type Space } from './space.ts';
@@ -18,7 +19,8 @@ describe.skipIf(process.env.E2E_SKIP).concurrent('controllers', () => {
     await space.kubectl('rollout status deployment/shop');
     await space.kubectl('rollout status deployment/shop-canary');
     const [port] = (await space.getJson<Service>('service shop')).spec.ports ?? [];
-    const requests = await startSteadyRequests(port?.nodePort ?? 0);
+    const [host] = (await nodeAddresses()).values();
+    const requests = startSteadyRequests({ host, port: port?.nodePort }, 10);
     try {
       await Promise.all([requests.seen('version 1'), requests.seen('version 2')]);
       await space.kubectl('set env deployment/shop VERSION=2');
@@ -28,8 +30,9 @@ describe.skipIf(process.env.E2E_SKIP).concurrent('controllers', () => {
       await space.kubectl('rollout status deployment/shop');
       await requests.seen('version 1');
     } finally {
-      expect(await requests.stop()).toEqual([]);
+      await requests.stop();
     }
+    expect(requests.failures).toEqual([]);
   });
 
   it('a daemon set follows the labels of nodes, and updates one node after the other', async ({

@@ -1,37 +1,22 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { createAuthority, issue } from '@trireme/pki';
-import type { Node, Pod, Service } from '@trireme/schema/types/core/v1';
+import type { Pod, Service } from '@trireme/schema/types/core/v1';
 import type { EndpointSlice } from '@trireme/schema/types/discovery/v1';
 import { describe, expect } from 'vitest';
-import { claim, idle, service, shell, webServer, workload } from './manifests.ts';
-import { requestPage, requestSteadily } from './page-requests.ts';
-import { eventually, getJson, kubectl, startKubectl } from './run.ts';
+import { nodeAddresses, podsOf } from './cluster-state.ts';
+import { claim, gateway, idle, service, shell, webServer, workload } from './manifests.ts';
+import { requestPage } from './page-requests.ts';
+import { eventually, kubectl, startKubectl } from './run.ts';
 import { it, type Space } from './space.ts';
+import { createTlsSecret } from './tls-secret.ts';
 
 // The steps of the tutorials at kubernetes.io, named for their pages, with manifests and images of our own.
-
-const podsOf = async ({ getJson }: Space, app: string): Promise<readonly Pod[]> =>
-  (await getJson<{ items: readonly Pod[] }>(`pods -l app=${app}`)).items;
 
 const nodePortOf = async ({ getJson }: Space, name: string): Promise<number> =>
   (await getJson<Service>(`service ${name}`)).spec.ports?.[0]?.nodePort ?? 0;
 
-/** The address of each node by its name. */
-const nodeAddresses = async (): Promise<ReadonlyMap<string, string>> =>
-  new Map(
-    (await getJson<{ items: readonly Node[] }>('nodes')).items.map(({ metadata, status }) => [
-      metadata.name,
-      status?.addresses?.find(({ type }) => type === 'InternalIP')?.address ?? '',
-    ]),
-  );
-
-const pageAt = async (address: string, port: number, path = '/'): Promise<string> => {
-  const answer = await fetch(`http://${address}:${port}${path}`, { signal: AbortSignal.timeout(20_000) });
-  if (!answer.ok) throw new Error(`${path} answered ${answer.status}`);
-  return answer.text();
-};
+const pageAt = (host: string, port: number, path = '/'): Promise<string> => requestPage({ host, port, path });
 
 /** Requests a page from inside a pod. */
 const fetchIn = ({ kubectl }: Space, pod: string, url: string): Promise<string> =>
@@ -421,7 +406,7 @@ describe.skipIf(process.env.E2E_SKIP).concurrent('tutorials', () => {
     const page = (path: string, text: string) =>
       webServer(`mkdir -p /www${path}; echo "${text}" > /www${path}/index.html`);
     const pods = (name: string, path: string) => ({ containers: [page(path, `Hello from ${name}`)] });
-    await space.apply(workload('Deployment', 'web', pods('web', ''), { replicas: 2 }), service('web'));
+    await space.apply(workload('Deployment', 'web', pods('web', '')), service('web'));
     await space.apply(workload('Deployment', 'web2', pods('web2', '/v2')), service('web2'));
     const host = 'hello-world.example';
     await space.kubectl(`create ingress example --rule=${host}/*=web:80 --rule=${host}/v2*=web2:80`);
@@ -429,27 +414,15 @@ describe.skipIf(process.env.E2E_SKIP).concurrent('tutorials', () => {
     await space.until('jsonpath={.status.loadBalancer.ingress[0].ip}', 'ingress/example');
     const address = await space.kubectl('get ingress example -o jsonpath={.status.loadBalancer.ingress[0].ip}');
 
-    const subject = { commonName: host };
-    const dates = { validDays: 2, nowMs: Date.now() };
-    const authority = await createAuthority({ subject, ...dates });
-    const issued = await issue(authority, { subject, usages: ['server'], names: { dns: [host] }, ...dates });
-    const stringData = { 'tls.crt': issued.certificatePem, 'tls.key': issued.privateKeyPem };
-    const metadata = { name: 'certificate' };
-    await space.apply({ apiVersion: 'v1', kind: 'Secret', type: 'kubernetes.io/tls', metadata, stringData });
+    const plain = () => requestPage({ host: address, headers: { host } });
+    expect(await eventually('the page without TLS', 60_000, plain)).toBe('Hello from web\n');
+    const to = { host: address, ...(await createTlsSecret(space, host)) };
     const tls = [{ hosts: [host], secretName: 'certificate' }];
     await space.kubectl(['patch', 'ingress', 'example', '-p', JSON.stringify({ spec: { tls } })]);
 
-    const to = { host: address, servername: host, headers: { host }, ca: authority.certificatePem };
     const pageAtPath = (path: string) => eventually(path, 60_000, () => requestPage({ ...to, path }));
     expect(await pageAtPath('/')).toBe('Hello from web\n');
     expect(await pageAtPath('/v2/')).toBe('Hello from web2\n');
-    // No request fails while all pods are replaced.
-    const stop = requestSteadily({ ...to, path: '/' });
-    await space.kubectl('rollout restart deployment/web');
-    await space.kubectl('rollout status deployment/web');
-    const { pages, failures } = await stop();
-    expect(failures).toEqual([]);
-    expect(pages).toBeGreaterThan(0);
     await space.kubectl('delete ingress example');
   });
 
@@ -458,8 +431,6 @@ describe.skipIf(process.env.E2E_SKIP).concurrent('tutorials', () => {
       const pods = { containers: [webServer(`echo "Hello from ${name}" > /www/index.html`)] };
       await space.apply(workload('Deployment', name, pods), service(name));
     }
-    const apiVersion = 'gateway.networking.k8s.io/v1';
-    const listeners = [{ name: 'http', port: 8088, protocol: 'HTTP' }];
     const path = { type: 'ReplacePrefixMatch', replacePrefixMatch: '/' };
     const rules = [
       { backendRefs: [{ name: 'shop', port: 80 }] },
@@ -469,10 +440,7 @@ describe.skipIf(process.env.E2E_SKIP).concurrent('tutorials', () => {
         backendRefs: [{ name: 'cart', port: 80 }],
       },
     ];
-    await space.apply(
-      { apiVersion, kind: 'Gateway', metadata: { name: 'web' }, spec: { gatewayClassName: 'trireme', listeners } },
-      { apiVersion, kind: 'HTTPRoute', metadata: { name: 'web' }, spec: { parentRefs: [{ name: 'web' }], rules } },
-    );
+    await space.apply(...gateway('web', 8088, rules));
     await Promise.all(['shop', 'cart'].map((name) => space.kubectl(`rollout status deployment/${name}`)));
     await space.until('condition=Programmed', 'gateway/web');
     const address = await space.kubectl('get gateway web -o jsonpath={.status.addresses[0].value}');

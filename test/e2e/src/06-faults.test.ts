@@ -1,27 +1,9 @@
 import type { Deployment } from '@trireme/schema/types/apps/v1';
 import type { Node, Pod } from '@trireme/schema/types/core/v1';
 import { beforeAll, describe, expect, it } from 'vitest';
-import { applyHello, clusterName, eventually, getJson, mustKubectl, trireme } from './run.ts';
+import { pidOf, status } from './cluster-state.ts';
+import { applyHello, eventually, getJson, mustKubectl } from './run.ts';
 import { startWriters } from './writers.ts';
-
-interface Status {
-  readonly members: readonly { readonly ordinal: number; readonly leader: boolean; readonly state: string }[];
-  readonly processes: readonly {
-    readonly name: string;
-    readonly pid?: number;
-    readonly state: string;
-    readonly restarts: number;
-  }[];
-}
-
-const status = async (): Promise<Status> =>
-  JSON.parse((await trireme(['status', '--name', clusterName, '-o', 'json'])).stdout) as Status;
-
-const pidOf = async (name: string): Promise<number> => {
-  const found = (await status()).processes.find((process) => process.name === name);
-  if (!found?.pid) throw new Error(`no process ${name} is running`);
-  return found.pid;
-};
 
 /** All pods of the deployment are ready, and so is the deployment. */
 const allReady = async (): Promise<true | undefined> => {

@@ -3,16 +3,9 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { freePorts, type Running, run } from '@trireme/programs';
 import { describe, expect, it, onTestFinished } from 'vitest';
+import { status } from './cluster-state.ts';
 import { applyHello, clusterName, eventually, getJson, kubectl, mustKubectl, startTrireme, trireme } from './run.ts';
 import { showLogs } from './show-logs.ts';
-
-interface Status {
-  readonly members: readonly { readonly state: string }[];
-  readonly processes: readonly { readonly name: string; readonly pid?: number; readonly state: string }[];
-}
-
-const statusOf = async (name: string): Promise<Status> =>
-  JSON.parse((await trireme(['status', '--name', name, '-o', 'json'])).stdout) as Status;
 
 const helloReady = async (): Promise<true | undefined> => {
   const { status } = await getJson<{ status: { readyReplicas?: number } }>('deployment', 'hello');
@@ -32,7 +25,7 @@ describe.skipIf(process.env.E2E_SKIP)('the life of a cluster', () => {
   it('after kill -9 of everything, up brings back the same cluster with its data', async () => {
     await applyHello();
     await mustKubectl(['create', 'configmap', 'kept', '--from-literal=word=still here']);
-    const pids = (await statusOf(clusterName)).processes.flatMap((process) => (process.pid ? [process.pid] : []));
+    const pids = (await status()).processes.flatMap((process) => (process.pid ? [process.pid] : []));
     expect(pids.length).toBeGreaterThanOrEqual(12);
     // The keeper first, since it would restart the others.
     for (const pid of pids) process.kill(pid, 'SIGKILL');
@@ -48,12 +41,12 @@ describe.skipIf(process.env.E2E_SKIP)('the life of a cluster', () => {
   }) => {
     onTestFailed(showLogs);
     const folder = join(dirname(process.env.E2E_KUBECONFIG ?? ''), 'members', '1');
-    const { processes } = await statusOf(clusterName);
+    const { processes } = await status();
     const pid = processes.find((process) => process.name === 'server-1')?.pid ?? 0;
     process.kill(pid, 'SIGKILL');
     rmSync(folder, { recursive: true });
     await eventually('all members are ready again', 60_000, async () => {
-      const { members } = await statusOf(clusterName);
+      const { members } = await status();
       return existsSync(folder) && members.every(({ state }) => state === 'ready') ? true : undefined;
     });
     expect((await getJson<{ data: object }>('configmap', 'kept')).data).toEqual({ word: 'still here' });
@@ -62,7 +55,7 @@ describe.skipIf(process.env.E2E_SKIP)('the life of a cluster', () => {
   it('down ends every process, and up brings the data back', async () => {
     const down = await trireme(['down', '--name', clusterName], { timeoutMs: 500_000 });
     expect(down.code, down.stderr).toBe(0);
-    expect((await statusOf(clusterName)).processes.filter((process) => process.state === 'running')).toEqual([]);
+    expect((await status()).processes.filter((process) => process.state === 'running')).toEqual([]);
     const namespaces = await run('ip', ['netns', 'list']);
     expect(namespaces.stdout).not.toContain(`trireme-${clusterName}-`);
     const up = await trireme(['up', '--name', clusterName, '--timeout', '8m'], { timeoutMs: 500_000 });

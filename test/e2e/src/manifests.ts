@@ -52,3 +52,13 @@ export function claim(name: string, spec: Fields = {}): Fields {
     spec: { accessModes: ['ReadWriteOnce'], resources, ...spec },
   };
 }
+
+/** A Gateway with one HTTP listener, and its HTTPRoute. */
+export function gateway(name: string, port: number, rules: readonly Fields[]): readonly Fields[] {
+  const common = { apiVersion: 'gateway.networking.k8s.io/v1', metadata: { name } };
+  const listeners = [{ name: 'http', port, protocol: 'HTTP' }];
+  return [
+    { ...common, kind: 'Gateway', spec: { gatewayClassName: 'trireme', listeners } },
+    { ...common, kind: 'HTTPRoute', spec: { parentRefs: [{ name }], rules } },
+  ];
+}

@@ -1,52 +1,50 @@
-import { getJson } from './run.ts';
+import type { RequestOptions } from 'node:https';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { messageOf } from '@trireme/base';
+import { requestPage } from './page-requests.ts';
+import { eventually } from './run.ts';
 
 export interface SteadyRequests {
-  /** Resolves when a page that begins after this call contains the text. */
-  seen(text: string): Promise<void>;
-  /** Ends the requests. Returns the errors of all that failed. */
-  stop(): Promise<readonly string[]>;
+  /** All answers so far. */
+  readonly pages: readonly string[];
+  /** The errors of all failed requests so far. No request is repeated. */
+  readonly failures: readonly string[];
+  /** Resolves when a request that begins after this call gets a page that contains the text. */
+  seen(text?: string): Promise<void>;
+  stop(): Promise<void>;
 }
 
 /** Ends the requests by themselves if a test forgets them. */
-const mostMs = 300_000;
-const pauseMs = 20;
+const mostMs = 600_000;
 
-/** Two clients that request a page again and again, each time over a new connection. */
-export async function startSteadyRequests(nodePort: number): Promise<SteadyRequests> {
-  const [node] = (
-    await getJson<{ items: readonly { status: { addresses: readonly { address: string }[] } }[] }>('nodes')
-  ).items;
-  const url = `http://${node?.status.addresses[0]?.address}:${nodePort}/`;
-  const watchers = new Map<(page: string) => void, number>();
+/** A client that requests a page again and again, with a pause after each answer. */
+export function startSteadyRequests(options: RequestOptions, pauseMs: number): SteadyRequests {
+  const pages: string[] = [];
   const failures: string[] = [];
   let endMs = performance.now() + mostMs;
-  const client = async (): Promise<void> => {
+  const repeat = async (): Promise<void> => {
     while (performance.now() < endMs) {
-      const startMs = performance.now();
-      try {
-        const page = await (await fetch(url, { signal: AbortSignal.timeout(60_000) })).text();
-        for (const [watch, sinceMs] of watchers) if (startMs >= sinceMs) watch(page);
-      } catch (error) {
-        failures.push(String((error as Error).cause ?? error));
-      }
-      await new Promise((resolve) => setTimeout(resolve, pauseMs));
+      await requestPage(options).then(
+        (page) => pages.push(page),
+        (error: unknown) => failures.push(messageOf(error)),
+      );
+      await sleep(pauseMs);
     }
   };
-  const clients = [client(), client()];
+  const running = repeat();
   return {
-    seen: (text) =>
-      new Promise((resolve) => {
-        const watch = (page: string): void => {
-          if (!page.includes(text)) return;
-          watchers.delete(watch);
-          resolve();
-        };
-        watchers.set(watch, performance.now());
-      }),
-    async stop() {
+    pages,
+    failures,
+    async seen(text = '') {
+      // The next page may belong to a request that has begun already.
+      const first = pages.length + 1;
+      await eventually(`a page with "${text}" from ${options.host}:${options.port}`, 60_000, async () =>
+        pages.slice(first).find((page) => page.includes(text)),
+      );
+    },
+    stop() {
       endMs = 0;
-      await Promise.all(clients);
-      return failures;
+      return running;
     },
   };
 }
