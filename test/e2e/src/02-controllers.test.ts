@@ -101,26 +101,6 @@ describe.skipIf(process.env.E2E_SKIP).concurrent('controllers', () => {
     await space.until('jsonpath={.status.unavailableReplicas}=1', 'deployment/patient');
   });
 
-  it('a drain keeps to the disruption budget', async ({ space, onTestFinished }) => {
-    onTestFinished(async () => void (await kubectl(['uncordon', 'node-1', 'node-2'])));
-    const apart = { topologyKey: 'kubernetes.io/hostname', labelSelector: { matchLabels: { app: 'quorum' } } };
-    const affinity = { podAntiAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [apart] } };
-    const spec = { replicas: 2, podManagementPolicy: 'Parallel' };
-    await space.apply(workload('StatefulSet', 'quorum', { affinity, containers: [idle] }, spec));
-    await space.kubectl('create poddisruptionbudget quorum --selector=app=quorum --min-available=1');
-    const bothReady = (): Promise<string> => space.until('jsonpath={.status.readyReplicas}=2', 'statefulset/quorum');
-    const drain = (node: string): string => `drain ${node} --pod-selector=app=quorum --ignore-daemonsets`;
-    await bothReady();
-    expect(await nodesOf(space, 'app=quorum')).toEqual(['node-1', 'node-2']);
-    expect(await space.kubectl(drain('node-1'))).toContain('node/node-1 drained');
-    await expect(space.kubectl(`${drain('node-2')} --timeout=1s`)).rejects.toThrow(
-      "Cannot evict pod as it would violate the pod's disruption budget.",
-    );
-    await space.kubectl('uncordon node-1');
-    await bothReady();
-    expect(await space.kubectl(drain('node-2'))).toContain('node/node-2 drained');
-  });
-
   it('a deleted namespace leaves nothing behind', async ({ space }) => {
     const writer = {
       containers: [{ ...idle, volumeMounts: [{ name: 'data', mountPath: '/data' }] }],

@@ -1,15 +1,17 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { run } from '@trireme/programs';
 import type { Pod, Service } from '@trireme/schema/types/core/v1';
 import type { EndpointSlice } from '@trireme/schema/types/discovery/v1';
 import { describe, expect } from 'vitest';
-import { nodeAddresses, podsOf } from './cluster-state.ts';
+import { networkNamespaceOf, nodeAddresses, podsOf } from './cluster-state.ts';
 import { claim, gateway, idle, service, shell, webServer, workload } from './manifests.ts';
 import { requestPage } from './page-requests.ts';
-import { eventually, kubectl, startKubectl } from './run.ts';
-import { it, type Space } from './space.ts';
+import { clusterName, eventually, kubectl, startKubectl, trireme } from './run.ts';
+import { inNamespace, it, type Space } from './space.ts';
 import { createTlsSecret } from './tls-secret.ts';
+import { tlsServerPod } from './tls-server.ts';
 
 // The steps of the tutorials at kubernetes.io, named for their pages, with manifests and images of our own.
 
@@ -22,16 +24,30 @@ const pageAt = (host: string, port: number, path = '/'): Promise<string> => requ
 const fetchIn = ({ kubectl }: Space, pod: string, url: string): Promise<string> =>
   kubectl(`exec ${pod} -- timeout 20 wget -q -O - ${url}`);
 
+const untilFails = (what: string, ask: () => Promise<unknown>): Promise<true> =>
+  eventually(what, 60_000, () =>
+    ask().then(
+      () => undefined,
+      () => true as const,
+    ),
+  );
+
 describe.skipIf(process.env.E2E_SKIP).concurrent('tutorials', () => {
-  it('learn Kubernetes basics', async ({ space }) => {
-    const app = webServer('echo "Hello from $(hostname)" > /www/index.html');
+  it('learn Kubernetes basics', async ({ space, onTestFinished }) => {
+    const app = webServer('echo "Hello from $(hostname)" | tee /www/index.html');
     await space.apply(workload('Deployment', 'bootcamp', { containers: [app] }));
     await space.kubectl('rollout status deployment/bootcamp');
     const [pod] = await podsOf(space, 'bootcamp');
     const name = pod?.metadata.name ?? '';
 
     const proxied = `/api/v1/namespaces/${space.namespace}/pods/${name}:8080/proxy/`;
-    expect(await space.kubectl(`get --raw ${proxied}`)).toBe(`Hello from ${name}\n`);
+    const proxy = startKubectl(['proxy', '--port=0']);
+    onTestFinished(async () => void (await proxy.stop()));
+    const proxyPort = Number((await proxy.printed(/127\.0\.0\.1:(\d+)/))[1]);
+    expect(JSON.parse(await pageAt('127.0.0.1', proxyPort, '/version'))).toMatchObject({ major: '1' });
+    expect(await pageAt('127.0.0.1', proxyPort, proxied)).toBe(`Hello from ${name}\n`);
+    expect(await space.kubectl('describe pods')).toContain(pod?.status?.podIP);
+    expect(await space.kubectl(`logs ${name}`)).toBe(`Hello from ${name}\n`);
     expect(await space.kubectl(`exec ${name} -- env`)).toContain(`HOSTNAME=${name}\n`);
 
     await space.kubectl('expose deployment/bootcamp --type=NodePort --port=8080');
@@ -42,12 +58,7 @@ describe.skipIf(process.env.E2E_SKIP).concurrent('tutorials', () => {
     await space.kubectl(`label pods ${name} version=v1`);
     expect(await space.kubectl('get pods -l version=v1 -o name')).toBe(`pod/${name}\n`);
     await space.kubectl('delete service -l app=bootcamp');
-    await eventually('the end of the node port', 60_000, () =>
-      page().then(
-        () => undefined,
-        () => true,
-      ),
-    );
+    await untilFails('the end of the node port', page);
     expect(await fetchIn(space, name, 'http://localhost:8080/')).toBe(`Hello from ${name}\n`);
 
     await space.kubectl('set image deployment/bootcamp c=busybox:latest');
@@ -89,24 +100,14 @@ describe.skipIf(process.env.E2E_SKIP).concurrent('tutorials', () => {
   });
 
   it('connecting applications with services', async ({ space }) => {
-    await space.kubectl('create secret generic tls --from-literal=tls.crt=public --from-literal=tls.key=private');
+    const tls = await createTlsSecret(space, 'my-web');
     await space.kubectl('create configmap pages --from-literal=index.html=Welcome');
-    const volumes = [
-      { name: 'tls', secret: { secretName: 'tls' } },
-      { name: 'pages', configMap: { name: 'pages' } },
-    ];
-    const volumeMounts = [
-      { name: 'tls', mountPath: '/etc/ssl/web' },
-      { name: 'pages', mountPath: '/pages' },
-    ];
-    const container = webServer('ln -s /pages/index.html /www/index.html', { volumeMounts });
-    await space.apply(workload('Deployment', 'my-web', { volumes, containers: [container] }, { replicas: 2 }));
+    await space.apply(workload('Deployment', 'my-web', tlsServerPod('certificate', 'pages'), { replicas: 2 }));
     await space.kubectl('rollout status deployment/my-web');
     const pods = await podsOf(space, 'my-web');
     const [here = '', there = ''] = pods.map(({ metadata }) => metadata.name);
     const other = pods.find(({ metadata }) => metadata.name === there)?.status?.podIP;
     expect(await fetchIn(space, here, `http://${other}:8080/`)).toBe('Welcome');
-    expect(await space.kubectl(`exec ${here} -- cat /etc/ssl/web/tls.key`)).toBe('private');
 
     await space.kubectl('expose deployment/my-web --port=80 --target-port=8080');
     expect(await space.kubectl(`exec ${here} -- env`)).not.toContain('MY_WEB_SERVICE_HOST');
@@ -120,6 +121,12 @@ describe.skipIf(process.env.E2E_SKIP).concurrent('tutorials', () => {
       clusterIP,
     );
     expect(await eventually('the service', 60_000, () => fetchIn(space, name, 'http://my-web/'))).toBe('Welcome');
+
+    await space.kubectl('expose deployment/my-web --name=secure --type=NodePort --port=443 --target-port=8443');
+    const port = await nodePortOf(space, 'secure');
+    for (const host of (await nodeAddresses()).values()) {
+      expect(await eventually('the page over TLS', 60_000, () => requestPage({ host, port, ...tls }))).toBe('Welcome');
+    }
   });
 
   it('using source IP', async ({ space }) => {
@@ -160,27 +167,37 @@ describe.skipIf(process.env.E2E_SKIP).concurrent('tutorials', () => {
     );
     const client = await clientAt(home);
     expect([...nodes.values()]).not.toContain(client);
+    // A node without an endpoint drops the packets.
+    await expect(requestPage({ host: away, port, signal: AbortSignal.timeout(1000) })).rejects.toThrow('aborted');
+    const onNode = ['netns', 'exec', networkNamespaceOf('node-1'), 'busybox', 'wget', '-Y', 'off', '-qO-'];
+    expect((await run('ip', [...onNode, 'http://127.0.0.1:10249/proxyMode'])).stdout).toBe('nftables');
   });
 
-  it('exposing an external IP address to access an application in a cluster', async ({ space }) => {
-    const app = webServer('hostname > /www/index.html');
-    await space.apply(workload('Deployment', 'hello-world', { containers: [app] }, { replicas: 2 }));
+  it('hello minikube, exposing an external IP address, and running multiple instances', async ({ space }) => {
+    const serve = 'trap exit TERM; hostname > /tmp/index.html; httpd -f -p 8080 -h /tmp & wait';
+    await space.kubectl(['create', 'deployment', 'hello-world', '--image=busybox:1.36', '--', 'sh', '-c', serve]);
+    await space.kubectl('rollout status deployment/hello-world');
+    expect(await space.kubectl('get deployments,pods')).toMatch(/hello-world +1\/1 [\s\S]* 1\/1 +Running/);
+    await eventually('an event', 60_000, async () => /Scheduled/.exec(await space.kubectl('get events'))?.[0]);
     await space.kubectl('expose deployment hello-world --type=LoadBalancer --name=my-service --port=8080');
     await space.until('jsonpath={.status.loadBalancer.ingress[0].ip}', 'service/my-service');
-    await space.kubectl('rollout status deployment/hello-world');
     const { status } = await space.getJson<Service>('service my-service');
     const addresses = (status?.loadBalancer?.ingress ?? []).map(({ ip = '' }) => ip);
     expect(addresses).toEqual([...(await nodeAddresses()).values()]);
-    const names = (await podsOf(space, 'hello-world')).map(({ metadata }) => `${metadata.name}\n`);
-    for (const address of addresses) {
-      const seen = new Set<string>();
-      await eventually(`both pods through ${address}`, 60_000, async () => {
-        seen.add(await pageAt(address, 8080));
-        return seen.size === names.length ? true : undefined;
-      });
-      expect([...seen].sort()).toEqual(names.sort());
+    for (const replicas of [5, 2]) {
+      await space.kubectl(`scale deployment hello-world --replicas=${replicas}`);
+      await space.until(`jsonpath={.status.readyReplicas}=${replicas}`, 'deployment/hello-world');
+      const pods = (await podsOf(space, 'hello-world')).filter(({ metadata }) => !metadata.deletionTimestamp);
+      for (const address of addresses) {
+        await eventually(`answers of exactly ${replicas} pods through ${address}`, 60_000, async () => {
+          const seen = new Set<string>();
+          for (let count = 0; count < 30; count++) seen.add((await pageAt(address, 8080)).trim());
+          expect(seen).toEqual(new Set(pods.map(({ metadata }) => metadata.name)));
+          return true;
+        });
+      }
     }
-    await space.kubectl('delete service my-service');
+    await space.kubectl('delete service/my-service deployment/hello-world');
   });
 
   it('explore termination behavior for pods and their endpoints', async ({ space }) => {
@@ -326,10 +343,9 @@ describe.skipIf(process.env.E2E_SKIP).concurrent('tutorials', () => {
   }) => {
     onTestFinished(async () => void (await kubectl(['delete', 'storageclass', 'fast'])));
     const seed = `web-0.web.${space.namespace}.svc.cluster.local`;
-    const container = webServer(
-      `until nslookup ${seed}; do sleep 0.2; done; [ -e /data/index.html ] || hostname > /data/index.html; ln -s /data/index.html /www`,
-      { volumeMounts: [{ name: 'data', mountPath: '/data' }] },
-    );
+    const container = webServer(`until nslookup ${seed}; do sleep 0.2; done; ln -s /data/index.html /www`, {
+      volumeMounts: [{ name: 'data', mountPath: '/data' }],
+    });
     const volumeClaimTemplates = [claim('data', { storageClassName: 'fast' })];
     await space.apply(
       {
@@ -344,28 +360,26 @@ describe.skipIf(process.env.E2E_SKIP).concurrent('tutorials', () => {
         'StatefulSet',
         'web',
         { containers: [container] },
-        { serviceName: 'web', replicas: 2, volumeClaimTemplates },
+        { serviceName: 'web', replicas: 3, volumeClaimTemplates },
       ),
     );
-    await space.until('jsonpath={.status.readyReplicas}=2', 'statefulset/web');
+    await space.until('jsonpath={.status.readyReplicas}=3', 'statefulset/web');
     const [first, second] = await podsOf(space, 'web');
     const readySince = (pod: Pod | undefined): string =>
       pod?.status?.conditions?.find(({ type }) => type === 'Ready')?.lastTransitionTime ?? '';
     expect((second?.metadata.creationTimestamp ?? '') >= readySince(first)).toBe(true);
 
-    await space.kubectl('delete pod -l app=web');
-    await space.until('jsonpath={.status.readyReplicas}=2', 'statefulset/web');
-    for (const name of ['web-0', 'web-1']) {
-      expect(await eventually('the page', 60_000, () => fetchIn(space, 'web-0', `http://${name}.web:8080/`))).toBe(
-        `${name}\n`,
-      );
-    }
-    await space.kubectl(['patch', 'statefulset', 'web', '-p', '{"spec":{"replicas":3}}']);
-    await space.until('jsonpath={.status.readyReplicas}=3', 'statefulset/web');
-    await space.kubectl('scale statefulset web --replicas=1');
-    await space.until('jsonpath={.status.replicas}=1', 'statefulset/web');
+    await space.kubectl(['exec', 'web-1', '--', 'sh', '-c', 'echo kept > /data/index.html']);
+    await space.kubectl('delete pod web-1');
+    expect(await eventually('the page', 60_000, () => fetchIn(space, 'web-0', 'http://web-1.web:8080/'))).toBe(
+      'kept\n',
+    );
+    await space.kubectl(['patch', 'statefulset', 'web', '-p', '{"spec":{"replicas":4}}']);
+    await space.until('jsonpath={.status.readyReplicas}=4', 'statefulset/web');
+    await space.kubectl('scale statefulset web --replicas=3');
+    await space.until('jsonpath={.status.replicas}=3', 'statefulset/web');
     await space.kubectl('delete statefulset web');
-    expect((await space.kubectl('get pvc -o name')).trim().split('\n')).toHaveLength(3);
+    expect((await space.kubectl('get pvc -o name')).trim().split('\n')).toHaveLength(4);
     await space.kubectl('delete pvc -l app=web');
   });
 
@@ -400,6 +414,67 @@ describe.skipIf(process.env.E2E_SKIP).concurrent('tutorials', () => {
     await space.until('jsonpath={.status.readyReplicas}=2', 'statefulset/web');
     expect((await podsOf(space, 'web'))[1]?.metadata.uid).toBe(orphan?.metadata.uid);
     await space.kubectl('delete statefulset web');
+  });
+
+  // On a cluster of its own, because it needs three nodes and cordons them.
+  it('running ZooKeeper', async ({ expect, onTestFinished }) => {
+    const command = (...args: readonly string[]) =>
+      trireme([...args, '--name', `${clusterName}-zk`], { timeoutMs: 500_000 });
+    onTestFinished(async () => void (await command('down', '--purge')));
+    await command('down', '--purge');
+    const up = await command('up', '--members', '1', '--nodes', '3', '--timeout', '8m');
+    expect(up.code, up.stderr).toBe(0);
+    const space = inNamespace('default', (await command('kubeconfig')).stdout.trim());
+    const apart = { topologyKey: 'kubernetes.io/hostname', labelSelector: { matchLabels: { app: 'zk' } } };
+    const pod = {
+      affinity: { podAntiAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [apart] } },
+      securityContext: { runAsUser: 1000, fsGroup: 1000 },
+      containers: [webServer('', { volumeMounts: [{ name: 'data', mountPath: '/www' }] })],
+    };
+    const set = {
+      serviceName: 'zk',
+      replicas: 3,
+      podManagementPolicy: 'Parallel',
+      volumeClaimTemplates: [claim('data')],
+    };
+    await space.apply(service('zk', { clusterIP: 'None' }), workload('StatefulSet', 'zk', pod, set));
+    await space.kubectl('create poddisruptionbudget zk --selector=app=zk --max-unavailable=1');
+    const allReady = () => space.until('jsonpath={.status.disruptionsAllowed}=1', 'poddisruptionbudget/zk');
+    await allReady();
+    const nodes = (await podsOf(space, 'zk')).map(({ spec }) => spec.nodeName);
+    expect(nodes.toSorted()).toEqual(['node-1', 'node-2', 'node-3']);
+    const write = 'echo world > /www/hello; stat -c %u:%g /www/hello';
+    expect(await space.kubectl(['exec', 'zk-0', '--', 'sh', '-c', write])).toBe('1000:1000\n');
+
+    const drain = (ordinal: number): string => `drain ${nodes[ordinal]} --ignore-daemonsets --force`;
+    expect(await space.kubectl(drain(0))).toContain('drained');
+    await eventually('a pod that waits', 60_000, () => space.until('condition=PodScheduled=false', 'pod/zk-0'));
+    const refusal = () => space.kubectl(`${drain(1)} --timeout=1s`).catch(String);
+    await expect.poll(refusal).toContain("would violate the pod's disruption budget");
+    await space.kubectl(`uncordon ${nodes[0]}`);
+    await allReady();
+    expect(await space.kubectl(drain(1))).toContain('drained');
+    const read = () => fetchIn(space, 'zk-2', 'http://zk-0.zk.default.svc.cluster.local:8080/hello');
+    expect(await eventually('the value', 60_000, read)).toBe('world\n');
+  });
+
+  it('HorizontalPodAutoscaler walkthrough', async ({ space }) => {
+    const resources = { requests: { cpu: '20m' }, limits: { cpu: '100m' } };
+    const busy = shell('(until [ -e /tmp/rest ]; do :; done; exec sleep 3600)', { resources });
+    await space.apply(workload('Deployment', 'busy', { containers: [busy] }));
+    await space.kubectl('autoscale deployment busy --min=1 --max=2');
+    // The default waits five minutes before it removes a pod.
+    const behavior = { scaleDown: { stabilizationWindowSeconds: 0 } };
+    await space.kubectl(['patch', 'hpa', 'busy', '-p', JSON.stringify({ spec: { behavior } })]);
+    const scaledTo = (count: number) =>
+      eventually(`${count} replicas`, 400_000, () =>
+        space.until(`jsonpath={.status.readyReplicas}=${count}`, 'deployment/busy'),
+      );
+    await scaledTo(2);
+    expect(await space.kubectl('top pod --containers --sort-by=cpu')).toMatch(/^busy-\S+ +c +[1-9]\d*m +/m);
+    for (const { metadata } of await podsOf(space, 'busy'))
+      await space.kubectl(`exec ${metadata.name} -- touch /tmp/rest`);
+    await scaledTo(1);
   });
 
   it('set up Ingress', async ({ space }) => {
@@ -487,13 +562,8 @@ describe.skipIf(process.env.E2E_SKIP).concurrent('tutorials', () => {
         ingress: [{ from: [{ podSelector: { matchLabels: { access: 'true' } } }] }],
       },
     });
-    await eventually('the end of access', 60_000, () =>
-      ask('stranger').then(
-        () => undefined,
-        () => true,
-      ),
-    );
-    expect(await ask('friend')).toBe('hello\n');
+    await untilFails('the end of access', () => ask('stranger'));
+    expect(await fetchIn(space, 'friend', 'http://web/')).toBe('hello\n');
     // A new pod is isolated before it starts, and its probes still reach it.
     await space.kubectl('rollout restart deployment/web');
     await space.kubectl('rollout status deployment/web');
@@ -502,18 +572,49 @@ describe.skipIf(process.env.E2E_SKIP).concurrent('tutorials', () => {
     expect(await eventually('access', 60_000, () => ask('stranger'))).toBe('hello\n');
   });
 
+  it('network policies between namespaces', async ({ space, onTestFinished }) => {
+    const other = inNamespace('visitors');
+    await other.kubectl('create namespace visitors');
+    onTestFinished(async () => void (await other.kubectl('delete namespace visitors --wait=false')));
+    const server = { nodeName: 'node-1', containers: [webServer('echo hello > /www/index.html')] };
+    await space.apply(workload('Deployment', 'web', server), service('web', { ipFamilyPolicy: 'PreferDualStack' }));
+    await other.apply(workload('Deployment', 'visitor', { nodeName: 'node-2', containers: [idle] }));
+    await Promise.all([
+      space.kubectl('rollout status deployment/web'),
+      other.kubectl('rollout status deployment/visitor'),
+    ]);
+    const { clusterIPs = [] } = (await space.getJson<Service>('service web')).spec;
+    const urls = clusterIPs.map((address) => `http://${address.includes(':') ? `[${address}]` : address}/`);
+    const answerAt = (url: string): Promise<string> =>
+      other.kubectl(['exec', 'deployment/visitor', '--', 'sh', '-c', `timeout 3 wget -q -O - '${url}'; echo $?`]);
+    const allAnswer = (text: string) =>
+      Promise.all(
+        urls.map((url) =>
+          eventually(`${text} at ${url}`, 60_000, async () => (await answerAt(url)) === text || undefined),
+        ),
+      );
+    const [page, timedOut] = ['hello\n0\n', '143\n'];
+    expect(await allAnswer(page)).not.toHaveLength(0);
+
+    const spec = { podSelector: {}, ingress: [{ from: [{ namespaceSelector: { matchLabels: { team: 'web' } } }] }] };
+    await space.apply({ apiVersion: 'networking.k8s.io/v1', kind: 'NetworkPolicy', metadata: { name: 'team' }, spec });
+    await allAnswer(timedOut);
+    await other.kubectl('label namespace visitors team=web');
+    await allAnswer(page);
+  });
+
   it('apply pod security standards at the namespace level', async ({ space: { namespace } }) => {
     const standard = 'pod-security.kubernetes.io';
     const labels = [`${standard}/enforce=baseline`, `${standard}/warn=restricted`];
     await kubectl(['label', 'namespace', namespace, ...labels]);
-    const run = (...more: readonly string[]) =>
+    const runPod = (...more: readonly string[]) =>
       kubectl(['--namespace', namespace, 'run', 'web', '--image=busybox:1.36', '--dry-run=server', ...more]);
-    const allowed = await run();
+    const allowed = await runPod();
     expect([allowed.code, allowed.stderr]).toEqual([
       0,
       expect.stringContaining('would violate PodSecurity "restricted:latest"'),
     ]);
-    const refused = await run('--privileged');
+    const refused = await runPod('--privileged');
     expect([refused.code, refused.stderr]).toEqual([
       1,
       expect.stringContaining('violates PodSecurity "baseline:latest": privileged'),

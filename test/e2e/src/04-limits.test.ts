@@ -1,9 +1,8 @@
 import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Deployment } from '@trireme/schema/types/apps/v1';
 import type { Pod } from '@trireme/schema/types/core/v1';
-import { beforeAll, describe, expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { clusterName, eventually, getJson, mustKubectl } from './run.ts';
 
 const image = 'busybox:1.36';
@@ -45,39 +44,7 @@ function cpuWeight(uid: string): number {
   throw new Error(`read the CPU weight of ${group}: neither version of control groups has one`);
 }
 
-/** Uses its whole CPU limit until /tmp/rest exists. The autoscaler shrinks it at once, not after five minutes. */
-const busyWorkload = `
-apiVersion: apps/v1
-kind: Deployment
-metadata: { name: busy }
-spec:
-  selector: { matchLabels: { app: busy } }
-  template:
-    metadata: { labels: { app: busy } }
-    spec:
-      terminationGracePeriodSeconds: 0
-      containers:
-        - name: c
-          image: ${image}
-          command: [sh, -c, 'while [ ! -e /tmp/rest ]; do :; done; exec sleep 3600']
-          resources: { requests: { cpu: 20m }, limits: { cpu: 100m } }
----
-apiVersion: autoscaling/v2
-kind: HorizontalPodAutoscaler
-metadata: { name: busy }
-spec:
-  scaleTargetRef: { apiVersion: apps/v1, kind: Deployment, name: busy }
-  maxReplicas: 2
-  metrics: [{ type: Resource, resource: { name: cpu, target: { type: Utilization, averageUtilization: 100 } } }]
-  behavior: { scaleDown: { stabilizationWindowSeconds: 0 } }
-`;
-
 describe.skipIf(process.env.E2E_SKIP)('limits and isolation of real pods', () => {
-  // The kubelet measures it while the other tests run.
-  beforeAll(async () => {
-    await mustKubectl(['apply', '-f', '-'], { input: busyWorkload });
-  });
-
   it('CPU is shared by what pods request, and containers are confined', async () => {
     const asking = (cpu: string) => ({ containers: [shell('exec sleep 3600', { resources: { requests: { cpu } } })] });
     await create('much', asking('800m'));
@@ -175,22 +142,5 @@ describe.skipIf(process.env.E2E_SKIP)('limits and isolation of real pods', () =>
     await create('unsafe', { securityContext: { sysctls }, containers: [shell('exec sleep 3600')] });
     await until('unsafe', 'jsonpath={.status.reason}=SysctlForbidden');
     await mustKubectl(['delete', 'pod', 'unsafe', '--now']);
-  });
-
-  it('an autoscaler follows the CPU usage of a workload up and down', async () => {
-    const scaledTo = (count: number): Promise<boolean> =>
-      eventually(`${count} replicas`, 120_000, async () => {
-        const { spec, status } = await getJson<Deployment>('deployment', 'busy');
-        return (spec.replicas === count && status?.readyReplicas === count) || undefined;
-      });
-    await scaledTo(2);
-    const usage = await mustKubectl(['top', 'pod', '--selector=app=busy', '--containers', '--sort-by=cpu']);
-    expect(usage).toMatch(/^busy-\S+ +c +[1-9]\d*m +/m);
-    const pods = await getJson<{ readonly items: readonly Pod[] }>('pod', '--selector=app=busy');
-    for (const { metadata } of pods.items) {
-      await mustKubectl(['exec', metadata.name ?? '', '--', 'touch', '/tmp/rest']);
-    }
-    await scaledTo(1);
-    await mustKubectl(['delete', 'deployment/busy', 'hpa/busy']);
   });
 });

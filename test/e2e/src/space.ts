@@ -15,10 +15,12 @@ export interface Space {
 /** A command that exceeds this time hangs, even on a busy machine. */
 const limitSeconds = 150;
 
-export function inNamespace(namespace: string): Space {
+/** `kubeconfig`: the file of another cluster than the shared one. */
+export function inNamespace(namespace: string, kubeconfig?: string): Space {
   const kubectl: Space['kubectl'] = (args, input) =>
     mustKubectl(['--namespace', namespace, ...(typeof args === 'string' ? args.split(' ') : args)], {
       timeoutMs: limitSeconds * 1000,
+      ...(kubeconfig !== undefined && { env: { KUBECONFIG: kubeconfig } }),
       ...(input !== undefined && { input }),
     });
   return {
