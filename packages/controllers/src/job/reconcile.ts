@@ -49,7 +49,11 @@ function reconcileJob(key: string, view: View, nowMs: number): Plan {
   const verdict = verdictOf(facts, nowMs);
   const changes = changesOf(facts, verdict, nowMs);
   const ending = verdict ?? completionOf(facts, changes);
-  const requeues = [changes.requeueAfterMs ?? Number.POSITIVE_INFINITY, deadlineMs(facts) - nowMs];
+  // A job with a verdict only waits for its pods. Its deadline may have passed, and would requeue it without a pause.
+  const requeues = [
+    changes.requeueAfterMs ?? Number.POSITIVE_INFINITY,
+    ...(verdict ? [] : [deadlineMs(facts) - nowMs]),
+  ];
   const requeueAfterMs = Math.max(Math.min(...requeues), 0);
   return {
     actions: [...changes.actions, ...statusActions(facts, changes, ending, nowMs)],
