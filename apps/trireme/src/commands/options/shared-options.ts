@@ -3,7 +3,7 @@ import { defaultClusterName } from '../../local-cluster/home.ts';
 import { defaultMemberDirectory } from '../../member/member-record.ts';
 import { clusterName } from './names.ts';
 import { duration } from './numbers.ts';
-import { folder } from './paths.ts';
+import { file, folder } from './paths.ts';
 import { nonEmpty } from './repeated.ts';
 
 /** `--name`, for every command that works on a cluster of this machine. */
@@ -22,6 +22,17 @@ export function withCluster(command: Command): Command {
     `the folder of a member that was started by hand (default: ${defaultMemberDirectory}, if \`up\` created no such cluster)`,
     folder,
   );
+}
+
+/** As `withCluster`, with `--kubeconfig` and `--context`, for commands that need only the API. */
+export function withAnyCluster(command: Command): Command {
+  return withCluster(command)
+    .addOption(
+      new Option('--kubeconfig <file>', 'use the cluster and the user of this kubeconfig')
+        .argParser(file)
+        .conflicts(['name', 'dataDir']),
+    )
+    .option('--context <name>', 'the context of the kubeconfig (default: its current one)', nonEmpty);
 }
 
 /** `--history-retention`, for every command that runs members of a store. `backups`: the backups that it concerns. */
