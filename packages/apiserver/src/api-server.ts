@@ -27,6 +27,7 @@ import type { ApiCatalogue } from './catalogue/api-catalogue.ts';
 import type { RuntimeConfig } from './catalogue/runtime-config.ts';
 import type { EncryptionControl } from './encryption/control-encryption.ts';
 import type { EncryptionOptions } from './encryption/encrypt-store.ts';
+import type { ExplainObject } from './explain-object.ts';
 import type { FlowControlOptions } from './flow-control/flow-control.ts';
 import type { NodeDialer, StartTls } from './node-dialer.ts';
 import type { CheckElsewhere } from './registry/check-object.ts';
@@ -106,6 +107,8 @@ export interface ApiServerOptions {
   readonly flowControl?: Partial<FlowControlOptions> | undefined;
   /** Checks objects in another thread if that takes long. Absent: every check runs on the event loop. */
   readonly checkElsewhere?: CheckElsewhere | undefined;
+  /** Absent: objects have no subresource `why`. */
+  readonly explain?: ExplainObject | undefined;
   /** Events kept per resource for watches that resume. Default 1024. */
   readonly historySize?: number | undefined;
 }

@@ -1,5 +1,5 @@
 import { messageOf } from '@trireme/base';
-import type { HttpResponse } from '@trireme/ports';
+import type { HttpHandler, HttpResponse } from '@trireme/ports';
 import { keepPolicyStatus } from './admission/policies/keep-policy-status.ts';
 import { aggregateServers } from './aggregation/aggregate-servers.ts';
 import { publishFrontProxy } from './aggregation/publish-front-proxy.ts';
@@ -38,6 +38,7 @@ import { flowControlOptions } from './flow-control/flow-control.ts';
 import { limitInFlight } from './flow-control/limit-in-flight.ts';
 import { allEndpoints } from './handlers/all-endpoints.ts';
 import { createEndpointTable } from './handlers/endpoint-table.ts';
+import { createWhyEndpoints } from './handlers/subresources/why.ts';
 import { createMetricsPath, metricsType } from './metrics/metrics-path.ts';
 import { observeServer } from './metrics/observe-server.ts';
 import { createPipeline } from './pipeline.ts';
@@ -67,7 +68,8 @@ export function createApiServer(deps: ApiServerDeps): ApiServer {
     ? new FairFlowControl({ ...core, metrics: core.metrics.all }, limits)
     : undefined;
   void fair?.run(signal);
-  const handler = createPipeline({
+  const whyOf = options.explain && createWhyEndpoints(core, options.explain, (request, peer) => handler(request, peer));
+  const handler: HttpHandler = createPipeline({
     authenticate: authenticatorOf(auth, core),
     authorizer: core.authorizer,
     auditor: options.audit ? createAuditor({ ...core, metrics: core.metrics.all }, options.audit) : silentAuditor,
@@ -76,7 +78,7 @@ export function createApiServer(deps: ApiServerDeps): ApiServer {
     whenCurrent: () => core.feed.whenCurrent(),
     discovery: createDiscoveryPaths(catalogue, groupVersions),
     paths: ownPaths(deps, core, state, groupVersions, fair),
-    endpointOf: endpoints.find,
+    endpointOf: (info) => endpoints.find(info) ?? whyOf?.(info),
     remoteAt: (path) => catalogue.remotes.find((remote) => `${path}/`.startsWith(`${remotePath(remote)}/`)),
     types,
     time,

@@ -9,6 +9,8 @@ export interface DiscoveredResource {
   readonly ref: ResourceRef<ApiObject>;
   /** 'list', 'watch', 'delete', ... */
   readonly verbs: readonly string[];
+  /** 'po' for pods. */
+  readonly shortNames?: readonly string[] | undefined;
 }
 
 /** Asks a server for the resources that it serves. They change when custom resources are added or removed. */
@@ -77,6 +79,7 @@ interface GroupList {
         readonly responseKind?: { readonly kind: string };
         readonly scope: 'Namespaced' | 'Cluster';
         readonly verbs: readonly string[];
+        readonly shortNames?: readonly string[];
       }[];
     }[];
   }[];
@@ -85,10 +88,10 @@ interface GroupList {
 function resourcesIn({ items = [] }: GroupList): readonly DiscoveredResource[] {
   return items.flatMap(({ metadata, versions = [] }) =>
     versions.flatMap(({ version, resources = [] }) =>
-      resources.map(({ resource, responseKind, scope, verbs }) => {
+      resources.map(({ resource, responseKind, scope, verbs, shortNames }) => {
         const kind = responseKind?.kind ?? '';
         const ref = { group: metadata?.name ?? '', version, resource, kind, namespaced: scope === 'Namespaced' };
-        return { ref, verbs };
+        return { ref, verbs, shortNames };
       }),
     ),
   );

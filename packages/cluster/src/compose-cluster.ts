@@ -14,6 +14,8 @@ import {
 } from '@trireme/ports';
 import type { ApiObject } from '@trireme/schema';
 import type { MemberOptions } from '@trireme/store';
+import type { Explanation } from '@trireme/why';
+import { askWhy, parseSubject } from '@trireme/why/host';
 import { type AddressPlan, checkSize } from './address-plan.ts';
 import { applyManifest } from './apply-manifest.ts';
 import { type ClusterMember, createClusterMember, memberName } from './cluster-member.ts';
@@ -79,6 +81,8 @@ export interface Cluster<R extends ContainerRuntime = ContainerRuntime> extends 
    * Rejects with a CodedError 'timeout' that names `what`.
    */
   readonly waitFor: WaitFor;
+  /** Explains the state of an object, as `trireme why` does: `cluster.why('deploy/web', 'shop')`. Default namespace 'default'. */
+  why(object: string, namespace?: string): Promise<Explanation>;
   /** Lets `ms` pass on the cluster's clock. */
   sleep(ms: number): Promise<void>;
   /** Makes virtual time pass until the work has settled. On a real clock it returns the work. */
@@ -170,6 +174,8 @@ function assembleCluster<R extends ContainerRuntime>(
     ...calls,
     apply: (manifest) => applyManifest(client, manifest),
     waitFor: createWaitFor(time, pass),
+    why: async (object, namespace = 'default') =>
+      await drive(askWhy({ transport, time }, { ...parseSubject(object), namespace })),
     sleep: pass,
     run: drive,
     stop,

@@ -27,12 +27,14 @@ import { registerUp } from './up/command.ts';
 import { registerUser } from './user/command.ts';
 import { registerVersion } from './version/command.ts';
 import { registerWatchdog } from './watchdog/command.ts';
+import { registerWhy } from './why/command.ts';
 
 /** All subcommands, in the order of the help text. */
 export const commands: readonly ((program: Command) => void)[] = [
   registerUp,
   registerDown,
   registerStatus,
+  registerWhy,
   registerLogs,
   registerCheck,
   registerKubectl,

@@ -67,7 +67,7 @@ export function parseRequestInfo(method: string, path: string, query: URLSearchP
   if (parts.length <= skipped) return plain;
   const group = isCore ? '' : (parts[1] as string);
   const version = parts[skipped - 1] as string;
-  const place = placeOf(parts.slice(skipped).map(decodePart));
+  const place = placeOf(parts.slice(skipped).map(decodePart), isCore);
   const verb = verbOf(method, place.name, place.isWatchPath, query);
   const info = { ...plain, isResource: true, group, version, verb, ...withoutWatch(place) };
   // Authorization ignores selectors for paths below /watch/ and for requests of a single object.
@@ -90,14 +90,16 @@ function withoutWatch(place: Place): Omit<Place, 'isWatchPath'> {
   return rest;
 }
 
-function placeOf(given: readonly string[]): Place {
+function placeOf(given: readonly string[], isCore: boolean): Place {
   const isWatchPath = given[0] === 'watch' && given.length > 1;
   let parts = isWatchPath ? given.slice(1) : given;
   let namespace = '';
   if (parts[0] === 'namespaces' && parts.length > 1) {
     namespace = parts[1] as string;
     // namespaces/<name> and namespaces/<name>/status refer to the namespace itself. Longer paths refer to its content.
-    if (parts.length > 2 && !subresourcesOfNamespaces.has(parts[2] as string)) parts = parts.slice(2);
+    // In other groups, 'why' can be the name of a custom resource.
+    const isOwn = subresourcesOfNamespaces.has(parts[2] ?? '') || (isCore && parts[2] === 'why');
+    if (parts.length > 2 && !isOwn) parts = parts.slice(2);
   }
   const [resource = '', name = '', subresource = '', ...rest] = parts;
   return { namespace, resource, name, subresource, rest: rest.join('/'), isWatchPath };

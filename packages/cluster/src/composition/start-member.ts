@@ -24,6 +24,7 @@ import { type ApiClient, createApiClient } from '@trireme/client';
 import type { CertificateIssuer, ConnectRemoteServer, Logger, Random, Time, VerifySignature } from '@trireme/ports';
 import { builtinTypes, type Describe } from '@trireme/schema';
 import { createMember, type Member, type MemberDeps, type MemberOptions, type MemberPeer } from '@trireme/store';
+import { askWhy } from '@trireme/why/host';
 import { peerOf, subjects } from './subjects.ts';
 
 /** What a member of the control plane takes from its surroundings. */
@@ -96,6 +97,9 @@ export interface RunningMember {
   stop(closeServers?: () => Promise<void>): Promise<void>;
 }
 
+/** Explanations run the scheduler's plugins on the event loop that carries Raft. */
+const maxSchedulingCost = 20_000;
+
 /** Starts a member. Resolves when the store accepts requests; `api.ready()` is true once the API does. */
 export async function startMember(ports: MemberPorts, settings: MemberSettings): Promise<RunningMember> {
   const { time, random, logger } = ports;
@@ -138,6 +142,7 @@ export async function startMember(ports: MemberPorts, settings: MemberSettings):
       describe: ports.describe,
       metrics: ports.metrics,
       audit: ports.audit,
+      explain: (reads, subject) => askWhy({ ...reads, time, maxSchedulingCost }, subject),
     },
   });
   return {

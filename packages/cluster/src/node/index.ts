@@ -22,6 +22,7 @@
 export type { AuditEvent } from '@trireme/apiserver';
 export { execTable, exitAfter, type ImageBehaviour, logLines, type SimulatedRuntime } from '@trireme/simulated-runtime';
 export { createVirtualTime, type PeerNetwork, type VirtualTime } from '@trireme/testkit';
+export { type Explanation, type Finding, firstCauses, formatExplanation } from '@trireme/why';
 export type { ClusterMember } from '../cluster-member.ts';
 export type { ClusterNode } from '../cluster-node.ts';
 export type { FetchHandler, ServedAddress } from '../code-servers.ts';

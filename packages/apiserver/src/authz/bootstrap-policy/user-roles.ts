@@ -37,6 +37,8 @@ const viewRules: readonly PolicyRule[] = [
   rule('policy', 'poddisruptionbudgets poddisruptionbudgets/status', read),
   rule('networking.k8s.io', 'ingresses ingresses/status networkpolicies', read),
   rule('resource.k8s.io', 'resourceclaims resourceclaims/status resourceclaimtemplates', read),
+  // An explanation is made of reads with the user's other permissions, so this reveals nothing.
+  rule(['', 'apps', 'autoscaling', 'batch', 'networking.k8s.io'], '*/why', ['get']),
 ];
 
 const editRules: readonly PolicyRule[] = [

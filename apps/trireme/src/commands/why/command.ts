@@ -1,0 +1,23 @@
+import { type Command, Option } from 'commander';
+import { examples, nonEmpty, withAnyCluster } from '../options/index.ts';
+import type { WhyOptions } from './command-options.ts';
+
+export function registerWhy(program: Command): void {
+  withAnyCluster(
+    program
+      .command('why')
+      .description('explain why an object is stuck, down to the first cause')
+      .argument('<object>', 'KIND/NAME or KIND, with the names of kinds that kubectl accepts')
+      .argument('[name]', 'the name, after KIND')
+      .option('-n, --namespace <name>', 'the namespace of the object (default: that of the context)', nonEmpty)
+      .option('-w, --watch', 'print the answer again when it changes, until the object is gone')
+      .addOption(new Option('-o, --output <format>', 'the output format').choices(['text', 'json']).default('text'))
+      .addHelpText(
+        'after',
+        examples('why pod/web', 'why deploy web -n shop --watch', 'why ns/old --kubeconfig ~/.kube/config -o json'),
+      ),
+  ).action(async (object: string, name: string | undefined, options: WhyOptions) => {
+    const { runWhy } = await import('./run-why.ts');
+    await runWhy(name === undefined ? object : `${object}/${name}`, options);
+  });
+}

@@ -1,0 +1,87 @@
+import { namespaces, pods } from '@trireme/schema/resources';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { createCluster, formatExplanation, type SimulatedCluster } from '../../src/node/index.ts';
+import { cases, images } from './cases.ts';
+import { applyIn, chainOf, object, pod, selector } from './objects.ts';
+
+describe('failures of workloads', () => {
+  const rows = Object.entries(cases).map(([title, row]) => ({ ...row, namespace: title.replaceAll(' ', '-') }));
+  let cluster: SimulatedCluster;
+
+  beforeAll(async () => {
+    cluster = await createCluster({ time: 'virtual', nodes: 2, images });
+    const taints = [{ key: 'gpu', value: 'true', effect: 'NoSchedule' }];
+    const spaces = rows.map(({ namespace }) => object('v1', 'Namespace', {}, { name: namespace }));
+    await applyIn(cluster, '', [object('v1', 'Node', { spec: { taints } }, { name: 'node-2' }), ...spaces]);
+    await cluster.sleep(2000);
+    for (const { namespace, objects } of rows) await applyIn(cluster, namespace, objects);
+    await cluster.sleep(20_000);
+    for (const { namespace, later = [], deleted } of rows) {
+      await applyIn(cluster, namespace, later);
+      if (deleted)
+        await cluster.client.resource(deleted).delete({ namespace, name: 'web' }, { propagationPolicy: 'Foreground' });
+    }
+    await cluster.sleep(80_000);
+  });
+  afterAll(() => cluster.stop());
+
+  it.each(rows)('$namespace', async ({ namespace, objects, later = objects, chain, says, state = 'failing' }) => {
+    const explanation = await cluster.why(`${later.at(-1)?.kind}/web`, namespace);
+    const text = formatExplanation(explanation);
+    if (process.env.TRIREME_VERBOSE) console.log(text);
+    expect(chainOf(explanation), text).toBe(chain);
+    expect(text).toContain(says);
+    expect(explanation).toMatchObject({ state, unread: [] });
+    if (state !== 'ok') expect(text).toContain('\nNext: ');
+    expect(text.split('\n').length).toBeLessThan(24);
+  });
+});
+
+it('follows a node from a blocked drain to its loss, and a namespace that waits for it', async () => {
+  await using cluster = await createCluster({ time: 'virtual' });
+  const chain = async (subject: string): Promise<string> => chainOf(await cluster.why(subject, 'shop'));
+  const settle = async (...objects: Parameters<typeof applyIn>[2]): Promise<void> => {
+    await applyIn(cluster, 'shop', objects);
+    await cluster.sleep(5000);
+  };
+  await settle(object('v1', 'Namespace', {}, { name: 'shop' }));
+  await settle(pod(), object('policy/v1', 'PodDisruptionBudget', { spec: { selector, minAvailable: 1 } }));
+  expect(await chain('no/node-1')).toBe('Ready');
+
+  await settle(object('v1', 'Node', { spec: { unschedulable: true } }, { name: 'node-1' }));
+  await settle(pod({}, {}, { name: 'late' }), object('v1', 'Secret', {}, { finalizers: ['example.com/vault'] }));
+  expect(await chain('no/node-1')).toBe('DrainBlocked > BudgetExhausted');
+  expect(await chain('po/late')).toBe('Unschedulable > Cordoned');
+
+  await cluster.nodes[0]?.stop();
+  await cluster.sleep(70_000);
+  expect(await chain('pods/web')).toBe('NodeLost > NodeUnreachable');
+
+  await cluster.client.resource(namespaces).delete({ name: 'shop' });
+  await cluster.sleep(10_000);
+  expect(await chain('ns/shop')).toBe('ContentRemains > StopUnconfirmed > NodeUnreachable');
+
+  await cluster.client.resource(pods).delete({ namespace: 'shop', name: 'web' }, { gracePeriodSeconds: 0 });
+  await cluster.sleep(10_000);
+  expect(await chain('ns/shop')).toBe('ContentRemains > Finalizer');
+});
+
+it('scores nodes as the scheduler did', async () => {
+  await using cluster = await createCluster({ time: 'virtual', nodes: 3 });
+  const large = { resources: { requests: { cpu: '4', memory: '16Gi' } } };
+  await applyIn(
+    cluster,
+    'default',
+    ['node-1', 'node-3'].map((name) => pod(large, { nodeName: name }, { name })),
+  );
+  await applyIn(cluster, 'default', [pod({ resources: { requests: { cpu: '2', memory: '8Gi' } } })]);
+  await cluster.sleep(5000);
+  expect(await cluster.why('pod/web')).toMatchObject({
+    message: 'is ready on node-2',
+    nodes: [
+      { node: 'node-2', scores: { NodeResourcesFit: 75 } },
+      { node: 'node-1', scores: { NodeResourcesFit: 25 } },
+      { node: 'node-3', scores: { NodeResourcesFit: 25 } },
+    ],
+  });
+});

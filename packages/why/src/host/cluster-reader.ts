@@ -1,0 +1,86 @@
+import { CodedError, createDeferred, emptyBytes, fromUtf8 } from '@trireme/base';
+import {
+  createApiClient,
+  createDiscovery,
+  type DiscoveredResource,
+  errorOfResponse,
+  objectPath,
+  type Target,
+} from '@trireme/client';
+import { type CancelSignal, type HttpTransport, readBody, type Time } from '@trireme/ports';
+import { type ApiObject, apiVersionOf, type ResourceRef } from '@trireme/schema';
+import { pods, secrets } from '@trireme/schema/resources';
+import type { LogRead, Selection } from '../reads.ts';
+
+/** Reads with a time limit. Of Secrets it requests only the metadata. */
+export interface ClusterReader {
+  get(ref: ResourceRef<ApiObject>, target: Target): Promise<ApiObject>;
+  list(ref: ResourceRef<ApiObject>, selection: Selection): Promise<readonly ApiObject[]>;
+  log(read: LogRead): Promise<string>;
+  resources(): Promise<readonly DiscoveredResource[]>;
+}
+
+const readTimeoutMs = 30_000;
+/** Logs come from a node, which may be the very thing that is broken. */
+const logTimeoutMs = 5000;
+const logLines = 5;
+const logBytes = 16 * 1024;
+/** Small enough to be parsed in a few milliseconds. */
+const pageSize = 200;
+
+export function createClusterReader(transport: HttpTransport, time: Time): ClusterReader {
+  const options = { time, userAgent: 'trireme-why', maxRetries: 2 };
+  const client = createApiClient(transport, options);
+  const discovery = createDiscovery(client);
+  const clientOf = (ref: ResourceRef<ApiObject>, metadataKind: string) => {
+    if (ref.group !== secrets.group || ref.resource !== secrets.resource) return client.resource(ref);
+    const accept = `application/json;as=${metadataKind};g=meta.k8s.io;v=v1`;
+    const request: HttpTransport['request'] = (sent) =>
+      transport.request({ ...sent, headers: { ...sent.headers, accept } });
+    return createApiClient({ request }, options).resource(ref);
+  };
+  return {
+    get: (ref, target) =>
+      within(time, readTimeoutMs, async (signal) =>
+        withKind(ref, await clientOf(ref, 'PartialObjectMetadata').get(target, { signal })),
+      ),
+    list: (ref, selection) =>
+      within(time, readTimeoutMs, async (signal) => {
+        const { items } = await clientOf(ref, 'PartialObjectMetadataList').listAll({
+          ...selection,
+          limit: pageSize,
+          signal,
+        });
+        return items.map((item) => withKind(ref, item));
+      }),
+    log: (read) =>
+      within(time, logTimeoutMs, async (signal) => {
+        const query = `container=${read.container}&previous=${read.previous}&tailLines=${logLines}&limitBytes=${logBytes}`;
+        const request = { method: 'GET', path: `${objectPath(pods, read, 'log')}?${query}`, headers: {}, signal };
+        const response = await client.raw(request);
+        const body = (await readBody(response.body, 2 * logBytes)) ?? emptyBytes;
+        if (response.status !== 200) throw errorOfResponse(response.status, body, request);
+        return fromUtf8(body);
+      }),
+    resources: () => within(time, readTimeoutMs, (signal) => discovery.read(signal)),
+  };
+}
+
+/** Items of lists and bare metadata do not name their kind. */
+function withKind(ref: ResourceRef<ApiObject>, object: ApiObject): ApiObject {
+  return { ...object, apiVersion: apiVersionOf(ref), kind: ref.kind };
+}
+
+async function within<T>(time: Time, ms: number, read: (signal: CancelSignal) => Promise<T>): Promise<T> {
+  const cancel = new AbortController();
+  const late = createDeferred<never>();
+  const timer = time.after(ms, () => {
+    late.reject(new CodedError('timeout', `no answer within ${ms / 1000} s`));
+    cancel.abort();
+  });
+  try {
+    return await Promise.race([read(cancel.signal), late.promise]);
+  } finally {
+    timer.cancel();
+  }
+}

@@ -1,0 +1,61 @@
+import { getCondition } from '@trireme/api-machinery';
+import { parseGvk } from '@trireme/schema';
+import type { HorizontalPodAutoscaler } from '@trireme/schema/types/autoscaling/v2';
+import { type Finding, failing, ok, waiting } from '../finding.ts';
+import { followName, type Inquiry } from '../inquiry.ts';
+import { type Reading, servedResources } from '../reads.ts';
+import { counted, present } from '../wording.ts';
+
+export function* explainAutoscaler(scaler: HorizontalPodAutoscaler, inquiry: Inquiry): Reading<Finding> {
+  const { conditions, desiredReplicas = 0 } = scaler.status ?? {};
+  const [able, active, limited] = ['AbleToScale', 'ScalingActive', 'ScalingLimited'].map((type) =>
+    getCondition(conditions, type),
+  );
+  const { kind, name, apiVersion = '' } = scaler.spec.scaleTargetRef;
+  const target = `${kind.toLowerCase()}/${name}`;
+  const [, resource] = /missing request for (\S+)/.exec(active?.message ?? '') ?? [];
+  const ref = (yield* servedResources()).find(
+    (each) => each.kind === kind && each.group === parseGvk(apiVersion, kind)?.group,
+  );
+  const causes = ref ? yield* followName(inquiry, ref, name, scaler.metadata.namespace) : [];
+  if (able?.status === 'False') {
+    return failing(scaler, 'CannotScale', `cannot scale ${target}`, {
+      details: present(causes.length === 0 && able.message),
+      causes,
+      next: 'Correct spec.scaleTargetRef.',
+    });
+  }
+  if (resource) {
+    return failing(
+      scaler,
+      'RequestMissing',
+      `cannot compute a utilization: a container of ${target} requests no ${resource}`,
+      {
+        next: `Set resources.requests.${resource} in every container of the template.`,
+      },
+    );
+  }
+  if (active?.reason === 'ScalingDisabled')
+    return waiting(scaler, 'ScaledToZero', `is off while ${target} has 0 replicas`, { next: `Scale ${target} to 1.` });
+  if (active?.status === 'False') {
+    return failing(scaler, 'NoMetrics', 'cannot compute the number of replicas', {
+      details: present(active.message),
+      causes,
+      next: 'Check the name of the metric, and that a server provides it. New pods have no metrics for up to a minute.',
+    });
+  }
+  if (!active) return waiting(scaler, 'NotObserved', 'has not measured yet', { causes });
+  const message = `wants ${counted(desiredReplicas, 'replica')} of ${target}`;
+  if (causes.length > 0) return waiting(scaler, 'TargetUnavailable', message, { causes });
+  if (limited?.reason === 'TooManyReplicas') {
+    return waiting(
+      scaler,
+      'AtMaximum',
+      `needs more than its maximum of ${counted(scaler.spec.maxReplicas, 'replica')}`,
+      { next: 'Raise spec.maxReplicas.' },
+    );
+  }
+  return ok(scaler, 'Scaling', message, {
+    details: present(able?.message, limited?.status === 'True' && limited.message),
+  });
+}

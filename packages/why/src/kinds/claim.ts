@@ -1,0 +1,113 @@
+import { parseTime } from '@trireme/api-machinery';
+import {
+  bindingAnnotations,
+  claimNamesOf,
+  findVolume,
+  isReservedFor,
+  storageClassName,
+  volumeMismatch,
+} from '@trireme/pod';
+import { persistentvolumes, pods, storageclasses } from '@trireme/schema/resources';
+import type { PersistentVolume, PersistentVolumeClaim, Pod } from '@trireme/schema/types/core/v1';
+import { eventsOf, lastWarning } from '../events.ts';
+import { type Finding, failing, named, notFound, ok, waiting } from '../finding.ts';
+import type { Inquiry } from '../inquiry.ts';
+import { followPods } from '../pod/pod-status.ts';
+import { get, list, type Reading } from '../reads.ts';
+import { listedNames, present } from '../wording.ts';
+
+export function* explainClaim(claim: PersistentVolumeClaim, inquiry: Inquiry): Reading<Finding> {
+  const { volumeName } = claim.spec;
+  if (claim.status?.phase === 'Bound') return ok(claim, 'Bound', `is bound to the volume ${volumeName}`);
+  if (volumeName) return yield* namedVolume(claim, volumeName);
+  const className = storageClassName(claim);
+  if (!className) return (yield* noMatchingVolume(claim)) ?? (yield* unbound(claim));
+  const classes = yield* list(storageclasses);
+  if (!classes) return yield* unbound(claim);
+  const storageClass = classes.find(({ metadata }) => metadata.name === className);
+  if (!storageClass) {
+    const cause = notFound(named(storageclasses, className), {
+      details: [`existing classes: ${listedNames(classes)}`],
+      next: 'Create this StorageClass, or create the claim again with another storageClassName.',
+    });
+    return failing(claim, 'Unbound', 'has no volume', { causes: [cause] });
+  }
+  const { provisioner, volumeBindingMode } = storageClass;
+  const isStatic = provisioner === 'kubernetes.io/no-provisioner';
+  const unmatched = isStatic && (yield* noMatchingVolume(claim));
+  if (unmatched) return unmatched;
+  if (volumeBindingMode === 'WaitForFirstConsumer' && !claim.metadata.annotations?.[bindingAnnotations.selectedNode]) {
+    return yield* awaitedConsumer(claim, inquiry);
+  }
+  return isStatic ? yield* unbound(claim) : yield* provisioning(claim, provisioner, inquiry);
+}
+
+/** The pods that name the claim. */
+export function* usersOf({ metadata }: PersistentVolumeClaim): Reading<readonly Pod[] | undefined> {
+  return (yield* list(pods, { namespace: metadata.namespace }))?.filter((pod) =>
+    claimNamesOf(pod).includes(metadata.name),
+  );
+}
+
+/** Without a cause in classes and volumes, which many users may not read, the latest event of the binder tells the most. */
+function* unbound(claim: PersistentVolumeClaim): Reading<Finding> {
+  const [event] = yield* eventsOf(claim);
+  const reason = event?.reason?.startsWith('WaitFor') ? 'WaitForFirstConsumer' : 'Unbound';
+  return (event?.type === 'Warning' ? failing : waiting)(claim, reason, 'has no volume', {
+    details: present(event?.message),
+  });
+}
+
+function* awaitedConsumer(claim: PersistentVolumeClaim, inquiry: Inquiry): Reading<Finding> {
+  const users = inquiry.isSubject ? yield* usersOf(claim) : undefined;
+  return waiting(claim, 'WaitForFirstConsumer', 'gets its volume when a pod that uses it has a node', {
+    causes: yield* followPods(users ?? [], inquiry),
+    next: users?.length === 0 ? 'Create a pod that uses the claim.' : undefined,
+  });
+}
+
+/** A provisioner that runs has created a volume or reported an error after this time. */
+const patienceMs = 60_000;
+
+function* provisioning(claim: PersistentVolumeClaim, provisioner: string, { nowMs }: Inquiry): Reading<Finding> {
+  const failure = yield* lastWarning(claim, 'ProvisioningFailed');
+  if (failure) {
+    return failing(claim, 'ProvisioningFailed', `gets no volume from the provisioner ${provisioner}`, {
+      details: present(failure.message),
+      next: 'Create the claim again with settings that this provisioner supports, or with another class.',
+    });
+  }
+  const isLate = nowMs - (parseTime(claim.metadata.creationTimestamp) ?? 0) > patienceMs;
+  return (isLate ? failing : waiting)(claim, 'Provisioning', `waits for the provisioner ${provisioner}`, {
+    next: 'If this lasts, check that the storage driver is installed and runs.',
+  });
+}
+
+function* namedVolume(claim: PersistentVolumeClaim, name: string): Reading<Finding> {
+  const volume = yield* get(persistentvolumes, name);
+  if (volume === 'absent')
+    return failing(claim, 'Unbound', 'has no volume', { causes: [notFound(named(persistentvolumes, name))] });
+  const objection = volume && objectionTo(volume, claim);
+  if (!objection) return yield* unbound(claim);
+  return failing(claim, 'NoMatchingVolume', `cannot use the volume ${name}: ${objection}`, {
+    next: 'Change the volume, or create the claim again for another one.',
+  });
+}
+
+function* noMatchingVolume(claim: PersistentVolumeClaim): Reading<Finding | undefined> {
+  const volumes = yield* list(persistentvolumes);
+  if (!volumes || findVolume(claim, volumes)) return undefined;
+  const free = volumes.filter(({ status }) => status?.phase !== 'Bound').slice(0, 5);
+  return failing(claim, 'NoMatchingVolume', 'matches no volume, and has no class that creates volumes', {
+    details: free.map(
+      (volume) => `${volume.metadata.name}: ${objectionTo(volume, claim) ?? 'not selected, or not available'}`,
+    ),
+    next: 'Create a PersistentVolume that matches, or create the claim again with a class that has a provisioner.',
+  });
+}
+
+function objectionTo(volume: PersistentVolume, claim: PersistentVolumeClaim): string | undefined {
+  const { claimRef } = volume.spec;
+  if (!claimRef || isReservedFor(volume, claim)) return volumeMismatch(volume, claim);
+  return `its claimRef names another or an earlier claim, ${claimRef.namespace}/${claimRef.name}`;
+}

@@ -1,0 +1,108 @@
+import type { ContainerStateTerminated } from '@trireme/schema/types/core/v1';
+import { occurredSince } from '../events.ts';
+import { type Finding, failing } from '../finding.ts';
+import { logTail, type Reading } from '../reads.ts';
+import { counted, kubectlOn, present } from '../wording.ts';
+import { containerEvent, type PodContainer } from './pod-container.ts';
+import { probeEvidence } from './probes.ts';
+
+/** Explains the end of a container that should have kept running, or should have succeeded. */
+export function* explainExit(container: PodContainer, exit: ContainerStateTerminated): Reading<Finding> {
+  if (exit.reason === 'StartError' || exit.reason === 'ContainerCannotRun')
+    return startFailure(container, exit.message ?? '');
+  const finding =
+    exit.reason === 'OOMKilled'
+      ? outOfMemory(container)
+      : ((yield* killedByKubelet(container, exit)) ?? (yield* ownExit(container, exit)));
+  const { restartCount } = container.status;
+  return restartCount === 0
+    ? finding
+    : { ...finding, message: `${finding.message} (${counted(restartCount, 'restart')})` };
+}
+
+/** `message`: the error of the container runtime. */
+export function startFailure({ pod, spec, title }: PodContainer, message: string): Finding {
+  const [, program] = /exec: "([^"]*)": (?:executable file not found|stat .*no such file)/.exec(message) ?? [];
+  if (program === undefined) {
+    return failing(pod, 'StartFailed', `cannot start its ${title}`, {
+      details: present(message),
+      next: 'Check the command, the hooks, the mounts and the securityContext of the container.',
+    });
+  }
+  return failing(
+    pod,
+    'CommandNotFound',
+    `cannot start its ${title}: the image ${spec.image} has no program "${program}"`,
+    {
+      next: program.includes(' ')
+        ? 'Write the program and each argument as separate items of "command".'
+        : 'Correct "command", or use an image that has this program.',
+    },
+  );
+}
+
+function outOfMemory({ pod, spec, title }: PodContainer): Finding {
+  const limit = spec.resources?.limits?.memory ?? pod.spec.resources?.limits?.memory;
+  return failing(
+    pod,
+    'OOMKilled',
+    `ran out of memory in its ${title}, which has ${limit ? `a limit of ${limit}` : 'no limit'}`,
+    {
+      next: limit
+        ? 'Raise resources.limits.memory, or make the program use less.'
+        : `Set resources.requests.memory to what the program needs: ${pod.spec.nodeName} had too little left.`,
+    },
+  );
+}
+
+/** The codes of a process that was told to stop: a clean end, SIGKILL, SIGTERM. */
+const stopCodes = [0, 137, 143];
+
+function* killedByKubelet(container: PodContainer, exit: ContainerStateTerminated): Reading<Finding | undefined> {
+  const kill = yield* containerEvent(container, /failed (liveness|startup) probe|^PostStartHook failed/);
+  // The kubelet drops events that repeat often, so the latest one can be from an earlier run.
+  if (!kill?.message || !(occurredSince(kill, exit.startedAt) || stopCodes.includes(exit.exitCode))) return undefined;
+  if (kill.reason === 'FailedPostStartHook') return startFailure(container, kill.message);
+  const kind = kill.message.includes('liveness probe') ? 'Liveness' : 'Startup';
+  const message = `fails the ${kind.toLowerCase()} probe of its ${container.title}, so the kubelet stops the container`;
+  return failing(container.pod, `${kind}ProbeFailed`, message, {
+    details: (yield* probeEvidence(container, kind)).details,
+    next: 'Correct the probe or the program. If the program starts slowly, allow it more time in a startupProbe.',
+  });
+}
+
+const codeMeanings: Readonly<Record<number, string>> = {
+  126: 'not executable',
+  127: 'command not found',
+  134: 'SIGABRT',
+  137: 'SIGKILL',
+  139: 'SIGSEGV',
+  143: 'SIGTERM',
+};
+
+function* ownExit(
+  { pod, spec, status, title }: PodContainer,
+  { exitCode, message }: ContainerStateTerminated,
+): Reading<Finding> {
+  const previous = !status.state?.terminated;
+  const log = yield* logTail(pod, spec.name, previous);
+  const details = [...present(message), ...log.map((line) => `log: ${line}`)];
+  if (exitCode === 0) {
+    return failing(pod, 'ExitsWithoutError', `restarts its ${title}, which exits with code 0`, {
+      details,
+      next: 'Keep the program in the foreground. For work that ends, use a Job.',
+    });
+  }
+  const exited = `exited with ${present(`code ${exitCode}`, codeMeanings[exitCode]).join(', ')}`;
+  if (details.some((line) => /no space left on device/i.test(line))) {
+    return failing(pod, 'NoSpaceLeft', `has no space left to write: its ${title} ${exited}`, {
+      details,
+      next: `Enlarge the volume that the program writes to, or free space in it or on ${pod.spec.nodeName}.`,
+    });
+  }
+  return failing(pod, 'Crashed', `crashed: its ${title} ${exited}`, {
+    details,
+    next: 'Find the error in the log of that run.',
+    command: kubectlOn(pod, 'logs', '-c', spec.name, ...present(previous && '--previous')),
+  });
+}

@@ -1,0 +1,53 @@
+import { secrets } from '@trireme/schema/resources';
+import { type Finding, failing, named, notFound } from '../finding.ts';
+import { collect, get, type Reading } from '../reads.ts';
+import { kubectl, present } from '../wording.ts';
+import { containerEvent, type PodContainer } from './pod-container.ts';
+
+/** Runtimes report errors as text. The first row that matches decides. */
+const pullErrors: readonly (readonly [pattern: RegExp, reason: string, next: string])[] = [
+  [
+    /^InvalidImageName/,
+    'InvalidImageName',
+    'Correct the name of the image: REGISTRY/REPOSITORY:TAG, with a repository in lower case.',
+  ],
+  [/^ErrImageNeverPull/, 'ImageNotOnNode', 'Load the image onto the node, or change imagePullPolicy.'],
+  [/no space left/i, 'NoSpaceLeft', 'Free disk space on the node.'],
+  [/no match for platform/, 'ImageNotFound', 'Use an image that is built for the platform of the node.'],
+  [
+    /too ?many ?requests/i,
+    'ImagePullDenied',
+    'The registry limits pulls. Log in with imagePullSecrets, or use a mirror.',
+  ],
+  [
+    /unauthorized|access denied|authorization failed|403 Forbidden/i,
+    'ImagePullDenied',
+    'Check the name of the image. If it is private, give valid credentials in imagePullSecrets.',
+  ],
+  [/not found|manifest unknown/, 'ImageNotFound', 'Correct the name or the tag of the image, or push it.'],
+  [/x509:|HTTP response to HTTPS/, 'RegistryUntrusted', 'Give the registry a certificate that the node trusts.'],
+  [
+    /failed to do request|dial tcp/,
+    'RegistryUnreachable',
+    'Check the name of the registry and that the node can reach it, or load the image onto the node.',
+  ],
+];
+
+/** `state` and `message` are those of the waiting container. */
+export function* imageProblem(container: PodContainer, state: string, message: string): Reading<Finding> {
+  const { pod, spec } = container;
+  // While they back off, older kubelets have the error only in an event.
+  const isBare = /^Back-off pulling image "[^"]*"$/.test(message);
+  const reported = (isBare && (yield* containerEvent(container, /^Failed to pull/))?.message) || message;
+  const error = reported.replace(/^.*(ErrImagePull|(image|reference) "[^"]*"): /, '');
+  const [, reason = 'ImagePullFailed', next = 'Check the name of the image, and the registry.'] =
+    pullErrors.find(([pattern]) => pattern.test(`${state} ${error}`)) ?? [];
+  const credentials = reason === 'ImagePullDenied' ? (pod.spec.imagePullSecrets ?? []) : [];
+  const causes = yield* collect(credentials, function* ({ name }) {
+    const { namespace } = pod.metadata;
+    if (!name || (yield* get(secrets, name, namespace)) !== 'absent') return [];
+    const command = kubectl(pod, 'create secret docker-registry', name, '--from-file=.dockerconfigjson=FILE');
+    return [notFound(named(secrets, name, namespace), { command })];
+  });
+  return failing(pod, reason, `cannot get the image ${spec.image}`, { details: present(error), causes, next });
+}

@@ -1,0 +1,20 @@
+import type { Container, ContainerStatus, Event, Pod } from '@trireme/schema/types/core/v1';
+import { eventsOf } from '../events.ts';
+import type { Reading } from '../reads.ts';
+
+export interface PodContainer {
+  readonly pod: Pod;
+  readonly spec: Container;
+  readonly status: ContainerStatus;
+  /** True for an init container that must end before the next container starts. */
+  readonly isInit: boolean;
+  /** 'init container "migrate"'. */
+  readonly title: string;
+}
+
+/** The latest event of the container whose message matches. */
+export function* containerEvent({ pod, spec }: PodContainer, pattern: RegExp): Reading<Event | undefined> {
+  return (yield* eventsOf(pod)).find(
+    ({ involvedObject, message = '' }) => involvedObject.fieldPath?.endsWith(`{${spec.name}}`) && pattern.test(message),
+  );
+}

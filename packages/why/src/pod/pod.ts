@@ -1,0 +1,103 @@
+import { getCondition, isConditionTrue } from '@trireme/api-machinery';
+import { isPodReady } from '@trireme/pod';
+import type { Pod } from '@trireme/schema/types/core/v1';
+import { eventsOf } from '../events.ts';
+import { type Finding, failing, ok, waiting } from '../finding.ts';
+import type { Inquiry } from '../inquiry.ts';
+import { lostNodeOf } from '../kinds/node.ts';
+import type { Reading } from '../reads.ts';
+import { counted, listed, present } from '../wording.ts';
+import { containerProblem } from './container.ts';
+import { missingReference } from './missing-reference.ts';
+import { statusesOf } from './pod-status.ts';
+import { tryNodes } from './try-nodes.ts';
+import { explainUnscheduled } from './unscheduled.ts';
+
+export function* explainPod(pod: Pod, inquiry: Inquiry): Reading<Finding> {
+  if (pod.status?.phase === 'Succeeded') return ok(pod, 'Completed', 'has completed');
+  if (pod.status?.phase === 'Failed') {
+    return (pod.status.reason ? undefined : yield* containerProblem(pod, inquiry)) ?? endedByNode(pod);
+  }
+  if (!pod.spec.nodeName) return yield* explainUnscheduled(pod, inquiry);
+  // Without a kubelet, the statuses of the containers are out of date.
+  const causes = isPodReady(pod) ? [] : yield* lostNodeOf(pod);
+  if (causes.length > 0) return failing(pod, 'NodeLost', 'is on a node that does not work', { causes });
+  const problem = yield* containerProblem(pod, inquiry);
+  if (problem) return problem;
+  if (isPodReady(pod)) return yield* ready(pod, inquiry);
+  return pod.status?.phase === 'Running' ? notReady(pod) : yield* starting(pod);
+}
+
+function* ready(pod: Pod, inquiry: Inquiry): Reading<Finding> {
+  const restarts = statusesOf(pod).flatMap(({ name, restartCount, lastState }) => {
+    const { finishedAt, reason, exitCode } = lastState?.terminated ?? {};
+    return present(
+      finishedAt &&
+        `container "${name}": ${counted(restartCount, 'restart')}, the last at ${finishedAt} (${reason}, code ${exitCode})`,
+    );
+  });
+  const nodes = inquiry.isSubject ? yield* tryNodes(pod, inquiry) : undefined;
+  return ok(pod, 'Ready', `is ready on ${pod.spec.nodeName}`, { details: restarts, nodes });
+}
+
+function notReady(pod: Pod): Finding {
+  const conditions = pod.status?.conditions;
+  const gates = (pod.spec.readinessGates ?? [])
+    .map(({ conditionType }) => conditionType)
+    .filter((type) => !isConditionTrue(conditions, type));
+  if (gates.length === 0)
+    return waiting(pod, 'NotReady', 'is not ready', { details: present(getCondition(conditions, 'Ready')?.message) });
+  return waiting(pod, 'ReadinessGate', `waits for its readiness gates: ${listed(gates)}`, {
+    next: 'Check the controller that sets these conditions.',
+  });
+}
+
+const volumeEvents = ['FailedMount', 'FailedMapVolume', 'FailedAttachVolume'];
+const sandboxEvents = ['FailedCreatePodSandBox', 'NetworkNotReady'];
+
+/** Before the first container is created, only events tell what the kubelet does. */
+function* starting(pod: Pod): Reading<Finding> {
+  const { nodeName } = pod.spec;
+  const steps = [...volumeEvents, ...sandboxEvents, 'Pulling', 'Pulled'];
+  const { reason = '', message = '' } =
+    (yield* eventsOf(pod)).find((event) => steps.includes(event.reason ?? '')) ?? {};
+  const details = present(message);
+  if (volumeEvents.includes(reason)) {
+    return failing(pod, 'MountFailed', 'cannot mount a volume', {
+      details,
+      causes: yield* missingReference(pod, message),
+      next: `Correct the volume, or make it available on ${nodeName}. The kubelet keeps trying.`,
+    });
+  }
+  if (!sandboxEvents.includes(reason)) return waiting(pod, 'Starting', `is starting on ${nodeName}`, { details });
+  return failing(pod, 'SandboxFailed', 'gets no sandbox', {
+    details,
+    next: `Check the container runtime and the pod network of ${nodeName}.`,
+  });
+}
+
+function endedByNode(pod: Pod): Finding {
+  const { reason = 'Failed', message = '' } = pod.status ?? {};
+  const { nodeName, activeDeadlineSeconds } = pod.spec;
+  const details = present(message);
+  if (reason === 'DeadlineExceeded') {
+    return failing(pod, reason, `ran longer than its deadline of ${activeDeadlineSeconds} s`, {
+      next: 'Raise activeDeadlineSeconds.',
+    });
+  }
+  if (reason !== 'Evicted') {
+    return failing(pod, 'PodFailed', `has failed (${reason})`, {
+      details,
+      next: 'A failed pod never starts again. Remove the cause, and replace the pod.',
+    });
+  }
+  return /exceed(s|ed) .*limit/.test(message)
+    ? failing(pod, 'StorageLimitExceeded', 'was evicted because it wrote more than its limit', {
+        details,
+        next: 'Raise the sizeLimit of the volume or the limit of ephemeral-storage, or write less.',
+      })
+    : failing(pod, reason, `was evicted from ${nodeName}`, {
+        details,
+        next: `Free this resource on ${nodeName}. Pods that use less than they request are evicted last.`,
+      });
+}

@@ -1,0 +1,99 @@
+import { objectKey } from '@trireme/api-machinery';
+import { invariant } from '@trireme/base';
+import { claimNamesOf } from '@trireme/pod';
+import {
+  createSnapshot,
+  decide,
+  defaultPlugins,
+  defaultSchedulerName,
+  type ObjectReader,
+  withNode,
+  withNomination,
+  withPod,
+} from '@trireme/scheduler';
+import type { ApiObject, ResourceRef } from '@trireme/schema';
+import { nodes, persistentvolumeclaims, pods } from '@trireme/schema/resources';
+import type { Pod } from '@trireme/schema/types/core/v1';
+import type { NodeVerdict } from '../finding.ts';
+import type { Inquiry } from '../inquiry.ts';
+import { list, pause, type Reading } from '../reads.ts';
+import { refusalText } from './refusals.ts';
+
+/**
+ * Preemption changes no verdict and costs much. NodeAffinity goes first, since a taint is no cause on a node that the pod does
+ * not select.
+ */
+const plugins = defaultPlugins
+  .filter(({ postFilter }) => !postFilter)
+  .sort((a, b) => Number(b.name === 'NodeAffinity') - Number(a.name === 'NodeAffinity'));
+
+/**
+ * Runs the scheduler's default plugins as if the pod were new. Undefined if it has another scheduler, if the work is above the
+ * limit, or if an input cannot be read: verdicts from a part of the cluster would be wrong.
+ */
+export function* tryNodes(
+  pod: Pod,
+  { maxSchedulingCost = Number.POSITIVE_INFINITY }: Inquiry,
+): Reading<readonly NodeVerdict[] | undefined> {
+  const { nodeName: _, ...spec } = pod.spec;
+  if ((spec.schedulerName ?? defaultSchedulerName) !== defaultSchedulerName) return undefined;
+  const allNodes = yield* list(nodes);
+  const allPods = allNodes && (yield* list(pods, { fieldSelector: 'status.phase!=Succeeded,status.phase!=Failed' }));
+  if (!allNodes || !allPods || costOf(pod, allNodes.length, allPods.length) > maxSchedulingCost) return undefined;
+  const objects = yield* pluginInputs(pod);
+  if (!objects) return undefined;
+
+  const others = allPods.filter(({ metadata }) => metadata.uid !== pod.metadata.uid);
+  let snapshot = createSnapshot(objects);
+  for (const node of allNodes) {
+    snapshot = withNode(snapshot, node);
+    yield* pause();
+  }
+  for (const other of others) {
+    snapshot = other.spec.nodeName
+      ? withPod(snapshot, other)
+      : withNomination(snapshot, other, other.status?.nominatedNodeName);
+    yield* pause();
+  }
+  const step = decide({ ...pod, spec, status: {} }, snapshot, { plugins, percentageOfNodesToScore: 100 }, 0).next();
+  invariant(step.done === true, 'only extenders are asked');
+
+  const scored = step.value.type === 'placed' ? step.value.scores : [];
+  const verdicts: NodeVerdict[] = scored.map(({ node, total, byPlugin }) => ({ node, total, scores: byPlugin }));
+  const refusals = new Map(step.value.refusals.map((refusal) => [refusal.node, refusal]));
+  const podsByNode = Map.groupBy(others, (other) => other.spec.nodeName);
+  for (const node of allNodes) {
+    const refusal = refusals.get(node.metadata.name);
+    if (!refusal) continue;
+    yield* pause();
+    const message = refusalText(refusal, pod, node, podsByNode.get(refusal.node) ?? []);
+    verdicts.push({ node: refusal.node, filter: refusal.plugin, message });
+  }
+  return verdicts;
+}
+
+/** A rough number of microseconds. Each rule of the pod, of some 200 characters, is compared with each node and each pod. */
+function costOf(pod: Pod, nodeCount: number, podCount: number): number {
+  const { affinity, topologySpreadConstraints, tolerations, nodeSelector } = pod.spec;
+  const rules =
+    JSON.stringify([affinity, topologySpreadConstraints, tolerations, nodeSelector]).length / 200 +
+    claimNamesOf(pod).length;
+  return (1 + rules) * (10 * nodeCount + podCount);
+}
+
+function* pluginInputs(pod: Pod): Reading<ObjectReader | undefined> {
+  const stored = new Map<string, ReadonlyMap<string, ApiObject>>();
+  for (const ref of new Set(plugins.flatMap(({ reads = [] }) => reads))) {
+    // Claims of all namespaces count against a node's limit of volumes.
+    const namespace = ref.namespaced && ref !== persistentvolumeclaims ? pod.metadata.namespace : undefined;
+    const found = yield* list(ref, { namespace });
+    if (!found) return undefined;
+    stored.set(ref.resource, new Map(found.map((object) => [objectKey(object), object])));
+  }
+  const of = <T>(ref: ResourceRef<T>) => stored.get(ref.resource) as ReadonlyMap<string, T> | undefined;
+  return {
+    get: (ref, name, namespace) => of(ref)?.get(namespace ? `${namespace}/${name}` : name),
+    list: (ref, namespace) =>
+      [...(of(ref)?.values() ?? [])].filter(({ metadata }) => !namespace || metadata.namespace === namespace),
+  };
+}

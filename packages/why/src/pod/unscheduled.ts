@@ -1,0 +1,69 @@
+import { getCondition, parseTime } from '@trireme/api-machinery';
+import { claimNamesOf } from '@trireme/pod';
+import { defaultSchedulerName } from '@trireme/scheduler';
+import { nodes, persistentvolumeclaims } from '@trireme/schema/resources';
+import type { Pod } from '@trireme/schema/types/core/v1';
+import { type Finding, failing, type RefusedNode, waiting } from '../finding.ts';
+import { followName, type Inquiry } from '../inquiry.ts';
+import { collect, type Reading } from '../reads.ts';
+import { listed, present } from '../wording.ts';
+import { adviceFor } from './refusals.ts';
+import { tryNodes } from './try-nodes.ts';
+
+/** Explains a pod that has no node. */
+export function* explainUnscheduled(pod: Pod, inquiry: Inquiry): Reading<Finding> {
+  const gates = (pod.spec.schedulingGates ?? []).map(({ name }) => name);
+  if (gates.length > 0) {
+    return waiting(pod, 'SchedulingGated', `waits for its scheduling gates: ${listed(gates)}`, {
+      next: 'Check the controller that removes these gates, or remove them from spec.schedulingGates.',
+    });
+  }
+  const claims = yield* collect(new Set(claimNamesOf(pod)), (name) =>
+    followName(inquiry, persistentvolumeclaims, name, pod.metadata.namespace),
+  );
+  // Such a claim waits for the pod, not the pod for the claim.
+  const causes = claims.filter(({ reason }) => reason !== 'WaitForFirstConsumer');
+  if (causes.length > 0) return waiting(pod, 'VolumesPending', 'gets no node without its volumes', { causes });
+  const nominated = pod.status?.nominatedNodeName;
+  if (nominated) return waiting(pod, 'Nominated', `waits until ${nominated} has room for it`);
+  return yield* refusedOrUnseen(pod, inquiry);
+}
+
+/** A scheduler that runs has looked at a new pod after this time. */
+const patienceMs = 30_000;
+
+function* refusedOrUnseen(pod: Pod, inquiry: Inquiry): Reading<Finding> {
+  const verdicts = yield* tryNodes(pod, inquiry);
+  if (verdicts?.length === 0)
+    return failing(pod, 'NoNodes', 'cannot run: the cluster has no nodes', { next: 'Add a node.' });
+  if (verdicts?.every((verdict) => 'filter' in verdict)) {
+    const causes = yield* unusableNodes(verdicts, inquiry);
+    return failing(pod, 'Unschedulable', 'fits on no node', { nodes: verdicts, causes, next: adviceFor(verdicts) });
+  }
+  const { schedulerName = defaultSchedulerName } = pod.spec;
+  const recorded = getCondition(pod.status?.conditions, 'PodScheduled')?.message;
+  if (recorded) {
+    return failing(pod, 'Unschedulable', `was refused by the scheduler "${schedulerName}"`, {
+      details: present(recorded),
+      nodes: verdicts,
+      next: verdicts
+        ? 'The default plugins accept the pod now. If it stays without a node, check the configuration of the scheduler.'
+        : 'Change the pod or the nodes so that one node has none of these objections.',
+    });
+  }
+  if (inquiry.nowMs - (parseTime(pod.metadata.creationTimestamp) ?? 0) < patienceMs) {
+    return waiting(pod, 'Scheduling', `waits for the scheduler "${schedulerName}"`, { nodes: verdicts });
+  }
+  return failing(pod, 'NoScheduler', `has no answer from the scheduler "${schedulerName}"`, {
+    next: 'Check that this scheduler runs, or correct spec.schedulerName.',
+  });
+}
+
+/** The state of a node is the cause if no node was refused for another reason. Nodes that the pod does not select do not count. */
+function* unusableNodes(refusals: readonly RefusedNode[], inquiry: Inquiry): Reading<readonly Finding[]> {
+  const selected = refusals.filter(({ filter }) => filter !== 'NodeAffinity');
+  const isByState = ({ filter, message }: RefusedNode): boolean =>
+    filter === 'NodeUnschedulable' || (filter === 'TaintToleration' && message.includes(' node.kubernetes.io/'));
+  const [first] = selected;
+  return first && selected.every(isByState) ? yield* followName(inquiry, nodes, first.node) : [];
+}

@@ -1,0 +1,50 @@
+import { isConditionTrue } from '@trireme/api-machinery';
+import { pods } from '@trireme/schema/resources';
+import type { CronJob, Job } from '@trireme/schema/types/batch/v1';
+import { type Finding, failing, ok, waiting } from '../finding.ts';
+import type { Inquiry } from '../inquiry.ts';
+import { followPods } from '../pod/pod-status.ts';
+import type { Reading } from '../reads.ts';
+import { counted, kubectlOn, present } from '../wording.ts';
+import { ownedBy } from './owned.ts';
+import { lastRefusal } from './refused-creation.ts';
+
+export function* explainJob(job: Job, inquiry: Inquiry): Reading<Finding> {
+  const { conditions, active = 0, succeeded = 0, failed = 0 } = job.status ?? {};
+  const { suspend, selector, activeDeadlineSeconds, parallelism = 1 } = job.spec;
+  if (isConditionTrue(conditions, 'Complete')) return ok(job, 'Completed', 'has completed');
+  const failure = conditions?.find(
+    ({ type, status }) => (type === 'Failed' || type === 'FailureTarget') && status === 'True',
+  );
+  if (failure?.reason === 'DeadlineExceeded') {
+    return failing(job, failure.reason, `ran longer than its deadline of ${activeDeadlineSeconds} s`, {
+      next: 'Create the Job again with a higher activeDeadlineSeconds.',
+    });
+  }
+  if (suspend && !failure) return suspended(job);
+  const causes = yield* followPods(yield* ownedBy(job, pods, selector), inquiry);
+  if (failure) {
+    return failing(job, 'JobFailed', 'has failed', {
+      details: present(failure.message),
+      causes,
+      next: 'Create the Job again. With restartPolicy: Never, failed pods stay and show the cause.',
+    });
+  }
+  const refusal = active < parallelism ? yield* lastRefusal(job, inquiry) : undefined;
+  return (
+    refusal ??
+    waiting(
+      job,
+      'Running',
+      `has not ended: ${counted(active, 'pod')} active, ${succeeded} succeeded, ${failed} failed`,
+      { causes },
+    )
+  );
+}
+
+export function suspended(object: Job | CronJob): Finding {
+  return waiting(object, 'Suspended', 'is suspended', {
+    next: `Resume the ${object.kind}, unless a queue manages it.`,
+    command: kubectlOn(object, 'patch', '-p', '{"spec":{"suspend":false}}'),
+  });
+}

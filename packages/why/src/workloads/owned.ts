@@ -1,0 +1,23 @@
+import { isControlledBy, newestFirst, selectorOf } from '@trireme/api-machinery';
+import type { ApiObject, ResourceRef } from '@trireme/schema';
+import type { LabelSelector } from '@trireme/schema/types/meta/v1';
+import { type Finding, waiting } from '../finding.ts';
+import { list, type Reading } from '../reads.ts';
+
+/** The objects that the owner controls, the newest first. */
+export function* ownedBy<T extends ApiObject>(
+  { metadata }: ApiObject,
+  ref: ResourceRef<T>,
+  selector: LabelSelector = {},
+): Reading<readonly T[]> {
+  const found = yield* list(ref, { namespace: metadata.namespace, labelSelector: selectorOf(selector).toString() });
+  return (found ?? []).filter((object) => isControlledBy(object, metadata.uid)).sort(newestFirst);
+}
+
+/** A finding if the status of the workload describes an earlier specification. */
+export function unobserved(workload: ApiObject, observedGeneration = 0): Finding | undefined {
+  if (observedGeneration >= (workload.metadata.generation ?? 0)) return undefined;
+  return waiting(workload, 'NotObserved', 'waits for its controller to see its latest change', {
+    next: 'If this lasts, check that the controllers of the cluster run.',
+  });
+}
