@@ -1,4 +1,4 @@
-import { networkInterfaces } from 'node:os';
+import { type NetworkInterfaceInfo, networkInterfaces } from 'node:os';
 import { CodedError, cidrAddressAt, hostPort, type IpFamily, parseCidr, splitRanges } from '@trireme/base';
 
 /** Splits 'host:port'. An IPv6 host has brackets. */
@@ -33,9 +33,16 @@ export function firstAddress(): string {
 
 /** The first address of this family that other machines can reach. */
 export function firstAddressOf(family: IpFamily): string | undefined {
-  const all = Object.values(networkInterfaces()).flatMap((addresses) => addresses ?? []);
+  // Virtual addresses move to other machines. They are single addresses, and Linux lists new IPv6 addresses first.
+  const rank = ({ cidr }: NetworkInterfaceInfo): number => Number(isSingleAddress(cidr ?? ''));
+  const all = Object.values(networkInterfaces()).flatMap((ofLink = []) => ofLink.toSorted((a, b) => rank(a) - rank(b)));
   // An address with a scope is valid on one link only.
   return all.find((each) => each.family === family && !each.internal && !('scopeid' in each && each.scopeid))?.address;
+}
+
+/** True for '10.0.0.1/32' and 'fd00::1/128'. */
+export function isSingleAddress(cidr: string): boolean {
+  return cidr.endsWith(cidr.includes(':') ? '/128' : '/32');
 }
 
 /** By convention, the cluster's DNS has the tenth address of the service range. */

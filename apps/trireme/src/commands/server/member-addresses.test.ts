@@ -19,3 +19,11 @@ it.each(cases)('a member that %s advertises the right address', (_, options, tol
   const { advertise } = memberAddresses({ listen: [], sharedListen: [], ...options }, () => '10.0.0.7');
   expect(`${advertise.host}:${advertise.port}`).toBe(told);
 });
+
+it('listens on IPv6 too for a virtual address of IPv6, and advertises its own address', () => {
+  const { listen, advertise } = memberAddresses(
+    { listen: [], sharedListen: [], virtualAddress: 'fd00::50' },
+    () => '10.0.0.1',
+  );
+  expect([listen[0]?.host, advertise.host]).toEqual(['::', '10.0.0.1']);
+});

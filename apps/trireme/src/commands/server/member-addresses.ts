@@ -14,15 +14,21 @@ export interface MemberAddresses {
   readonly advertise: Address;
 }
 
-/** `ownAddress` finds this machine's address, for a member that listens on 0.0.0.0. */
+/** `ownAddress` finds this machine's address, for a member that listens on all of them. */
 export function memberAddresses(
-  options: Pick<ServerOptions, 'listen' | 'sharedListen' | 'advertiseAddress'>,
+  options: Pick<ServerOptions, 'listen' | 'sharedListen' | 'advertiseAddress' | 'virtualAddress'>,
   ownAddress: () => string = firstAddress,
 ): MemberAddresses {
-  const listen = (options.listen.length > 0 ? options.listen : ['0.0.0.0:6443']).map(parseAddress);
+  const everywhere = options.virtualAddress?.includes(':') ? '[::]:6443' : '0.0.0.0:6443';
+  const listen = (options.listen.length > 0 ? options.listen : [everywhere]).map(parseAddress);
   const shared = options.sharedListen.map(parseAddress);
   const all = [...shared, ...listen];
   const { host, port } = all.find((each) => !each.host.startsWith('127.')) ?? all[0] ?? { host: '0.0.0.0', port: 6443 };
-  const reached = options.advertiseAddress ?? (host === '0.0.0.0' ? ownAddress() : host);
+  const reached = options.advertiseAddress ?? (isWildcard(host) ? ownAddress() : host);
   return { listen, shared, advertise: { host: reached, port } };
+}
+
+/** True for the hosts that stand for all addresses of the machine. '::' includes those of IPv4. */
+export function isWildcard(host: string): boolean {
+  return host === '0.0.0.0' || host === '::';
 }

@@ -19,6 +19,7 @@ import { readSchedulerSetup } from '../../scheduler/read-scheduler-setup.ts';
 import { createSupervisor } from '../../supervise/supervisor.ts';
 import { createSystemWorld, untilEndSignal, type World } from '../../world.ts';
 import { accessOf, auditOptionsOf, controlLoopFlags, readFlowControl } from '../options/index.ts';
+import { checkVirtualAddress } from './check-virtual-address.ts';
 import type { ServerOptions } from './command-options.ts';
 // Imported here, not at run time: a late import is a bundle with its own copies of the store's error classes.
 import { serveEtcdApi } from './etcd-api.ts';
@@ -37,8 +38,9 @@ export async function runServer(options: ServerOptions): Promise<void> {
   hideToken();
   // A wrong file ends this command and not, again and again, the process that uses it.
   if (schedulerConfig) await readSchedulerSetup(schedulerConfig);
-  const addresses = memberAddresses(options);
-  const { identity, member } = await explainFullDisk(dataDir, () => startFromFolder(world, options, addresses));
+  checkVirtualAddress(options.virtualAddress);
+  const { identity, member } = await explainFullDisk(dataDir, () => startFromFolder(world, options));
+  const addresses = memberAddresses({ ...options, ...identity.record.network });
   const stopping = new AbortController();
   const api = await serveApi(world, options, identity, member, addresses);
   logger.log('info', 'ready', {
@@ -98,7 +100,7 @@ async function shareVirtualAddress(
   if (!address) return;
   const isServed = listen.some(({ host }) => host === '::' || (host === '0.0.0.0' && !address.includes(':')));
   if (!isServed) {
-    const next = 'Start it with --listen 0.0.0.0:6443';
+    const next = 'Start it without --listen, or with --listen [::]:6443';
     world.logger.log('warn', `this member does not listen on the virtual address. ${next}`, { address });
     return;
   }
@@ -111,9 +113,9 @@ async function shareVirtualAddress(
 async function startFromFolder(
   world: World,
   options: ServerOptions,
-  { advertise }: MemberAddresses,
 ): Promise<{ readonly identity: Identity; readonly member: DiskMember }> {
   const { dataDir: dataDirectory, historyRetention: retentionMs = 0 } = options;
+  const { advertise } = memberAddresses(options);
   const peerListen = parseAddress(options.peerListen);
   const peerHost = peerListen.host === '0.0.0.0' ? advertise.host : peerListen.host;
   const name = options.name ?? hostname().toLowerCase();

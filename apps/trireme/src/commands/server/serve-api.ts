@@ -25,7 +25,7 @@ import { httpsUrl, serviceAddress } from '../../network/addresses.ts';
 import type { World } from '../../world.ts';
 import type { ServerOptions } from './command-options.ts';
 import type { Identity } from './identify.ts';
-import type { MemberAddresses } from './member-addresses.ts';
+import { isWildcard, type MemberAddresses } from './member-addresses.ts';
 
 export interface ServedApi {
   /** Where processes of this machine reach this very member. */
@@ -60,7 +60,7 @@ export async function serveApi(
   const together = await createHttpsServer({ handler, tls, logger, listen: sharedListen });
   const [first = advertise] = own.addresses;
   return {
-    localUrl: httpsUrl(first.host === '0.0.0.0' ? { ...first, host: '127.0.0.1' } : first),
+    localUrl: httpsUrl(isWildcard(first.host) ? { ...first, host: '127.0.0.1' } : first),
     async close() {
       ending.abort();
       await Promise.all([together.close(), own.close()]);
@@ -123,7 +123,7 @@ function servingCertificate(
   reachedBy: readonly string[],
   proxyCa: string | undefined,
 ) {
-  const hosts = [...new Set(['127.0.0.1', ...reachedBy])].filter((host) => host !== '0.0.0.0');
+  const hosts = [...new Set(['127.0.0.1', ...reachedBy])].filter((host) => !isWildcard(host));
   const isIp = (host: string): boolean => /^[\d.]+$|:/.test(host);
   const service = ['kubernetes', 'kubernetes.default', 'kubernetes.default.svc'];
   const names = {
