@@ -1,6 +1,6 @@
 import type { Audit, FrontProxy, NodeDialer } from '@trireme/apiserver';
 import { CodedError } from '@trireme/base';
-import type { LoadBalancerAddresses } from '@trireme/controllers';
+import type { Cloud, LoadBalancerAddresses } from '@trireme/controllers';
 import type { CertificateIssuer, ConnectRemoteServer, ContainerRuntime, HttpHandler } from '@trireme/ports';
 import type { Member, MemberOptions, MemberPeer } from '@trireme/store';
 import type { AddressPlan } from './address-plan.ts';
@@ -37,6 +37,7 @@ export interface ClusterMemberOptions {
   readonly certificates?: CertificateIssuer | undefined;
   readonly access?: MemberAccess | undefined;
   readonly audit?: Audit | undefined;
+  readonly cloud?: Cloud | undefined;
   readonly loadBalancerAddresses?: LoadBalancerAddresses | undefined;
   readonly gatewayApi?: 'on' | 'off' | undefined;
   readonly store: Partial<MemberOptions>;

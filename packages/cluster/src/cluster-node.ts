@@ -43,6 +43,7 @@ export function createClusterNode<R extends ContainerRuntime>(
     readonly position: number;
     readonly capacity: NodeCapacity;
     readonly addresses: AddressPlan;
+    readonly isInCloud?: boolean;
   },
 ): InnerNode<R> {
   const { name, position, addresses } = options;
@@ -74,6 +75,7 @@ export function createClusterNode<R extends ContainerRuntime>(
         clusterDns: [addresses.dnsAddress],
         clusterDomain: addresses.clusterDomain,
         podCidrs,
+        cloud: options.isInCloud ? {} : undefined,
       },
     );
     return { life, agent, handler: handlerWithLifetime(agent.handler, life, `the kubelet of ${name}`) };

@@ -1,7 +1,7 @@
 import { type Audit, createDirectTransport, type FrontProxy, type NodeDialer } from '@trireme/apiserver';
 import { type Bytes, CodedError, hostPort } from '@trireme/base';
 import { type ApiClient, createApiClient } from '@trireme/client';
-import type { LoadBalancerAddresses } from '@trireme/controllers';
+import type { Cloud, LoadBalancerAddresses } from '@trireme/controllers';
 import {
   type CertificateIssuer,
   type ConnectRemoteServer,
@@ -45,6 +45,7 @@ export interface ClusterOptions {
   readonly access?: MemberAccess | undefined;
   /** Absent: requests are not recorded. */
   readonly audit?: Audit | undefined;
+  readonly cloud?: Cloud | undefined;
   readonly loadBalancerAddresses?: LoadBalancerAddresses | undefined;
   /** Whether the cluster has the Gateway API. Default 'off'. */
   readonly gatewayApi?: 'on' | 'off' | undefined;
@@ -105,7 +106,14 @@ export async function composeCluster<R extends ContainerRuntime>(
     const position = nodes.length;
     const api = createFailover(members, position);
     const { capacity, addresses } = options;
-    const node = createClusterNode(world, api, { name: `node-${position + 1}`, position, capacity, addresses });
+    const isInCloud = options.cloud?.describeMachine !== undefined;
+    const node = createClusterNode(world, api, {
+      name: `node-${position + 1}`,
+      position,
+      capacity,
+      addresses,
+      isInCloud,
+    });
     nodes.push(node);
     await node.start();
     return node;

@@ -9,6 +9,7 @@ import {
 } from '@trireme/client';
 import {
   accountOf,
+  type Cloud,
   type Controller,
   createControllers,
   createOwnControllers,
@@ -55,7 +56,8 @@ export interface ControlLoopsOptions {
   readonly serviceCidr: string;
   /** Parts that other programs replace. Controllers that a kube-controller-manager lacks run nevertheless, with their own lease. */
   readonly disabled?: readonly ControlLoop[] | undefined;
-  /** The addresses for Services of type LoadBalancer. Absent: those of the nodes. */
+  readonly cloud?: Cloud | undefined;
+  /** The addresses for Services of type LoadBalancer. Absent: those of the cloud, otherwise those of the nodes. */
   readonly loadBalancerAddresses?: LoadBalancerAddresses | undefined;
   /** Whether the nodes serve Ingresses. Default 'on'. */
   readonly ingress?: 'on' | 'off' | undefined;
@@ -94,7 +96,7 @@ export function createControlLoops(deps: ControlLoopsDeps, options: ControlLoops
   const controllersLease = isReplaced ? leases.ownControllers : leases.controllers;
   const controllers = elect(controllersLease, ofControllers, (signal) => {
     const led = isReplaced ? createOwnControllers(options) : allControllers(options);
-    return leadControllers(ofControllers, reconcileMetrics, led, signal);
+    return leadControllers({ ...ofControllers, cloud: options.cloud }, reconcileMetrics, led, signal);
   });
   const scheduler = elect(leases.scheduler, ofScheduler, (signal) =>
     leadScheduler({ ...ofScheduler, callExtender: deps.callExtender }, schedulerMetrics, options.scheduler, signal),
@@ -120,7 +122,7 @@ function allControllers(options: ControlLoopsOptions): readonly Controller[] {
 }
 
 async function leadControllers(
-  deps: World,
+  deps: World & Pick<ControlLoopsOptions, 'cloud'>,
   metrics: ReconcileMetrics,
   controllers: readonly Controller[],
   signal: CancelSignal,

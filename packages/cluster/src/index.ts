@@ -12,6 +12,8 @@
  * console.log(cluster.leader()?.name);
  * await cluster.stop();
  */
+
+export { type Cloud, cloudHookGroups } from '@trireme/controllers';
 export type { ClusterMember } from './cluster-member.ts';
 export type { ClusterNode } from './cluster-node.ts';
 export { type Cluster, type ClusterOptions, composeCluster } from './compose-cluster.ts';

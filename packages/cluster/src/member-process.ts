@@ -8,7 +8,7 @@ import {
 } from '@trireme/apiserver';
 import { createMetrics } from '@trireme/base/metrics';
 import { createApiClient } from '@trireme/client';
-import type { LoadBalancerAddresses } from '@trireme/controllers';
+import type { Cloud, LoadBalancerAddresses } from '@trireme/controllers';
 import {
   type CertificateIssuer,
   type ConnectRemoteServer,
@@ -55,6 +55,7 @@ export interface MemberProcessOptions {
   readonly certificates?: CertificateIssuer | undefined;
   readonly access?: MemberAccess | undefined;
   readonly audit?: Audit | undefined;
+  readonly cloud?: Cloud | undefined;
   readonly loadBalancerAddresses?: LoadBalancerAddresses | undefined;
   readonly gatewayApi?: 'on' | 'off' | undefined;
   readonly store: Partial<MemberOptions>;

@@ -3,6 +3,9 @@ import type { Controller } from './controller.ts';
 /** Undefined: the controller uses the credentials of the controller manager itself, as upstream's does. */
 const accounts: Readonly<Record<string, string | undefined>> = {
   'certificate-cleaner': 'certificate-controller',
+  'cloud-node': 'node-controller',
+  'cloud-route': 'route-controller',
+  'cloud-service': 'service-controller',
   daemonset: 'daemon-set-controller',
   'disruption-condition': 'disruption-controller',
   'default-gateway-class': 'gateway-controller',

@@ -1,7 +1,8 @@
 import type { StatusReason } from '@trireme/api-machinery';
 import { objectKey } from '@trireme/api-machinery';
-import type { JsonObject } from '@trireme/base';
+import { equalJson, type JsonObject } from '@trireme/base';
 import type { ApiObject, ResourceRef } from '@trireme/schema';
+import type { CloudHook, CloudInput } from './cloud/cloud.ts';
 
 /**
  * A controller decides and performs nothing itself. The host turns changes into keys by `watches`, calls `reconcile` for each
@@ -22,6 +23,8 @@ export interface Controller {
    * server's resources change, as with a new custom resource; every object is then reported as added once more.
    */
   readonly watchServed?: (ref: ResourceRef<ApiObject>) => Watch;
+  /** The delays before a failed key is retried. Default: those of the host. */
+  readonly backoff?: { readonly baseDelayMs: number; readonly maxDelayMs: number };
   /** Pure. `nowMs` is wall time in milliseconds since the epoch. `monotonicMs` never jumps; only tests leave it out. */
   reconcile(key: string, view: View, nowMs: number, monotonicMs?: number): Plan;
 }
@@ -39,6 +42,16 @@ export function watchOf<T extends ApiObject>(
 ): Watch {
   // The host passes only objects of `ref`.
   return { ref, keys: (object, view, old) => keys(object as T, view, old as T | undefined) };
+}
+
+/** As `watchOf`, but ignores changes that leave the result of `factsOf` equal, such as heartbeats. */
+export function watchFacts<T extends ApiObject>(
+  ref: ResourceRef<T>,
+  factsOf: (object: T) => unknown,
+  keys: (object: T, view: View) => readonly string[],
+): Watch {
+  const isSame = (a: T, b: T): boolean => a.metadata.uid === b.metadata.uid && equalJson(factsOf(a), factsOf(b));
+  return watchOf(ref, (object, view, old) => (old && isSame(object, old) ? [] : keys(object, view)));
 }
 
 /** Reconciles each changed object under its own key, 'namespace/name' or 'name'. */
@@ -159,6 +172,14 @@ export type Action =
       readonly requests: readonly ApiRequest[];
       /** Decides the next actions. Pure, except for a memory of the controller. */
       readonly onAnswers: (answers: readonly ApiAnswer[]) => readonly Action[];
+    }
+  /** Calls a hook of the cloud; see `callCloud`. After an error the plan goes on, and its key is retried with backoff. */
+  | {
+      readonly type: 'call-cloud';
+      readonly hook: CloudHook;
+      readonly input: CloudInput<CloudHook>;
+      readonly onDone: (output: unknown) => readonly Action[];
+      readonly onError: (message: string) => readonly Action[];
     }
   /** Similar events are combined and limited. A failure to write the event does not fail the plan. */
   | {

@@ -10,6 +10,14 @@
  */
 export { accountOf } from './accounts.ts';
 export { createAction, eventAction, targetOf, unchangedTargetOf, updateAction, updateStatusAction } from './actions.ts';
+export {
+  type Cloud,
+  type CloudHook,
+  type CloudInput,
+  type CloudMachine,
+  type CloudRoute,
+  cloudHookGroups,
+} from './cloud/cloud.ts';
 export { createClusterRoleAggregationController } from './cluster-role-aggregation/reconcile.ts';
 export {
   type Action,

@@ -1,5 +1,10 @@
+import { splitRanges } from '@trireme/base';
 import { createAttachDetachController } from './attach-detach/reconcile.ts';
 import { createCertificateCleaner } from './certificate-cleaner/reconcile.ts';
+import type { Cloud } from './cloud/cloud.ts';
+import { createCloudNodeController } from './cloud/reconcile-node.ts';
+import { createCloudRouteController } from './cloud/reconcile-routes.ts';
+import { createCloudServiceController } from './cloud/reconcile-service.ts';
 import { createClusterRoleAggregationController } from './cluster-role-aggregation/reconcile.ts';
 import type { Controller } from './controller.ts';
 import { createCronJobController } from './cronjob/reconcile.ts';
@@ -41,7 +46,11 @@ import { createTtlAfterFinishedController } from './ttl-after-finished/reconcile
 import { createVolumeExpandController } from './volume-expand/reconcile.ts';
 
 export interface OwnControllersOptions {
-  /** Default: those of the nodes. */
+  /** Its hooks decide which controllers for clouds run. The host calls them. */
+  readonly cloud?: Cloud | undefined;
+  /** The ranges of all pods, with a comma between them. Needed for the routes of a cloud. */
+  readonly podCidr?: string | undefined;
+  /** Default: those of the cloud's load balancers, otherwise those of the nodes. */
   readonly loadBalancerAddresses?: LoadBalancerAddresses | undefined;
   /** Whether the nodes serve Ingresses. Default 'on'. */
   readonly ingress?: 'on' | 'off' | undefined;
@@ -102,15 +111,20 @@ export function createControllers(options: ControllersOptions): readonly Control
 
 /** The controllers that a kube-controller-manager does not have. They run beside it. */
 export function createOwnControllers({
+  cloud,
+  podCidr,
   loadBalancerAddresses,
   ingress,
   gatewayApi = 'off',
 }: OwnControllersOptions = {}): readonly Controller[] {
+  const isBalancedByCloud = cloud?.ensureLoadBalancer && !loadBalancerAddresses;
   return [
     createFlowSchemaController(),
     createLocalPathProvisioner(),
     createIngressController(ingress),
-    createServiceLoadBalancerController(loadBalancerAddresses),
+    isBalancedByCloud ? createCloudServiceController() : createServiceLoadBalancerController(loadBalancerAddresses),
+    ...(cloud?.describeMachine ? [createCloudNodeController()] : []),
+    ...(cloud?.listRoutes && podCidr ? [createCloudRouteController(splitRanges(podCidr))] : []),
     ...(gatewayApi === 'on' ? createGatewayControllers() : []),
   ];
 }

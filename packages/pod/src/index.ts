@@ -12,6 +12,7 @@
  * isPodReady(pod); // true
  */
 export { apiObjectReference } from './api-object-reference.ts';
+export { type CloudNode, cloudNodeSpec, providedNodeIpAnnotation, uninitializedTaint } from './cloud-node.ts';
 export { containersOf, isSidecar, sidecarsOf } from './containers.ts';
 export { disruptionAllowedCondition, withAllowedDisruptions } from './disruption-budget.ts';
 export {

@@ -9,6 +9,7 @@ import {
 import type { Controller, Plan, Watch } from '@trireme/controllers';
 import type { Logger, Random, Time } from '@trireme/ports';
 import type { ApiObject } from '@trireme/schema';
+import type { CloudCaller } from './cloud-caller.ts';
 import { createInformerView } from './informer-view.ts';
 import { createKeyLoop } from './key-loop.ts';
 import { createKeyRests } from './key-rests.ts';
@@ -45,6 +46,7 @@ export interface ControllerRunnerDeps {
   readonly client: ApiClient;
   readonly informers: InformerFactory;
   readonly served: ServedResources;
+  readonly cloud?: CloudCaller | undefined;
   readonly series: ControllerSeries;
   readonly time: Time;
   readonly random: Random;
@@ -67,11 +69,11 @@ export function createControllerRunner(
   const { time, series, served } = deps;
   const component = `${controller.name}-controller`;
   const logger = deps.logger.with({ controller: controller.name });
-  const queue = createWorkQueue({ ...options.backoff, observer: series.queue });
+  const queue = createWorkQueue({ ...options.backoff, ...controller.backoff, observer: series.queue });
   const view = createInformerView(deps.informers, controller.reads, component);
   const ownWrites = createOwnWrites(view, time, options.maxWaitMs);
   const recorder = createEventRecorder({ ...deps, logger }, { component });
-  const executor = createPlanExecutor({ client: deps.client, served, recorder, logger, fieldManager: component });
+  const executor = createPlanExecutor({ ...deps, recorder, logger, fieldManager: component });
   const parked = new Set<string>();
   const requeue = (key: string): void => {
     queue.add(key);

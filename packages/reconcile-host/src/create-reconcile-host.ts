@@ -1,6 +1,7 @@
 import type { ApiClient, InformerFactory, WorkQueueOptions } from '@trireme/client';
-import type { Controller } from '@trireme/controllers';
+import type { Cloud, Controller } from '@trireme/controllers';
 import type { Logger, Random, Time } from '@trireme/ports';
+import { createCloudCaller } from './cloud-caller.ts';
 import { type ControllerMetrics, type ControllerRunner, createControllerRunner } from './controller-runner.ts';
 import { createReconcileMetrics, type ReconcileMetrics } from './reconcile-metrics.ts';
 import { createServedResources } from './served-resources.ts';
@@ -28,6 +29,8 @@ export interface ReconcileHostDeps {
   readonly random: Random;
   readonly logger: Logger;
   readonly controllers: readonly Controller[];
+  /** Needed for the controllers of a cloud. */
+  readonly cloud?: Cloud | undefined;
   /** Shared by all hosts of a process. By default, metrics are not shown. */
   readonly metrics?: ReconcileMetrics | undefined;
 }
@@ -47,6 +50,7 @@ export function createReconcileHost(deps: ReconcileHostDeps, options: ReconcileH
     follow: controllers.some(({ watchServed }) => watchServed),
     shared: controllers.flatMap(resourcesOf),
   });
+  const cloud = deps.cloud && createCloudCaller(deps.cloud, deps.time);
   const started = new Map<string, ControllerRunner>();
   let stopped = false;
 
@@ -56,7 +60,7 @@ export function createReconcileHost(deps: ReconcileHostDeps, options: ReconcileH
     const runners = ready.map((controller) => {
       const series = metrics.of(controller.name);
       const client = deps.clientOf?.(controller) ?? deps.client;
-      const runner = createControllerRunner({ ...deps, client, served, series }, controller, {
+      const runner = createControllerRunner({ ...deps, client, cloud, served, series }, controller, {
         concurrency,
         maxWaitMs,
         backoff,
@@ -82,6 +86,7 @@ export function createReconcileHost(deps: ReconcileHostDeps, options: ReconcileH
     async stop() {
       stopped = true;
       served.stop();
+      cloud?.stop();
       await Promise.all([...started.values()].map((runner) => runner.stop()));
     },
     metrics: () => Object.fromEntries([...started].map(([name, runner]) => [name, runner.metrics()])),

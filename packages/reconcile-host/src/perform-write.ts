@@ -8,7 +8,7 @@ import type { Namespace } from '@trireme/schema/types/core/v1';
 import type { Status } from '@trireme/schema/types/meta/v1';
 import type { ServedResources } from './served-resources.ts';
 
-export type WriteAction = Exclude<Action, { type: 'event' | 'ask' }>;
+export type WriteAction = Exclude<Action, { type: 'event' | 'ask' | 'call-cloud' }>;
 
 export interface WriteDeps {
   readonly client: ApiClient;

@@ -1,10 +1,11 @@
 import { isStatus, StatusError, type StatusReason } from '@trireme/api-machinery';
-import { messageOf } from '@trireme/base';
+import { invariant, messageOf } from '@trireme/base';
 import type { ApiClient, EventRecorder } from '@trireme/client';
 import type { Action, Failure, Plan } from '@trireme/controllers';
 import type { Logger } from '@trireme/ports';
 import type { ApiObject } from '@trireme/schema';
 import { askServer } from './ask-server.ts';
+import type { CloudCaller } from './cloud-caller.ts';
 import { resourceKey } from './informer-view.ts';
 import type { OwnWrite } from './own-writes.ts';
 import { performWrite, type WriteAction } from './perform-write.ts';
@@ -28,6 +29,8 @@ export interface PlanExecutorDeps {
   readonly client: ApiClient;
   /** Needed to finalize namespaces. */
   readonly served?: Pick<ServedResources, 'missingFrom'> | undefined;
+  /** Needed for the controllers of a cloud. */
+  readonly cloud?: CloudCaller | undefined;
   readonly recorder: EventRecorder;
   readonly logger: Logger;
   readonly fieldManager: string;
@@ -90,6 +93,8 @@ export function createPlanExecutor(deps: PlanExecutorDeps): PlanExecutor {
       else if (first.type === 'ask') {
         const answers = await Promise.all(first.requests.map((request) => askServer(deps, request)));
         if (!(await sequence(run, first.onAnswers(answers)))) return false;
+      } else if (first.type === 'call-cloud') {
+        if (!(await sequence(run, await callHook(deps, run, first)))) return false;
       } else {
         const writes = group as readonly WriteAction[];
         const perform = first.type === 'create' ? creates : deletes;
@@ -111,6 +116,21 @@ export function createPlanExecutor(deps: PlanExecutorDeps): PlanExecutor {
       return run;
     },
   };
+}
+
+/** Returns the actions that follow. The cloud is the code of a user, so an output that cannot be used is its error too. */
+async function callHook(
+  { cloud }: PlanExecutorDeps,
+  run: Run,
+  action: Extract<Action, { type: 'call-cloud' }>,
+): Promise<readonly Action[]> {
+  invariant(cloud, 'the controllers of a cloud need a host with that cloud');
+  try {
+    return action.onDone(await cloud.call(action.hook, action.input));
+  } catch (error) {
+    run.failures.push({ action, reason: 'Unknown', message: `${action.hook}: ${messageOf(error)}` });
+    return action.onError(messageOf(error));
+  }
 }
 
 /** Groups neighbouring creates and neighbouring deletes. Every other action is a group of its own. */

@@ -1,3 +1,4 @@
+import type { CloudNode } from '@trireme/pod';
 import type { ClusterSecrets } from '../member/secrets.ts';
 import type { Egress } from '../network/egress.ts';
 import type { JoinRole } from './token.ts';
@@ -28,6 +29,7 @@ export interface AgentJoinRequest {
   readonly certificate?: string;
   /** The range of the node's pods, or one of each IP family, if the node chooses them. */
   readonly podCidr?: string;
+  readonly cloud?: CloudNode | undefined;
 }
 
 export interface AgentJoinAnswer {

@@ -30,8 +30,9 @@ export async function admitAgent(deps: AdmitAgentDeps, request: AgentJoinRequest
   const { certify, readSigningRequest } = await import('@trireme/pki');
   const publicKeyPem = readSigningRequest(request.kubeletClient).publicKeyPem;
   const { certificate: certificatePem, podCidr } = request;
+  const cloud = request.cloud && { ...request.cloud, addresses };
   const authority = authorityMark(ca.certificatePem);
-  await deps.claimNode({ nodeName, publicKeyPem, certificatePem, podCidr, authority });
+  await deps.claimNode({ nodeName, publicKeyPem, certificatePem, podCidr, cloud, authority });
   const machine = machineGroup(machineMark(nodeKeyOf(publicKeyPem)));
   // Other members and kubelets may not know a new authority yet.
   const client = (pem: string, commonName: string, organization: string): string =>

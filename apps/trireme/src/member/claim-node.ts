@@ -2,6 +2,7 @@ import { createPublicKey, X509Certificate } from 'node:crypto';
 import { isStatus } from '@trireme/api-machinery';
 import { CodedError, splitRanges } from '@trireme/base';
 import type { ApiClient } from '@trireme/client';
+import { type CloudNode, cloudNodeSpec, providedNodeIpAnnotation } from '@trireme/pod';
 import { nodes } from '@trireme/schema/resources';
 import type { Node } from '@trireme/schema/types/core/v1';
 import { authorityAnnotation, nodeKeyAnnotation, nodeKeyOf, removedText } from '../join/node-key.ts';
@@ -15,6 +16,8 @@ export interface NodeClaim {
   readonly certificatePem?: string | undefined;
   /** The range of the node's pods, or one of each IP family, if the machine chooses them. */
   readonly podCidr?: string | undefined;
+  /** For a machine of a cloud, with the addresses of its kubelet. */
+  readonly cloud?: (CloudNode & { readonly addresses: readonly string[] }) | undefined;
   /** The mark of the authority that will sign the certificates. */
   readonly authority: string;
 }
@@ -75,12 +78,13 @@ function provesName({ nodeName, publicKeyPem, certificatePem }: NodeClaim, caPem
   }
 }
 
-function newNode({ nodeName, podCidr }: NodeClaim, annotations: Readonly<Record<string, string>>): Node {
+function newNode({ nodeName, podCidr, cloud }: NodeClaim, marks: Readonly<Record<string, string>>): Node {
+  const annotations = { ...marks, ...(cloud && { [providedNodeIpAnnotation]: cloud.addresses.join() }) };
   return {
     apiVersion: 'v1',
     kind: 'Node',
     metadata: { name: nodeName, annotations },
-    ...(podCidr && { spec: { podCIDRs: splitRanges(podCidr) } }),
+    spec: { ...cloudNodeSpec(cloud), ...(podCidr && { podCIDRs: splitRanges(podCidr) }) },
   };
 }
 

@@ -1,5 +1,6 @@
 import type { AuditEvent, AuditPolicy } from '@trireme/apiserver';
 import { CodedError } from '@trireme/base';
+import type { Cloud } from '@trireme/controllers';
 import { type Logger, silentLogger } from '@trireme/ports';
 import type { ImageBehaviour, SimulatedDelays, SimulatedRuntime } from '@trireme/simulated-runtime';
 import type { MemberOptions } from '@trireme/store';
@@ -39,6 +40,8 @@ export interface CreateClusterOptions {
    * '10.0.0.100-10.0.0.120' for one address each, or 'off' if the code under test gives them.
    */
   readonly loadBalancerAddresses?: 'nodes' | 'off' | readonly string[];
+  /** The hooks of a cloud. If it has `describeMachine`, the nodes are its machines. */
+  readonly cloud?: Cloud;
   /**
    * The addresses of pods: one range, or for a dual-stack cluster one of each family, the primary first: '10.244.0.0/16,fd00:10:244::/56'.
    */
@@ -104,6 +107,7 @@ export async function startCluster(world: SimulatedWorld, options: CreateCluster
       rootCa: authority?.certificatePem ?? '# This cluster has no sockets, so there is nothing to verify.\n',
       frontProxy,
       access: options.access,
+      cloud: options.cloud,
       loadBalancerAddresses: options.loadBalancerAddresses,
       gatewayApi: options.gatewayApi,
       certificates: authority && sockets?.issuerOf(authority),

@@ -20,6 +20,7 @@
  * console.log(pod.spec.nodeName);
  */
 export type { AuditEvent } from '@trireme/apiserver';
+export type { Cloud, CloudMachine, CloudRoute } from '@trireme/controllers';
 export { execTable, exitAfter, type ImageBehaviour, logLines, type SimulatedRuntime } from '@trireme/simulated-runtime';
 export { createVirtualTime, type PeerNetwork, type VirtualTime } from '@trireme/testkit';
 export { type Explanation, type Finding, firstCauses, formatExplanation } from '@trireme/why';

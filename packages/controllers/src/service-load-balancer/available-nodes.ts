@@ -18,9 +18,14 @@ export function nodesByName(view: View): readonly Node[] {
 }
 
 /** True if load balancers may send traffic to the node. */
-export function isAvailable({ metadata, spec, status }: Node): boolean {
-  if (metadata.labels?.[excludeLabel] !== undefined || metadata.deletionTimestamp) return false;
-  return isConditionTrue(status?.conditions, 'Ready') && !spec?.taints?.some(({ key }) => key === toBeDeletedTaint);
+export function isAvailable(node: Node): boolean {
+  return !isExcluded(node) && isConditionTrue(node.status?.conditions, 'Ready');
+}
+
+/** True if the node must get no traffic of load balancers, even while it is ready. */
+export function isExcluded({ metadata, spec }: Node): boolean {
+  if (metadata.labels?.[excludeLabel] !== undefined || metadata.deletionTimestamp) return true;
+  return spec?.taints?.some(({ key }) => key === toBeDeletedTaint) ?? false;
 }
 
 function nodesWithEndpoints({ metadata }: Service, view: View): ReadonlySet<string | undefined> {

@@ -4,7 +4,7 @@ import { hostPortsOf } from '@trireme/pod';
 import { endpointslices, nodes, pods, services } from '@trireme/schema/resources';
 import type { Node, Service } from '@trireme/schema/types/core/v1';
 import { eventAction } from '../actions.ts';
-import { type Action, type Controller, type Plan, type View, watchOf } from '../controller.ts';
+import { type Action, type Controller, type Plan, type View, watchFacts, watchOf } from '../controller.ts';
 import { isAvailable } from './available-nodes.ts';
 import { type Assignments, cleanupFinalizer, isMarkedBy, needsCleanup, wantsAddresses } from './balanced-service.ts';
 import { assignNodeAddresses } from './node-addresses.ts';
@@ -32,7 +32,7 @@ export function createServiceLoadBalancerController(addresses: LoadBalancerAddre
     reads: [services, nodes, endpointslices, pods],
     watches: [
       watchOf(services, (service, _, old) => (concerns(service) || (old && concerns(old)) ? [everyService] : [])),
-      watchOf(nodes, (node, _, old) => (old && factsOf(old) === factsOf(node) ? [] : [everyService])),
+      watchFacts(nodes, factsOf, () => [everyService]),
       // A port that a pod has on its node is free once the pod is gone.
       watchOf(pods, (pod, _, old) => (!old && hostPortsOf(pod).length > 0 ? [everyService] : [])),
       watchOf(endpointslices, ({ metadata }, view) => {
@@ -104,6 +104,6 @@ function concerns(service: Service): boolean {
 }
 
 /** Heartbeats update nodes all the time. */
-function factsOf(node: Node): string {
-  return JSON.stringify([isAvailable(node), node.status?.addresses]);
+function factsOf(node: Node): unknown {
+  return [isAvailable(node), node.status?.addresses];
 }

@@ -17,11 +17,11 @@ export function assignActions(service: Service, assignment: Assignment): readonl
   const { finalizers = [] } = service.metadata;
   if (isMarked) {
     const updated = eventAction(service, 'Normal', 'UpdatedLoadBalancer', 'Updated load balancer with new hosts');
-    return [write(service, finalizers, ingress, announcedBy), ...(ingress.length > 0 ? [updated] : [])];
+    return [writeBalancer(service, finalizers, ingress, announcedBy), ...(ingress.length > 0 ? [updated] : [])];
   }
   return [
     eventAction(service, 'Normal', 'EnsuringLoadBalancer', 'Ensuring load balancer'),
-    write(service, [...finalizers, cleanupFinalizer], ingress, announcedBy),
+    writeBalancer(service, [...finalizers, cleanupFinalizer], ingress, announcedBy),
     eventAction(service, 'Normal', 'EnsuredLoadBalancer', 'Ensured load balancer'),
   ];
 }
@@ -34,7 +34,7 @@ export function cleanUpActions(service: Service): readonly Action[] {
   return [
     ...(type === 'LoadBalancer' ? [] : [eventAction(service, 'Normal', 'Type', `LoadBalancer -> ${type}`)]),
     eventAction(service, 'Normal', 'DeletingLoadBalancer', 'Deleting load balancer'),
-    write(service, kept, []),
+    writeBalancer(service, kept, []),
     eventAction(service, 'Normal', 'DeletedLoadBalancer', 'Deleted load balancer'),
   ];
 }
@@ -43,7 +43,8 @@ function announcerOf({ metadata }: Service): string | undefined {
   return metadata.annotations?.[announcedByAnnotation];
 }
 
-function write(
+/** Replaces the finalizers and the addresses of the Service in one write. */
+export function writeBalancer(
   service: Service,
   finalizers: readonly string[],
   ingress: readonly LoadBalancerIngress[],

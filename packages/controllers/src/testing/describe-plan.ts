@@ -9,6 +9,8 @@ function describe(action: Action): string {
   switch (action.type) {
     case 'event':
       return `event ${action.eventType} ${action.reason}: ${action.message}`;
+    case 'call-cloud':
+      return `call-cloud ${action.hook}`;
     case 'ask':
       return `ask ${action.requests.map(({ path }) => path).join(', ')}`;
     case 'finalize-namespace':

@@ -1,6 +1,6 @@
 import type { Metrics } from '@trireme/base/metrics';
 import type { ApiClient, InformerFactory } from '@trireme/client';
-import { volumesDirectoryAnnotation } from '@trireme/pod';
+import { type CloudNode, providedNodeIpAnnotation, volumesDirectoryAnnotation } from '@trireme/pod';
 import type {
   ContainerRuntime,
   Logger,
@@ -63,6 +63,8 @@ export interface KubeletOptions {
   readonly labels?: Readonly<Record<string, string>> | undefined;
   readonly annotations?: Readonly<Record<string, string>> | undefined;
   readonly taints?: readonly Taint[] | undefined;
+  /** As upstream's `--cloud-provider external`. Default: the node is in no cloud. */
+  readonly cloud?: CloudNode | undefined;
   readonly podCidrs?: readonly string[] | undefined;
   /** The kubelet version in the node's status. Default v1.36.0. */
   readonly version?: string | undefined;
@@ -135,9 +137,11 @@ export function nodeSettings(options: KubeletOptions): NodeSettings {
     labels: options.labels ?? {},
     annotations: {
       ...options.annotations,
+      ...(options.cloud && { [providedNodeIpAnnotation]: options.facts.internalIps.join() }),
       [volumesDirectoryAnnotation]: persistentVolumesDirectory({ rootDirectory: options.rootDirectory ?? defaultRoot }),
     },
     taints: options.taints ?? [],
+    cloud: options.cloud,
     podCidrs: options.podCidrs ?? [],
     eviction: options.eviction,
   };

@@ -1,4 +1,5 @@
 import { timeText } from '@trireme/api-machinery';
+import { type CloudNode, cloudNodeSpec } from '@trireme/pod';
 import type { ImageInfo, RuntimeCondition, RuntimeFeatures } from '@trireme/ports';
 import type {
   Node,
@@ -42,6 +43,7 @@ export interface NodeSettings {
   /** Annotations that the kubelet owns and corrects. */
   readonly annotations?: Readonly<Record<string, string>> | undefined;
   readonly taints: readonly Taint[];
+  readonly cloud?: CloudNode | undefined;
   /** Empty if a controller assigns the range later. */
   readonly podCidrs: readonly string[];
   /** Its hard thresholds are subtracted from the allocatable resources. */
@@ -63,7 +65,9 @@ export function nodeLabels({ nodeName, facts, labels }: NodeSettings): Readonly<
 
 /** The Node object for the registration. */
 export function newNode(settings: NodeSettings, status: NodeStatus): Node {
-  const { nodeName, taints, podCidrs } = settings;
+  const { nodeName, podCidrs } = settings;
+  const ofCloud = cloudNodeSpec(settings.cloud);
+  const taints = [...settings.taints, ...(ofCloud.taints ?? [])];
   return {
     apiVersion: 'v1',
     kind: 'Node',
@@ -73,6 +77,7 @@ export function newNode(settings: NodeSettings, status: NodeStatus): Node {
       annotations: { 'volumes.kubernetes.io/controller-managed-attach-detach': 'true', ...settings.annotations },
     },
     spec: {
+      ...ofCloud,
       ...(podCidrs[0] ? { podCIDR: podCidrs[0], podCIDRs: podCidrs } : {}),
       ...(taints.length > 0 ? { taints } : {}),
     },
@@ -104,10 +109,7 @@ export function nodeStatus(settings: NodeSettings, observation: NodeObservation)
     capacity: { ...Object.fromEntries(extended), ...own },
     allocatable: { ...Object.fromEntries(extended), ...quantities(allocatable(settings)) },
     conditions: nodeConditions(observation),
-    addresses: [
-      ...facts.internalIps.map((address): NodeAddress => ({ type: 'InternalIP', address })),
-      { type: 'Hostname', address: settings.nodeName },
-    ],
+    addresses: nodeAddresses(settings, observation.previous?.addresses),
     daemonEndpoints: { kubeletEndpoint: { Port: settings.kubeletPort } },
     nodeInfo: {
       ...facts.info,
@@ -126,6 +128,18 @@ export function nodeStatus(settings: NodeSettings, observation: NodeObservation)
         sizeBytes,
       })),
   };
+}
+
+function nodeAddresses(
+  { nodeName, facts, cloud }: NodeSettings,
+  present: readonly NodeAddress[] = [],
+): readonly NodeAddress[] {
+  // The controller of a cloud owns the addresses. It may run in a pod, which needs a node with a first address.
+  if (cloud && present.length > 0) return present;
+  return [
+    ...facts.internalIps.map((address) => ({ type: 'InternalIP', address })),
+    { type: 'Hostname', address: nodeName },
+  ];
 }
 
 /** Optional features of the runtime. Older runtimes do not report them. */

@@ -1,6 +1,7 @@
 import type { TokenSource } from '../../join/read-token.ts';
 import type { Egress } from '../../network/egress.ts';
 import type { ContainerOptions } from '../options/container-options.ts';
+import type { CloudOptions } from './cloud-options.ts';
 import type { EvictionOptions } from './eviction-options.ts';
 import type { NetworkOptions } from './network-options.ts';
 
@@ -10,7 +11,7 @@ export interface ReservedResources {
   readonly pids: number;
 }
 
-export interface AgentOptions extends EvictionOptions, ContainerOptions, NetworkOptions, TokenSource {
+export interface AgentOptions extends CloudOptions, EvictionOptions, ContainerOptions, NetworkOptions, TokenSource {
   readonly dataDir: string;
   readonly logDir: string;
   readonly podManifestPath?: string;

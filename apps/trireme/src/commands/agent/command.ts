@@ -16,6 +16,7 @@ import {
   withContainers,
 } from '../options/index.ts';
 import { tokenFileOption, tokenOption } from '../options/token.ts';
+import { withCloud } from './cloud-options.ts';
 import type { AgentOptions } from './command-options.ts';
 import { withEviction } from './eviction-options.ts';
 import { withNetwork } from './network-options.ts';
@@ -95,7 +96,7 @@ export function registerAgent(program: Command): void {
         .default(120_000, '2m')
         .argParser(timeout),
     );
-  withEviction(withContainers(withNetwork(command)))
+  withEviction(withContainers(withCloud(withNetwork(command))))
     .addHelpText('after', examples('agent --join 10.0.0.1:6443 --token-file token'))
     .action(async (options: AgentOptions) => {
       const { runAgent } = await import('./run-agent.ts');

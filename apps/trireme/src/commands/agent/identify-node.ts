@@ -6,6 +6,7 @@ import type { AgentJoinAnswer, AgentJoinRequest } from '../../join/messages.ts';
 import { readToken } from '../../join/read-token.ts';
 import { certificateServes } from '../../member/certificates.ts';
 import { writeFileAtomically } from '../../write-file-atomically.ts';
+import { cloudNodeOf } from './cloud-options.ts';
 import type { AgentOptions } from './command-options.ts';
 import { type NodeIdentity, readNodeIdentity, writeNodeIdentity } from './node-identity.ts';
 import { createNodeKey, createNodeKeys, joinRequest } from './node-keys.ts';
@@ -75,6 +76,7 @@ async function joinAsNode(
     ...(await joinRequest(keys, { nodeName, address })),
     ...(known && { certificate: known.kubeletClient }),
     ...(options.podCidr && { podCidr: options.podCidr }),
+    cloud: cloudNodeOf(options),
   };
   const answer = await join<AgentJoinAnswer>(deps, {
     addresses: options.join,

@@ -1,5 +1,6 @@
 import { isStatus } from '@trireme/api-machinery';
 import type { ApiClient } from '@trireme/client';
+import { type CloudNode, cloudNodeSpec } from '@trireme/pod';
 import { type Logger, sleep, type Time } from '@trireme/ports';
 import { nodes } from '@trireme/schema/resources';
 
@@ -12,8 +13,10 @@ const pollMs = 200;
 export async function podRangeOf(
   deps: { readonly client: ApiClient; readonly time: Time; readonly logger: Logger },
   nodeName: string,
+  cloud?: CloudNode,
 ): Promise<string> {
   const resource = deps.client.resource(nodes);
+  const fresh = { apiVersion: 'v1', kind: 'Node', metadata: { name: nodeName }, spec: cloudNodeSpec(cloud) } as const;
   let told = '';
   // Logs each reason once, because the API may be unavailable for hours.
   const tell = (why: string, error?: unknown): void => {
@@ -27,8 +30,7 @@ export async function podRangeOf(
       tell('no range is assigned yet');
     } catch (error) {
       if (!isStatus(error, 'NotFound')) tell('cannot read the Node', error);
-      else
-        await resource.create({ apiVersion: 'v1', kind: 'Node', metadata: { name: nodeName } }).catch(() => undefined);
+      else await resource.create(fresh).catch(() => undefined);
     }
     await sleep(deps.time, pollMs);
   }

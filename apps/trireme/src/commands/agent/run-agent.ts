@@ -9,6 +9,7 @@ import { createMetrics } from '@trireme/base/metrics';
 import { type ApiClient, createApiClient } from '@trireme/client';
 import { createNodeAgent, type NodeAgent } from '@trireme/cluster';
 import { durationText, type EvictionPolicy, type ImageDiskLimits } from '@trireme/kubelet';
+import type { CloudNode } from '@trireme/pod';
 import type { HttpHandler } from '@trireme/ports';
 import { thisProgram } from '../../installation/this-program.ts';
 import { authorityAnnotation, nodeKeyAnnotation, nodeKeyOf } from '../../join/node-key.ts';
@@ -21,6 +22,7 @@ import { firstAddress, firstAddressOf } from '../../network/addresses.ts';
 import { readMachineResolvConf } from '../../network/machine-resolv-conf.ts';
 import { createSupervisor, type Supervisor } from '../../supervise/supervisor.ts';
 import { createSystemWorld, untilEndSignal, type World } from '../../world.ts';
+import { cloudNodeOf } from './cloud-options.ts';
 import type { AgentOptions, ReservedResources } from './command-options.ts';
 import { connectNode } from './connect-node.ts';
 import { evictionPolicy, imageDiskLimits } from './eviction-policy.ts';
@@ -64,7 +66,7 @@ export async function runAgent(options: AgentOptions): Promise<void> {
   const name = holdName({ client, time, logger }, nodeName, marks, stopping.signal);
   await name.confirmed;
   const paths = nodePaths({ cluster: identity.clusterName, node: nodeName, home: options.dataDir });
-  const podCidr = options.podCidr ?? (await podRangeOf({ client, time, logger }, nodeName));
+  const podCidr = options.podCidr ?? (await podRangeOf({ client, time, logger }, nodeName, cloudNodeOf(options)));
   const addresses = options.nodeIp?.split(',') ?? nodeAddresses(address, podCidr);
   const supervisor = createSupervisor(world, { tableFile: join(root, 'run', 'agent.json') });
   const egress = options.egress ?? identity.network.egress ?? 'on';
@@ -83,6 +85,7 @@ export async function runAgent(options: AgentOptions): Promise<void> {
     port,
     podCidr,
     annotations: network?.annotations,
+    cloud: cloudNodeOf(options),
     logDir: options.logDir,
     staticPodPath: options.podManifestPath,
     reserved: options.systemReserved,
@@ -128,6 +131,7 @@ interface KubeletPlace {
   readonly port: number;
   readonly podCidr: string;
   readonly annotations: Readonly<Record<string, string>> | undefined;
+  readonly cloud: CloudNode | undefined;
   readonly logDir: string;
   readonly staticPodPath: string | undefined;
   readonly reserved: ReservedResources | undefined;
@@ -162,6 +166,7 @@ async function startKubelet(
     nodeName,
     facts: { ...(await readMachineFacts(root)), maxPods, reserved, internalIps: addresses },
     annotations: place.annotations,
+    cloud: place.cloud,
     rootDirectory: join(root, 'kubelet'),
     logDirectory: join(place.logDir, 'pods'),
     staticPodPath: place.staticPodPath,

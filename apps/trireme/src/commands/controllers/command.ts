@@ -1,4 +1,5 @@
 import type { Command } from 'commander';
+import { cloudProviderOption } from '../options/cloud-provider.ts';
 import { withControlLoops } from '../options/index.ts';
 import type { ControllersOptions } from './command-options.ts';
 
@@ -6,6 +7,7 @@ import type { ControllersOptions } from './command-options.ts';
 export function registerControllers(program: Command): void {
   withControlLoops(program.command('controllers', { hidden: true }))
     .description('run the scheduler and the controllers of a member')
+    .addOption(cloudProviderOption())
     .requiredOption('--data-dir <path>', "the member's data folder")
     .requiredOption('--server <url>', 'the URL of the API')
     .requiredOption('--identity <name>', 'the holder name in the leases')

@@ -5,6 +5,7 @@ import { createMetrics } from '@trireme/base/metrics';
 import { createApiClient } from '@trireme/client';
 import { type ControlLoop, createControlLoops, subjects } from '@trireme/cluster';
 import { type HttpTransport, randomSuffix, sleep, type Time } from '@trireme/ports';
+import { loadCloud } from '../../cloud/load-cloud.ts';
 import { followMembers } from '../../join/follow-members.ts';
 import { caBundle, holdSecrets } from '../../member/held-secrets.ts';
 import { readMemberRecord } from '../../member/member-record.ts';
@@ -66,7 +67,7 @@ export async function runControllers(options: ControllersOptions): Promise<void>
   }
   const metrics = createMetrics();
   const { podCidr, serviceCidr } = record.network;
-  const { loadBalancer, ingress } = options;
+  const { cloudProvider, ingress, loadBalancer = cloudProvider === 'external' ? 'off' : undefined } = options;
   const identity = `${options.identity}_${randomSuffix(random)}`;
   const loops = createControlLoops(
     { ...world, clients, metrics, callExtender },
@@ -76,6 +77,7 @@ export async function runControllers(options: ControllersOptions): Promise<void>
       podCidr,
       serviceCidr,
       disabled: disabledLoops(options),
+      cloud: await loadCloud(cloudProvider),
       ingress,
       loadBalancerAddresses:
         loadBalancer === 'nodes' || loadBalancer === 'off' ? loadBalancer : loadBalancer?.split(','),

@@ -3,6 +3,7 @@ import type { AuditOptions } from '../../audit/audit-options.ts';
 import type { TokenSource } from '../../join/read-token.ts';
 import type { AdmissionOptions } from '../../member/read-admission-control.ts';
 import type { Egress } from '../../network/egress.ts';
+import type { CloudProviderOptions } from '../options/cloud-provider.ts';
 import type { ControlLoopOptions } from '../options/control-loop-options.ts';
 import type { EncryptionFlags } from '../options/encryption-options.ts';
 import type { FlowControlFlags } from '../options/flow-control-options.ts';
@@ -11,6 +12,7 @@ export interface ServerOptions
   extends AccessOptions,
     AdmissionOptions,
     AuditOptions,
+    CloudProviderOptions,
     ControlLoopOptions,
     EncryptionFlags,
     FlowControlFlags,

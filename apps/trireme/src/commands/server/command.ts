@@ -1,5 +1,6 @@
 import { type Command, Option } from 'commander';
 import { defaultMemberDirectory } from '../../member/member-record.ts';
+import { cloudProviderOption } from '../options/cloud-provider.ts';
 import { egressOption } from '../options/egress.ts';
 import {
   clusterName,
@@ -97,6 +98,7 @@ export function registerServer(program: Command): void {
       .option('--cluster-domain <domain>', 'the DNS domain, for a new cluster', domain, 'cluster.local')
       .addOption(egressOption('on, for a new cluster'))
       .addOption(historyRetention("the backups of this member's store"))
+      .addOption(cloudProviderOption())
       .addOption(runtimeConfig())
       .addOption(maxRequestsInflight())
       .addOption(maxMutatingRequestsInflight())

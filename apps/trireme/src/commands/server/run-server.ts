@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { createVirtualAddresses } from '@trireme/adapter-nftables';
 import type { ApiClient } from '@trireme/client';
 import { randomSuffix, sleep } from '@trireme/ports';
+import { loadCloud } from '../../cloud/load-cloud.ts';
 import { thisProgram } from '../../installation/this-program.ts';
 import { hideToken } from '../../join/read-token.ts';
 import { driveRotation } from '../../member/drive-rotation.ts';
@@ -38,6 +39,7 @@ export async function runServer(options: ServerOptions): Promise<void> {
   hideToken();
   // A wrong file ends this command and not, again and again, the process that uses it.
   if (schedulerConfig) await readSchedulerSetup(schedulerConfig);
+  await loadCloud(options.cloudProvider);
   checkVirtualAddress(options.virtualAddress);
   const { identity, member } = await explainFullDisk(dataDir, () => startFromFolder(world, options));
   const addresses = memberAddresses({ ...options, ...identity.record.network });
@@ -135,14 +137,14 @@ async function startFromFolder(
 
 /** Runs scheduler and controllers in a process of their own, since nothing may block the event loop that carries Raft. */
 function keepControlLoops(world: World, options: ServerOptions, { record }: Identity, localUrl: string) {
-  const { dataDir } = options;
+  const { dataDir, cloudProvider } = options;
   const supervisor = createSupervisor(world, { tableFile: memberProcessTable(dataDir) });
   const self = thisProgram();
   const flags = ['--data-dir', dataDir, '--server', localUrl, '--identity', record.name, ...controlLoopFlags(options)];
   supervisor.keep({
     name: 'controllers',
     command: self.node,
-    args: [...self.args, 'controllers', ...flags],
+    args: [...self.args, 'controllers', ...flags, ...(cloudProvider ? ['--cloud-provider', cloudProvider] : [])],
     logFile: join(dataDir, 'logs', 'controllers.log'),
   });
   return supervisor;
