@@ -5,6 +5,7 @@ import type { Service } from '@trireme/schema/types/core/v1';
 import type { Endpoint, EndpointHints, EndpointPort } from '@trireme/schema/types/discovery/v1';
 import type { View } from '../controller.ts';
 import { type Backend, hostnameOf, isHeadless, targetPortOn } from '../service/backend.ts';
+import { wantsZoneHints, zoneLabel } from './zone-hints.ts';
 
 /** Endpoints with the same ports. They share slices. */
 export interface PortGroup {
@@ -62,8 +63,8 @@ function endpointOf(service: Service, backend: Backend, address: string, view: V
   const { name, namespace, uid } = pod.metadata;
   const { nodeName } = pod.spec;
   const hostname = hostnameOf(pod, service);
-  const zone = nodeName && view.get(nodes, nodeName)?.metadata.labels?.['topology.kubernetes.io/zone'];
-  const hints = ready ? hintsFor(service, nodeName, zone) : undefined;
+  const zone = nodeName && view.get(nodes, nodeName)?.metadata.labels?.[zoneLabel];
+  const hints = ready && !wantsZoneHints(service) ? hintsFor(service, nodeName, zone) : undefined;
   return {
     addresses: [address],
     conditions: { ready, serving, terminating },

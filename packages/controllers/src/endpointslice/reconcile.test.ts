@@ -220,3 +220,28 @@ describe('endpoints', () => {
     expect(describePlan(reconcileEndpoints('ns/web', createView([action.object])))).toEqual(['delete endpoints web']);
   });
 });
+
+it('the annotation topology-mode overrides trafficDistribution, and its hints go when they are unsafe', () => {
+  const plain = service({ trafficDistribution: 'PreferSameZone' });
+  const auto = {
+    ...plain,
+    metadata: { ...plain.metadata, annotations: { 'service.kubernetes.io/topology-mode': 'Auto' } },
+  };
+  const zoned = ['a', 'b'].map(
+    (zone, at): Node => ({
+      apiVersion: 'v1',
+      kind: 'Node',
+      metadata: { name: `node-${at + 1}`, labels: { 'topology.kubernetes.io/zone': zone } },
+      status: { allocatable: { cpu: '2' }, conditions: [{ type: 'Ready', status: 'True' }] },
+    }),
+  );
+  const objects = [auto, pod('a', { ip: '10.0.0.1' }), pod('b', { ip: '10.0.0.2' })];
+  const zonesIn = (made: Plan) => written(made)[0]?.endpoints?.map(({ hints }) => hints?.forZones?.[0]?.name);
+  const enabled = plan(...objects, ...zoned);
+  expect(zonesIn(enabled)).toEqual(['a', 'b']);
+  expect(describePlan(enabled).at(-1)).toContain('TopologyAwareHintsEnabled');
+  expect(plan(...objects, ...zoned, ...written(enabled)).actions).toEqual([]);
+  const disabled = plan(...objects, ...zoned.slice(0, 1), ...written(enabled));
+  expect(zonesIn(disabled)).toEqual([undefined, undefined]);
+  expect(describePlan(disabled).at(-1)).toContain('Nodes only ready in one zone');
+});

@@ -1,13 +1,23 @@
-import { newControllerRef, semanticEqual, splitObjectKey } from '@trireme/api-machinery';
+import { newControllerRef, objectKey, semanticEqual, splitObjectKey } from '@trireme/api-machinery';
 import type { IpFamily } from '@trireme/base';
 import { endpointslices, nodes, pods, services } from '@trireme/schema/resources';
 import type { Service } from '@trireme/schema/types/core/v1';
 import type { Endpoint, EndpointPort, EndpointSlice } from '@trireme/schema/types/discovery/v1';
-import { createAction, targetOf, updateAction } from '../actions.ts';
-import { type Action, type Controller, nothing, type Plan, type View, watchOf, watchSelf } from '../controller.ts';
+import { createAction, eventAction, targetOf, updateAction } from '../actions.ts';
+import {
+  type Action,
+  type Controller,
+  nothing,
+  type Plan,
+  type View,
+  watchFacts,
+  watchOf,
+  watchSelf,
+} from '../controller.ts';
 import { backendsOf, isHeadless, isSelecting, podToServices } from '../service/backend.ts';
 import { addressTypesOf, lastChangeTime, type PortGroup, portGroups, portsKey } from './desired.ts';
 import { packEndpoints } from './pack.ts';
+import { assignZones, capacityOf, wantsZoneHints, zoneLabel } from './zone-hints.ts';
 
 const serviceNameLabel = 'kubernetes.io/service-name';
 const managedByLabel = 'endpointslice.kubernetes.io/managed-by';
@@ -30,6 +40,11 @@ export function createEndpointSliceController(): Controller {
         return name && metadata.labels?.[managedByLabel] === managedBy ? [`${metadata.namespace}/${name}`] : [];
       }),
       podToServices,
+      watchFacts(
+        nodes,
+        (node) => [node.metadata.labels?.[zoneLabel], capacityOf(node)],
+        (_, view) => view.list(services).filter(hasHints).map(objectKey),
+      ),
     ],
     reconcile: reconcileEndpointSlices,
   };
@@ -45,13 +60,14 @@ export function reconcileEndpointSlices(key: string, view: View): Plan {
   const types = addressTypesOf(service, backends);
   const stamp = lastChangeTime(service, backends);
   const strangers = mine.filter(({ addressType }) => !types.some((type) => type === addressType)).map(deleteSlice);
-  const actions = types.flatMap((type) =>
-    reconcileFamily(
-      { service, type, stamp },
-      mine.filter(({ addressType }) => addressType === type),
-      portGroups(service, backends, type, view),
-    ),
-  );
+  const actions = types.flatMap((type) => {
+    const family = { service, type, stamp };
+    const slices = mine.filter(({ addressType }) => addressType === type);
+    const groups = portGroups(service, backends, type, view);
+    return wantsZoneHints(service)
+      ? reconcileWithZones(family, slices, groups, view)
+      : reconcileFamily(family, slices, groups);
+  });
   return { actions: [...strangers, ...actions] };
 }
 
@@ -63,6 +79,36 @@ interface Family {
 
 function isManaged({ metadata }: EndpointSlice): boolean {
   return metadata.labels?.[managedByLabel] === managedBy && !metadata.deletionTimestamp;
+}
+
+function hasHints(service: Service): boolean {
+  return Boolean(service.spec.trafficDistribution) || wantsZoneHints(service);
+}
+
+function reconcileWithZones(
+  family: Family,
+  slices: readonly EndpointSlice[],
+  groups: ReadonlyMap<string, PortGroup>,
+  view: View,
+): readonly Action[] {
+  const { service, type } = family;
+  const all = [...groups.values()].flatMap(({ endpoints }) => endpoints);
+  const zones = assignZones(all, view.list(nodes));
+  if (typeof zones === 'string') {
+    const disabled = eventAction(service, 'Warning', 'TopologyAwareHintsDisabled', `${zones}, addressType: ${type}`);
+    return [...reconcileFamily(family, slices, groups), disabled];
+  }
+  const withHint = (endpoint: Endpoint): Endpoint => {
+    const name = zones.get(endpoint);
+    return name ? { ...endpoint, hints: { forZones: [{ name }] } } : endpoint;
+  };
+  const hinted = [...groups].map(
+    ([key, group]) => [key, { ...group, endpoints: group.endpoints.map(withHint) }] as const,
+  );
+  const actions = reconcileFamily(family, slices, new Map(hinted));
+  if (slices.some(({ endpoints }) => endpoints?.some(({ hints }) => hints))) return actions;
+  const message = `Topology Aware Hints has been enabled, addressType: ${type}`;
+  return [...actions, eventAction(service, 'Normal', 'TopologyAwareHintsEnabled', message)];
 }
 
 function reconcileFamily(
