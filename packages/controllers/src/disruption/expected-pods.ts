@@ -1,4 +1,4 @@
-import { controllerOf, groupResourceText, scaledValue } from '@trireme/api-machinery';
+import { controllerOf, scaledValue } from '@trireme/api-machinery';
 import { type ApiObject, parseGvk, type ResourceRef } from '@trireme/schema';
 import { deployments, replicasets, replicationcontrollers, statefulsets } from '@trireme/schema/resources';
 import type { Pod } from '@trireme/schema/types/core/v1';
@@ -18,13 +18,14 @@ export function expectedPodsOf(
   { spec }: PodDisruptionBudget,
   pods: readonly Pod[],
   view: View,
+  scales: Scales,
 ): ExpectedPods | { readonly error: string } {
   const { minAvailable, maxUnavailable } = spec;
-  if (maxUnavailable === undefined && typeof minAvailable !== 'string') {
-    const desiredHealthy = minAvailable ?? 0;
+  if (!needsReplicas(spec)) {
+    const desiredHealthy = Number(minAvailable ?? 0);
     return { expected: minAvailable === undefined ? 0 : pods.length, desiredHealthy, hasUnmanaged: false };
   }
-  const replicas = replicasOf(pods, view);
+  const replicas = replicasOf(pods, view, scales);
   if ('error' in replicas) return replicas;
   const { expected } = replicas;
   const desiredHealthy =
@@ -38,6 +39,7 @@ export function expectedPodsOf(
 function replicasOf(
   pods: readonly Pod[],
   view: View,
+  scales: Scales,
 ): Pick<ExpectedPods, 'expected' | 'hasUnmanaged'> | { readonly error: string } {
   const byWorkload = new Map<string, number>();
   let hasUnmanaged = false;
@@ -47,7 +49,7 @@ function replicasOf(
       hasUnmanaged = true;
       continue;
     }
-    const workload = workloadOf(owner, pod.metadata.namespace, view);
+    const workload = scales.get(owner.uid) ?? workloadOf(owner, pod.metadata.namespace, view);
     if (workload === undefined) return { error: `found no controllers for pod "${pod.metadata.name}"` };
     if ('error' in workload) return workload;
     byWorkload.set(workload.uid, workload.replicas);
@@ -61,16 +63,32 @@ interface Scalable extends ApiObject {
 
 const scalable: readonly ResourceRef<Scalable>[] = [replicationcontrollers, replicasets, statefulsets, deployments];
 
-type Workload = { readonly uid: string; readonly replicas: number } | { readonly error: string } | undefined;
+/** Undefined if it does not exist. */
+export type Workload = { readonly uid: string; readonly replicas: number } | { readonly error: string } | undefined;
+
+/** The workloads of `customOwners`, by their uid. */
+export type Scales = ReadonlyMap<string, Workload>;
+
+/** The controllers whose replicas the budget needs and the view lacks. */
+export function customOwners({ spec }: PodDisruptionBudget, pods: readonly Pod[]): readonly OwnerReference[] {
+  if (!needsReplicas(spec)) return [];
+  const owners = new Map(pods.flatMap((pod) => controllerOf(pod) ?? []).map((owner) => [owner.uid, owner]));
+  return [...owners.values()].filter((owner) => !builtInOf(owner));
+}
+
+function needsReplicas({ minAvailable, maxUnavailable }: PodDisruptionBudget['spec']): boolean {
+  return maxUnavailable !== undefined || typeof minAvailable === 'string';
+}
+
+function builtInOf({ apiVersion, kind }: OwnerReference): ResourceRef<Scalable> | undefined {
+  const group = parseGvk(apiVersion, kind)?.group ?? '';
+  return scalable.find((ref) => ref.group === group && ref.kind === kind);
+}
 
 /** The workload that sets the number of pods: for pods of a Deployment the Deployment, not its ReplicaSet. */
 function workloadOf(owner: OwnerReference, namespace: string | undefined, view: View): Workload {
-  const group = parseGvk(owner.apiVersion, owner.kind)?.group ?? '';
-  const ref = scalable.find((one) => one.group === group && one.kind === owner.kind);
-  if (!ref) {
-    const resource = groupResourceText({ group, resource: `${owner.kind.toLowerCase()}s` });
-    return { error: `${resource} does not implement the scale subresource` };
-  }
+  const ref = builtInOf(owner);
+  if (!ref) return undefined;
   const workload = view.get(ref, owner.name, namespace);
   if (!workload || workload.metadata.uid !== owner.uid) return undefined;
   const parent = controllerOf(workload);

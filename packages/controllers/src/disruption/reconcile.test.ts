@@ -1,8 +1,9 @@
+import type { JsonObject } from '@trireme/base';
 import type { ApiObject } from '@trireme/schema';
 import type { Pod } from '@trireme/schema/types/core/v1';
 import type { PodDisruptionBudget, PodDisruptionBudgetSpec } from '@trireme/schema/types/policy/v1';
 import { describe, expect, it, test } from 'vitest';
-import type { Plan } from '../controller.ts';
+import type { Action, ApiAnswer, Plan } from '../controller.ts';
 import { createView, describePlan } from '../testing/index.ts';
 import { createDisruptionController } from './reconcile.ts';
 import { createDisruptionConditionController } from './reconcile-condition.ts';
@@ -42,8 +43,26 @@ const pod = (name: string, ready: boolean, owner?: object, more: Partial<Pod['me
   status: { phase: 'Running', conditions: [{ type: 'Ready', status: ready ? 'True' : 'False' }] },
 });
 
-const reconcile = (...objects: readonly ApiObject[]): Plan =>
-  createDisruptionController().reconcile('ns/web', createView(objects), nowMs);
+const resource = (name: string, kind: string) => ({ name, kind, namespaced: true });
+const server: Readonly<Record<string, JsonObject>> = {
+  '/apis/batch/v1': { resources: [resource('jobs', 'Job')] },
+  '/apis/example.com/v1': { resources: [resource('proxies', 'Proxy'), resource('proxies/scale', 'Scale')] },
+  '/apis/example.com/v1/namespaces/ns/proxies/p/scale': { metadata: { uid: 'p-uid' }, spec: { replicas: 4 } },
+};
+
+function answered(action: Action): readonly Action[] {
+  if (action.type !== 'ask') return [action];
+  const answers = action.requests.map(
+    ({ path }): ApiAnswer =>
+      server[path] ? { ok: true, body: server[path] } : { ok: false, reason: 'NotFound', message: '' },
+  );
+  return action.onAnswers(answers).flatMap(answered);
+}
+
+function reconcile(...objects: readonly ApiObject[]): Plan {
+  const plan = createDisruptionController().reconcile('ns/web', createView(objects), nowMs);
+  return { ...plan, actions: plan.actions.flatMap(answered) };
+}
 
 function writtenStatus(plan: Plan): PodDisruptionBudget['status'] {
   const [write] = plan.actions.filter(({ type }) => type === 'update-status');
@@ -51,6 +70,7 @@ function writtenStatus(plan: Plan): PodDisruptionBudget['status'] {
 }
 
 const replicaSet = ownedBy('ReplicaSet', 'rs');
+const custom = ownedBy('Proxy', 'p', 'example.com/v1');
 const threeReady = [pod('a', true, replicaSet), pod('b', true, replicaSet), pod('c', true, replicaSet)];
 const ofDeployment = [workload('Deployment', 'web', 4), workload('ReplicaSet', 'rs', 3, ownedBy('Deployment', 'web'))];
 
@@ -67,6 +87,12 @@ test.each<[string, PodDisruptionBudgetSpec, readonly ApiObject[], object]>([
     { maxUnavailable: 1 },
     [...threeReady, workload('ReplicaSet', 'rs', 3)],
     { expectedPods: 3, desiredHealthy: 2, disruptionsAllowed: 1 },
+  ],
+  [
+    'a custom resource beside a ReplicaSet',
+    { maxUnavailable: 3 },
+    [...threeReady, workload('ReplicaSet', 'rs', 3), pod('d', true, custom), pod('e', true, custom)],
+    { expectedPods: 7, desiredHealthy: 4, disruptionsAllowed: 1 },
   ],
   ['no pods', { minAvailable: 0 }, [], { expectedPods: 0, disruptionsAllowed: 0 }],
   [
@@ -115,6 +141,16 @@ it('forbids evictions if the number of pods is unknown', () => {
   ]);
   expect(writtenStatus(plan)).toMatchObject({ disruptionsAllowed: 0, conditions: [{ reason: 'SyncFailed' }] });
   expect(reconcile(budget({ maxUnavailable: 1 }, writtenStatus(plan)), ofJob).actions).toEqual([]);
+});
+
+test.each([
+  [{ name: 'deleted' }, 'found no controllers for pod "a"'],
+  [{ uid: 'earlier' }, 'found no controllers for pod "a"'],
+  [{ kind: 'Other' }, 'no matches for kind "Other" in group "example.com"'],
+])('forbids evictions for a custom resource with %j', (change, message) => {
+  const plan = reconcile(budget({ maxUnavailable: 1 }), pod('a', true, { ...custom, ...change }));
+  expect(writtenStatus(plan)).toMatchObject({ disruptionsAllowed: 0, conditions: [{ message }] });
+  expect(plan.requeueAfterMs).toBe(30_000);
 });
 
 it('reports pods without a controller', () => {

@@ -21,10 +21,13 @@ import type { Condition } from '@trireme/schema/types/meta/v1';
 import type { PodDisruptionBudget, PodDisruptionBudgetStatus } from '@trireme/schema/types/policy/v1';
 import { eventAction, updateStatusAction } from '../actions.ts';
 import { type Action, type Controller, nothing, type Plan, type View, watchOf, watchSelf } from '../controller.ts';
-import { type ExpectedPods, expectedPodsOf } from './expected-pods.ts';
+import { askScales } from './ask-scales.ts';
+import { customOwners, type ExpectedPods, expectedPodsOf, type Scales } from './expected-pods.ts';
 
 /** An evicted pod that is not marked for deletion after this time counts as available again. */
 const deletionTimeoutMs = 120_000;
+/** Custom resources are not watched, so their replicas are read again after this time. */
+const scaleRefreshMs = 30_000;
 
 /** Counts the pods of each PodDisruptionBudget and writes to its status how many may be evicted. */
 export function createDisruptionController(): Controller {
@@ -56,7 +59,22 @@ function reconcileBudget(key: string, view: View, nowMs: number): Plan {
   const budget = view.get(poddisruptionbudgets, name, namespace);
   if (!budget) return nothing;
   const selected = view.list(pods, namespace).filter((pod) => selects(budget, pod));
-  const counted = expectedPodsOf(budget, selected, view);
+  const decide = (scales: Scales): Plan =>
+    planStatus(budget, selected, expectedPodsOf(budget, selected, view, scales), nowMs);
+  const owners = customOwners(budget, selected);
+  if (owners.length === 0) return decide(new Map());
+  return {
+    actions: [askScales(owners, namespace ?? '', (scales) => decide(scales).actions)],
+    requeueAfterMs: scaleRefreshMs,
+  };
+}
+
+function planStatus(
+  budget: PodDisruptionBudget,
+  selected: readonly Pod[],
+  counted: ReturnType<typeof expectedPodsOf>,
+  nowMs: number,
+): Plan {
   if ('error' in counted) return { actions: refuseAll(budget, counted.error, nowMs) };
   const evicted = evictedPods(budget, selected, nowMs);
   const status = statusOf(budget, selected, counted, evicted, nowMs);

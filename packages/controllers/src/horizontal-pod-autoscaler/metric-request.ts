@@ -1,7 +1,7 @@
 import { selectorOf } from '@trireme/api-machinery';
 import type { MetricIdentifier, MetricSpec, ObjectMetricSource } from '@trireme/schema/types/autoscaling/v2';
 import type { ApiAnswer, ApiRequest } from '../controller.ts';
-import { type KindReference, preferredVersionIn, resourceIn } from './resource-names.ts';
+import { type KindReference, preferredVersionIn, resourceIn } from '../resource-names.ts';
 
 const customGroup = 'custom.metrics.k8s.io';
 

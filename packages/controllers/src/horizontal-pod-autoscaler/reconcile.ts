@@ -4,17 +4,17 @@ import { horizontalpodautoscalers, pods } from '@trireme/schema/resources';
 import type { Scale } from '@trireme/schema/types/autoscaling/v1';
 import type { CrossVersionObjectReference } from '@trireme/schema/types/autoscaling/v2';
 import { type Action, type ApiAnswer, type Controller, nothing, type Plan, watchOf } from '../controller.ts';
-import { compare } from './compare.ts';
-import { createAutoscalerMemory } from './memory.ts';
-import { customMetricsRequest, needsCustomMetrics } from './metric-request.ts';
-import { createReport } from './report.ts';
 import {
   discoveryRequest,
   type KindReference,
   objectPathOf,
   preferredVersionIn,
   resourceIn,
-} from './resource-names.ts';
+} from '../resource-names.ts';
+import { compare } from './compare.ts';
+import { createAutoscalerMemory } from './memory.ts';
+import { customMetricsRequest, needsCustomMetrics } from './metric-request.ts';
+import { createReport } from './report.ts';
 import type { ScaleTarget, Turn } from './turn.ts';
 
 /** The interval in which each autoscaler compares its metrics with their targets. Upstream's default. */

@@ -2,8 +2,8 @@ import type { Scale } from '@trireme/schema/types/autoscaling/v1';
 import type { HorizontalPodAutoscaler } from '@trireme/schema/types/autoscaling/v2';
 import type { Pod } from '@trireme/schema/types/core/v1';
 import type { ApiAnswer } from '../controller.ts';
+import type { KindReference } from '../resource-names.ts';
 import type { Report } from './report.ts';
-import type { KindReference } from './resource-names.ts';
 import type { ScalingHistory } from './scaling-history.ts';
 
 /** One comparison of an autoscaler's metrics with their targets. */

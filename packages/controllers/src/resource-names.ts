@@ -1,4 +1,4 @@
-import type { ApiAnswer, ApiRequest } from '../controller.ts';
+import type { ApiAnswer, ApiRequest } from './controller.ts';
 
 /** A resource as discovery describes it. */
 export interface FoundResource {
@@ -6,6 +6,8 @@ export interface FoundResource {
   readonly version: string;
   readonly resource: string;
   readonly namespaced: boolean;
+  /** It has the subresource `scale`. */
+  readonly hasScale?: boolean;
 }
 
 export interface KindReference {
@@ -28,7 +30,8 @@ export function resourceIn(answer: ApiAnswer | undefined, reference: KindReferen
   };
   const found = resources.find((each) => each.kind === kind && !each.name.includes('/'));
   if (!found) return `no matches for kind "${kind}" in group "${group}"`;
-  return { group, version, resource: found.name, namespaced: found.namespaced };
+  const hasScale = resources.some(({ name }) => name === `${found.name}/scale`);
+  return { group, version, resource: found.name, namespaced: found.namespaced, hasScale };
 }
 
 /** Finds the version that clients use by default in the description of a group: 'apps/v1'. */
