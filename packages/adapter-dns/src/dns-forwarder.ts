@@ -1,3 +1,4 @@
+import { randomFillSync } from 'node:crypto';
 import { createSocket } from 'node:dgram';
 import { connect, isIPv6 } from 'node:net';
 import { CodedError, messageOf } from '@trireme/base';
@@ -20,7 +21,7 @@ export interface DnsForwarderOptions {
   readonly maxConcurrent?: number | undefined;
 }
 
-/** Implements `DnsForwarder` with sockets. Each query has its own random source port, which makes answers hard to forge. */
+/** Implements `DnsForwarder` with sockets. Each query has a random source port and id, which make answers hard to forge. */
 export function createDnsForwarder(options: DnsForwarderOptions): DnsForwarder {
   const { logger, timeoutMs = 2000, maxConcurrent = 1000 } = options;
   let running = 0;
@@ -43,7 +44,10 @@ export function createDnsForwarder(options: DnsForwarderOptions): DnsForwarder {
         throw new CodedError('dns-busy', `forward a DNS query: ${maxConcurrent} others are running`);
       running++;
       try {
-        return await askAny(message, transport);
+        // The client knows its own id, and a cache would hand an answer that it forged to other clients.
+        const answer = await askAny(randomFillSync(new Uint8Array(message), 0, 2), transport);
+        answer.set(message.subarray(0, 2));
+        return answer;
       } finally {
         running--;
       }

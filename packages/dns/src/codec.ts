@@ -28,10 +28,10 @@ export type DecodedQuery =
   | { readonly kind: 'malformed'; readonly query: Query }
   | { readonly kind: 'ignore' };
 
-const headerBytes = 12;
+export const headerBytes = 12;
 const responseFlag = 0x8000;
 const authoritativeFlag = 0x0400;
-const truncatedFlag = 0x0200;
+export const truncatedFlag = 0x0200;
 // The opcode, RD and CD (RFC 1035 section 4.1.1, RFC 4035 section 3.2.2).
 const echoedFlags = 0x7910;
 const noBytes: Uint8Array = new Uint8Array(0);
@@ -82,7 +82,7 @@ function readQuestion(message: Uint8Array, bare: Query): Query | undefined {
 }
 
 /** The question follows the header, so its name cannot contain a pointer to an earlier name. */
-function endOfQuestion(message: Uint8Array): number | undefined {
+export function endOfQuestion(message: Uint8Array): number | undefined {
   for (let at = headerBytes; at < message.length; ) {
     const length = message[at] ?? 0;
     if (length > 63) return undefined;

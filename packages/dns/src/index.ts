@@ -13,6 +13,7 @@
 export { type AnswerOptions, answer, type Reaction } from './answer.ts';
 export { decodeAnswers, encodeAnswer, encodeQuestion, type Query } from './codec.ts';
 export { createDnsIndex, type DnsIndex } from './create-dns-index.ts';
+export { createForwardCache, type ForwardCache } from './create-forward-cache.ts';
 export { type Answer, type DnsRecord, type ResponseCode, refusal, type SoaData, type SrvData } from './records.ts';
 export { type Question, type Resolution, resolve } from './resolve.ts';
 export type { DnsEndpoint, DnsPort, DnsService, DnsView } from './view.ts';

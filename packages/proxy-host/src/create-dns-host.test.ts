@@ -64,6 +64,11 @@ it('forwards queries for names outside the cluster, and resolves aliases to them
       'coredns_dns_request_duration_seconds_count{server="dns://:53",zone="."} 1',
     ]),
   );
+  const again = () => dns.answer(encodeQuestion(7, 'web.default.svc.com', 'A'), 'udp');
+  expect([decodeAnswers(await again())[0]?.data, asked.length]).toEqual(['192.0.2.7', 2]);
+  await world.time.advance(5000);
+  await again();
+  expect(asked).toHaveLength(3);
   const broken = await started(createWorld(), { forward: () => Promise.reject(new Error('no route')) });
   expect(code(await broken.answer(encodeQuestion(9, 'example.com', 'A'), 'udp'))).toBe(serverFailure);
   expect(ok).toBe(code(followed));

@@ -4,6 +4,7 @@ import type { Informer, InformerFactory } from '@trireme/client';
 import {
   answer,
   createDnsIndex,
+  createForwardCache,
   decodeAnswers,
   encodeAnswer,
   encodeQuestion,
@@ -45,12 +46,21 @@ export function createDnsHost(deps: DnsHostDeps, options: DnsHostOptions = {}): 
   const { forwarder, logger, time } = deps;
   const metrics = createDnsMetrics(time, options.clusterDomain ?? 'cluster.local', deps.metrics);
   const index = createDnsIndex();
+  const cache = createForwardCache();
   const leave: (() => void)[] = [];
   let ready = false;
 
-  const forward = async (message: Uint8Array, transport: DnsTransport): Promise<Uint8Array | undefined> => {
+  const forward = async (
+    message: Uint8Array,
+    transport: DnsTransport,
+    limitBytes: number,
+  ): Promise<Uint8Array | undefined> => {
+    const known = cache.get(message, limitBytes, time.monotonic());
+    if (known) return known;
     try {
-      return await forwarder?.forward(message, transport);
+      const reply = await forwarder?.forward(message, transport);
+      if (reply) cache.set(message, reply, time.monotonic());
+      return reply;
     } catch (error) {
       logger.log('debug', 'a DNS query could not be forwarded', { error: messageOf(error) });
       return undefined;
@@ -64,10 +74,10 @@ export function createDnsHost(deps: DnsHostDeps, options: DnsHostOptions = {}): 
     if (reaction.do === 'reply') return reaction.message;
     const { query, limitBytes } = reaction;
     if (reaction.do === 'forward') {
-      return (await forward(message, transport)) ?? encodeAnswer(query, refusal('SERVFAIL'), limitBytes);
+      return (await forward(message, transport, limitBytes)) ?? encodeAnswer(query, refusal('SERVFAIL'), limitBytes);
     }
     const asked = encodeQuestion(query.id, reaction.name, query.type);
-    const more = decodeAnswers((await forward(asked, transport)) ?? nothing);
+    const more = decodeAnswers((await forward(asked, transport, limitBytes)) ?? nothing);
     return encodeAnswer(query, { ...reaction.answer, answers: [...reaction.answer.answers, ...more] }, limitBytes);
   };
 
