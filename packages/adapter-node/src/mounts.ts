@@ -1,4 +1,5 @@
-import { readFile, rm } from 'node:fs/promises';
+import { readFile, realpath, rm } from 'node:fs/promises';
+import { basename, dirname, join } from 'node:path';
 import { runCommand } from '@trireme/adapter-system';
 import { CodedError } from '@trireme/base';
 
@@ -18,7 +19,11 @@ export function parseMountPoints(mountinfo: string): readonly string[] {
 
 /** The mount points at and below a directory, in mount order. A directory that is mounted twice appears twice. */
 export async function mountedBelow(directory: string): Promise<readonly string[]> {
-  return (await mountPoints()).filter((point) => point === directory || point.startsWith(`${directory}/`));
+  // The kernel lists paths without links. The directory itself is not read, since its server may be down.
+  const parent = await realpath(dirname(directory)).catch(() => dirname(directory));
+  const real = join(parent, basename(directory));
+  const below = (await mountPoints()).filter((point) => point === real || point.startsWith(`${real}/`));
+  return below.map((point) => directory + point.slice(real.length));
 }
 
 /** Removes a folder and its content. Refuses if something is mounted there, because that would be emptied too. */
