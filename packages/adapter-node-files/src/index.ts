@@ -19,4 +19,5 @@ export {
   readResolvConf,
 } from './node-facts.ts';
 export { createNodeFiles, type NodeFilesOptions } from './node-files.ts';
+export { createNodePrograms } from './node-programs.ts';
 export { createProber } from './prober/prober.ts';

@@ -53,7 +53,8 @@ export function volumesDirectory(paths: PodPaths, uid: string): string {
 export function volumeDirectory(paths: PodPaths, uid: string, volume: Volume): string {
   if (volume.hostPath) return volume.hostPath.path;
   if (volume.csi) return `${driverVolumeDirectory(paths, uid, volume.name)}/mount`;
-  return `${volumesDirectory(paths, uid)}/kubernetes.io~${volumeKindOf(volume) ?? 'unknown'}/${volume.name}`;
+  const directory = `${volumesDirectory(paths, uid)}/kubernetes.io~${volumeKindOf(volume) ?? 'unknown'}/${volume.name}`;
+  return volume.iscsi ? `${directory}/mount` : directory;
 }
 
 /**

@@ -12,6 +12,7 @@ import { createMemoryNodeFiles, type MemoryNodeFiles } from '../src/host/testing
 import { withProcFiles } from '../src/host/testing/proc-files.ts';
 import { createSimulatedDrivers, type SimulatedDrivers } from '../src/host/testing/simulated-drivers.ts';
 import type { NodeFacts } from '../src/node/node-status.ts';
+import { createFakePrograms, type FakePrograms } from './fake-programs.ts';
 
 /** A kubelet on a simulated node, with a fake API. */
 export interface TestNode {
@@ -20,6 +21,7 @@ export interface TestNode {
   readonly runtime: SimulatedRuntime;
   readonly files: MemoryNodeFiles;
   readonly drivers: SimulatedDrivers;
+  readonly programs: FakePrograms;
   readonly kubelet: Kubelet;
   /** Creates a second kubelet on the same node, as after a restart. */
   restarted(): Kubelet;
@@ -77,6 +79,7 @@ export async function createTestNode(
     files,
     prober: createAnsweringProber(runtime.answer),
     storage: drivers,
+    programs: createFakePrograms(written),
     watchdog: runtime.watchdog,
     time,
     random,
@@ -95,6 +98,7 @@ export async function createTestNode(
     runtime,
     files,
     drivers,
+    programs: deps.programs,
     kubelet,
     restarted: make,
     run: (name, spec) =>

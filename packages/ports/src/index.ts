@@ -119,6 +119,7 @@ export {
   type Tunnels,
   type UdpFlow,
 } from './node-network.ts';
+export type { NodePrograms, ProgramResult } from './node-programs.ts';
 export { createPace } from './pace.ts';
 export type { PeerAddress, PeerTransport } from './peer-transport.ts';
 export type { PodWatchdog } from './pod-watchdog.ts';

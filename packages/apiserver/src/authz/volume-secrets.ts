@@ -15,9 +15,10 @@ export function isVolumeSecret(
     feed.cache(ref).get(objectKey(ref, namespace, name))?.object as T | undefined;
   return claimNamesOf(pod).some((name) => {
     const claim = find(persistentvolumeclaims, name, pod.metadata.namespace);
-    const { csi, claimRef } = find(persistentvolumes, claim?.spec.volumeName ?? '')?.spec ?? {};
+    const { csi, iscsi, claimRef } = find(persistentvolumes, claim?.spec.volumeName ?? '')?.spec ?? {};
     if (!claim || claimRef?.uid !== claim.metadata.uid) return false;
-    const secrets = [csi?.nodePublishSecretRef, csi?.nodeStageSecretRef, csi?.nodeExpandSecretRef];
+    const chap = iscsi?.secretRef && { namespace: pod.metadata.namespace, ...iscsi.secretRef };
+    const secrets = [csi?.nodePublishSecretRef, csi?.nodeStageSecretRef, csi?.nodeExpandSecretRef, chap];
     return secrets.some((found) => found?.name === secret.name && found.namespace === secret.namespace);
   });
 }

@@ -5,6 +5,7 @@ import type {
   ContainerRuntime,
   Logger,
   NodeFiles,
+  NodePrograms,
   PodWatchdog,
   Prober,
   Random,
@@ -31,6 +32,8 @@ export interface KubeletDeps {
   readonly watchdog?: PodWatchdog | undefined;
   /** Absent: the node has no storage drivers. */
   readonly storage?: StorageDrivers | undefined;
+  /** Absent: the node mounts no volumes of NFS or iSCSI. */
+  readonly programs?: NodePrograms | undefined;
   readonly time: Time;
   readonly random: Random;
   readonly logger: Logger;

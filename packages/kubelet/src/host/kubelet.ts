@@ -125,7 +125,16 @@ export function createKubelet(deps: KubeletDeps, options: KubeletOptions): Kubel
     volumes: createVolumeManager(
       files,
       settings,
-      createVolumePlugins({ files, objects, tokens, time, drivers, growth, features, currentNode: node.current }),
+      createVolumePlugins({
+        ...deps,
+        paths: settings,
+        objects,
+        tokens,
+        drivers,
+        growth,
+        features,
+        currentNode: node.current,
+      }),
     ),
     storage,
     cgroups: createCgroupKeeper({ files, logger, pods: nodePods.list }, settings, facts),

@@ -10,6 +10,8 @@ export type VolumeKind =
   | 'host-path'
   | 'image'
   | 'csi'
+  | 'nfs'
+  | 'iscsi'
   | 'persistent-claim';
 
 /** Undefined for a source that this kubelet does not mount. */
@@ -21,6 +23,8 @@ export function volumeKindOf(volume: Volume): VolumeKind | undefined {
   if (volume.downwardAPI) return 'downward-api';
   if (volume.persistentVolumeClaim || volume.ephemeral) return 'persistent-claim';
   if (volume.csi) return 'csi';
+  if (volume.nfs) return 'nfs';
+  if (volume.iscsi) return 'iscsi';
   if (volume.image) return 'image';
   return volume.hostPath ? 'host-path' : undefined;
 }

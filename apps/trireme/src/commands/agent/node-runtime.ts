@@ -17,10 +17,18 @@ import {
   prepareNode,
   waitForContainerd,
 } from '@trireme/adapter-node';
-import { createNodeFiles, createProber } from '@trireme/adapter-node-files';
+import { createNodeFiles, createNodePrograms, createProber } from '@trireme/adapter-node-files';
 import { CodedError, ipFamilyOf, splitRanges } from '@trireme/base';
 import { createAnsweringProber, createMemoryNodeFiles } from '@trireme/kubelet/testing';
-import type { ContainerRuntime, NodeFiles, PodWatchdog, Prober, StorageDrivers, Time } from '@trireme/ports';
+import type {
+  ContainerRuntime,
+  NodeFiles,
+  NodePrograms,
+  PodWatchdog,
+  Prober,
+  StorageDrivers,
+  Time,
+} from '@trireme/ports';
 import { createSimulatedRuntime } from '@trireme/simulated-runtime';
 import { cacheDirectory } from '../../local-cluster/home.ts';
 import type { Supervisor } from '../../supervise/supervisor.ts';
@@ -35,6 +43,7 @@ export interface NodeRuntime {
   readonly watchdog: PodWatchdog;
   /** Absent for simulated containers. */
   readonly storage?: StorageDrivers;
+  readonly programs?: NodePrograms;
   close(): void;
 }
 
@@ -82,6 +91,7 @@ export async function startRealRuntime(
     prober: createProber(),
     watchdog: createProcessWatchdog(world.time, supervisor, paths),
     storage: createStorageDrivers(),
+    programs: createNodePrograms(),
     close: () => runtime.close(),
   };
 }

@@ -22,7 +22,13 @@ export type VolumeMeter = (pod: Pod) => Promise<readonly EphemeralUsage[]>;
 const keepMs = 60_000;
 
 /** Volumes without a directory of the pod's own. */
-const notOfPod: ReadonlySet<VolumeKind> = new Set<VolumeKind>(['host-path', 'persistent-claim', 'image']);
+const notOfPod: ReadonlySet<VolumeKind> = new Set<VolumeKind>([
+  'host-path',
+  'persistent-claim',
+  'image',
+  'nfs',
+  'iscsi',
+]);
 
 export function createVolumeMeter(files: NodeFiles, time: Clock, paths: PodPaths): VolumeMeter {
   const recent = createAnswerCache<EphemeralUsage | undefined>(time, () => keepMs);

@@ -8,6 +8,7 @@ import type { ClaimGrowth } from './claim-growth.ts';
 import { volumeOfClaim } from './csi/driver-volume.ts';
 import type { DriverVolumes } from './csi/driver-volumes.ts';
 import { checkHostPath } from './host-path.ts';
+import type { RemoteVolumes } from './remote/remote-volumes.ts';
 import { shareWithGroup } from './share-with-group.ts';
 import { mountFailed, VolumeError } from './volume-error.ts';
 import type { VolumePlugin, VolumeRequest } from './volume-plugin.ts';
@@ -23,10 +24,13 @@ export interface ClaimVolumeDeps {
 }
 
 /**
- * Claims whose volume is a path or device of the node, or is mounted by a storage driver. The pod's directory has a link to the
- * path, so removing the directory cannot remove data.
+ * Claims whose volume is a path or device of the node, is on a server, or is mounted by a storage driver. The pod's directory has
+ * a link to the path, so removing the directory cannot remove data.
  */
-export function createClaimPlugin({ files, objects, currentNode, drivers, growth }: ClaimVolumeDeps): VolumePlugin {
+export function createClaimPlugin(
+  { files, objects, currentNode, drivers, growth }: ClaimVolumeDeps,
+  remote: RemoteVolumes,
+): VolumePlugin {
   /** The directories of volumes that drivers mount. Only these can change while a pod uses them. */
   const ofDrivers = new Set<string>();
 
@@ -51,9 +55,11 @@ export function createClaimPlugin({ files, objects, currentNode, drivers, growth
       }
       const ofDriver = volumeOfClaim(bound, volume.persistentVolumeClaim?.readOnly ?? false);
       if (ofDriver) ofDrivers.add(directory);
+      const withoutDriver = async (): Promise<string> =>
+        (await remote.mountClaim(request, claim, bound.spec)) ?? preparePath(files, bound, pod.spec.securityContext);
       const path = ofDriver
         ? await drivers.mount(pod, ofDriver)
-        : await preparePath(files, bound, pod.spec.securityContext).catch((error: unknown) => {
+        : await withoutDriver().catch((error: unknown) => {
             throw mountFailed(name, messageOf(error), error);
           });
       if (ofDriver) await growth.apply(pod, claim, bound, ofDriver);

@@ -35,7 +35,8 @@ export async function mountsOf(
     }
     const directory = volumeDirectory(paths, podUid(pod), volume);
     const target = subPathDirectory(paths, podUid(pod), volume.name, container.name, index);
-    const isReadOnly = volume.persistentVolumeClaim?.readOnly || (mount.readOnly ?? isWrittenByKubelet(volume));
+    const source = volume.persistentVolumeClaim ?? volume.nfs ?? volume.iscsi;
+    const isReadOnly = source?.readOnly || (mount.readOnly ?? isWrittenByKubelet(volume));
     mounts.push({
       containerPath: absolute(mount.mountPath),
       hostPath: await hostPathOf(files, { directory, volume, mount, target }, container.name, variables),

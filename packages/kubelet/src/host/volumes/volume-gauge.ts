@@ -33,7 +33,10 @@ export function createVolumeGauge({ files, drivers }: VolumeGaugeDeps, paths: Po
     const { name: podName, namespace = '' } = pod.metadata;
     const found = (pod.spec.volumes ?? []).map(async (volume): Promise<readonly VolumeUsage[]> => {
       const claim = claimNameOf(volume, podName);
-      const path = claim && (await files.realPath(volumeDirectory(paths, podUid(pod), volume)));
+      const link = volumeDirectory(paths, podUid(pod), volume);
+      // While an NFS server is down, each call would block one of the few threads for files.
+      if (!claim || (await files.readLink(link))?.includes('/kubernetes.io~nfs/')) return [];
+      const path = await files.realPath(link);
       if (!path) return [];
       const space = (await drivers.spaceOf(path).catch(() => undefined)) ?? (await files.spaceOf?.(path));
       return space ? [{ name: volume.name, claim: { name: claim, namespace }, space }] : [];

@@ -28,6 +28,8 @@ function createFixture(mount: VolumePlugin['mount'] = async () => undefined) {
     'host-path': plugin,
     image: plugin,
     csi: plugin,
+    nfs: plugin,
+    iscsi: plugin,
     'persistent-claim': plugin,
   };
   return { files, unmounted, volumes: createVolumeManager(files, paths, plugins) };

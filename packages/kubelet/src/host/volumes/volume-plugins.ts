@@ -4,14 +4,19 @@ import { createPodDriverPlugin } from './csi/pod-driver-plugin.ts';
 import { createEmptyDirPlugin } from './empty-dir.ts';
 import { createHostPathPlugin } from './host-path.ts';
 import { createImageVolumePlugin, type ImageVolumeDeps } from './image-volume.ts';
+import { createRemoteVolumes, type RemoteVolumesDeps } from './remote/remote-volumes.ts';
 import type { VolumePlugin } from './volume-plugin.ts';
 import { createWrittenVolumePlugin, type WrittenVolumeDeps } from './written-volume.ts';
 
 export type VolumePlugins = Readonly<Record<VolumeKind, VolumePlugin>>;
 
-export function createVolumePlugins(deps: WrittenVolumeDeps & ClaimVolumeDeps & ImageVolumeDeps): VolumePlugins {
+export function createVolumePlugins(
+  deps: WrittenVolumeDeps & ClaimVolumeDeps & ImageVolumeDeps & RemoteVolumesDeps,
+): VolumePlugins {
   const written = createWrittenVolumePlugin(deps);
+  const remote = createRemoteVolumes(deps);
   return {
+    ...remote.plugins,
     'empty-dir': createEmptyDirPlugin(deps.files),
     configmap: written,
     secret: written,
@@ -20,6 +25,6 @@ export function createVolumePlugins(deps: WrittenVolumeDeps & ClaimVolumeDeps & 
     'host-path': createHostPathPlugin(deps.files),
     image: createImageVolumePlugin(deps),
     csi: createPodDriverPlugin(deps.drivers),
-    'persistent-claim': createClaimPlugin(deps),
+    'persistent-claim': createClaimPlugin(deps, remote),
   };
 }

@@ -1,0 +1,137 @@
+import { emptyBytes, fromBase64, fromUtf8, hostPort, isIpv6, utf8 } from '@trireme/base';
+import type { NodeFiles, Time } from '@trireme/ports';
+import type { ISCSIPersistentVolumeSource, Pod } from '@trireme/schema/types/core/v1';
+import { type PodPaths, podsDirectory, volumesDirectory } from '../../../pod-paths.ts';
+import { createExclusiveRuns } from '../../exclusive-runs.ts';
+import type { ObjectReader } from '../../object-reader.ts';
+import { shareWithGroup } from '../share-with-group.ts';
+import { createIscsiSessions, type IscsiTarget } from './iscsi-sessions.ts';
+import { mountDisk } from './mount-disk.ts';
+import type { Mounter } from './mounter.ts';
+
+export interface IscsiMount {
+  readonly pod: Pod;
+  readonly source: ISCSIPersistentVolumeSource;
+  /** 'mount' in the volume's folder. */
+  readonly path: string;
+  readonly options: readonly string[];
+  readonly isBlock: boolean;
+}
+
+/** Disks of iSCSI targets. A record in the folder of each volume tells any later kubelet which sessions are in use. */
+export interface IscsiVolumes {
+  /** Resolves to the path of the file system, or of the device for a block volume. */
+  mount(request: IscsiMount): Promise<string>;
+  /** Removes the volume's folder, and ends the session with its last volume. */
+  unmount(directory: string): Promise<void>;
+}
+
+export interface IscsiVolumesDeps {
+  readonly files: NodeFiles;
+  readonly objects: Pick<ObjectReader, 'secrets'>;
+  readonly time: Time;
+  readonly paths: PodPaths;
+}
+
+interface SessionRecord extends IscsiTarget {
+  /** False if the machine had the session before, perhaps for disks of its own. Such a session is never ended. */
+  readonly isOwn: boolean;
+}
+
+const recordName = 'session.json';
+
+export function createIscsiVolumes(deps: IscsiVolumesDeps, mounter: Mounter): IscsiVolumes {
+  const { files } = deps;
+  const sessions = createIscsiSessions(files, deps.time, mounter);
+  const exclusive = createExclusiveRuns();
+
+  const connect = async ({ pod, source, path }: IscsiMount, target: IscsiTarget): Promise<string> => {
+    // Fails before a record demands a logout, which would fail too.
+    await mounter.run('iscsiadm', ['--version']);
+    const settings = await chapSettings(deps, pod, source);
+    const isOpen = await sessions.isOpen(target);
+    const isOwn = !isOpen || (await usersOf(deps, target)).some((user) => user.isOwn);
+    const record: SessionRecord = { ...target, isOwn };
+    await files.writeFile(`${path.slice(0, path.lastIndexOf('/'))}/${recordName}`, utf8(JSON.stringify(record)));
+    if (!isOpen) await sessions.logIn(target, settings);
+    return sessions.deviceOf(target, source.lun ?? 0);
+  };
+
+  return {
+    async mount(request) {
+      const { pod, source, path, options, isBlock } = request;
+      const target = targetOf(source);
+      if (isBlock) return exclusive(target.iqn, () => connect(request, target));
+      await exclusive(target.iqn, async () => {
+        if (await mounter.isMounted(path)) return;
+        await mountDisk(mounter, { ...source, device: await connect(request, target), path, options });
+      });
+      const { fsGroup, fsGroupChangePolicy } = pod.spec.securityContext ?? {};
+      if (fsGroup !== undefined && !source.readOnly) await shareWithGroup(files, path, fsGroup, fsGroupChangePolicy);
+      return path;
+    },
+    async unmount(directory) {
+      await mounter.unmount(`${directory}/mount`);
+      const record = await readRecord(files, directory);
+      if (!record) return files.remove(directory);
+      await exclusive(record.iqn, async () => {
+        if (record.isOwn && (await usersOf(deps, record)).length === 1) await sessions.logOut(record);
+        await files.remove(directory);
+      });
+    },
+  };
+}
+
+function targetOf({ targetPortal, iqn, iscsiInterface, initiatorName }: ISCSIPersistentVolumeSource): IscsiTarget {
+  if (initiatorName)
+    throw new Error(
+      'initiatorName is not supported. Create an interface with that name on the node, and give it as iscsiInterface',
+    );
+  const hasPort = !isIpv6(targetPortal) && /:\d+$/.test(targetPortal);
+  const portal = hasPort ? targetPortal : hostPort(targetPortal.replace(/^\[(.*)\]$/, '$1'), 3260);
+  const iface = iscsiInterface || 'default';
+  // iscsiadm makes paths on the node from all three.
+  const wrong = [portal, iqn, iface].find((text) => !/^[\w[][\w.:[\]-]*$/.test(text));
+  if (wrong !== undefined) throw new Error(`"${wrong}" is no valid portal, IQN or interface`);
+  return { portal, iqn, iface };
+}
+
+async function chapSettings(
+  { objects }: IscsiVolumesDeps,
+  pod: Pod,
+  { chapAuthSession, secretRef }: ISCSIPersistentVolumeSource,
+): Promise<Readonly<Record<string, string>>> {
+  if (!chapAuthSession) return {};
+  const [name, namespace] = [secretRef?.name ?? '', secretRef?.namespace || (pod.metadata.namespace ?? '')];
+  const secret = (await objects.secrets(namespace, [name], 0)).get(name);
+  if (!secret) throw new Error(`secret "${name}" not found`);
+  const given = Object.entries(secret.data ?? {})
+    .filter(([key]) => /^node\.session\.auth\.(username|password)(_in)?$/.test(key))
+    .map(([key, value]) => [key, fromUtf8(fromBase64(value) ?? emptyBytes)] as const);
+  // iscsiadm stores each setting as a line of a file.
+  const [wrong] = given.find(([, value]) => /\p{Cc}/u.test(value)) ?? [];
+  if (wrong) throw new Error(`${wrong} of secret "${name}" has a line break or another control character. Remove it`);
+  return { 'node.session.auth.authmethod': 'CHAP', ...Object.fromEntries(given) };
+}
+
+/** The records of all volumes on this node that use the target. */
+async function usersOf(
+  { files, paths }: IscsiVolumesDeps,
+  { portal, iqn }: IscsiTarget,
+): Promise<readonly SessionRecord[]> {
+  const users: SessionRecord[] = [];
+  for (const uid of await files.list(podsDirectory(paths))) {
+    const folder = `${volumesDirectory(paths, uid)}/kubernetes.io~iscsi`;
+    for (const name of await files.list(folder)) {
+      const record = await readRecord(files, `${folder}/${name}`);
+      if (record?.portal === portal && record.iqn === iqn) users.push(record);
+    }
+  }
+  return users;
+}
+
+async function readRecord(files: NodeFiles, directory: string): Promise<SessionRecord | undefined> {
+  const bytes = await files.readFile(`${directory}/${recordName}`, 65_536);
+  // A power failure can leave an empty file. It has ended the session too.
+  return bytes?.length ? (JSON.parse(fromUtf8(bytes)) as SessionRecord) : undefined;
+}
