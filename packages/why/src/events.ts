@@ -9,7 +9,8 @@ export function* eventsOf({ metadata }: ApiObject): Reading<readonly Event[]> {
   const { namespace = 'default', uid } = metadata;
   const found = (yield* list(events, { namespace, fieldSelector: `involvedObject.uid=${uid}` })) ?? [];
   // Times have whole seconds. Within one, the later name is the later event.
-  return found.toReversed().sort((a, b) => lastSeenMs(b) - lastSeenMs(a));
+  const timed = found.map((event) => ({ event, ms: lastSeenMs(event) })).reverse();
+  return timed.sort((a, b) => b.ms - a.ms).map(({ event }) => event);
 }
 
 /** The latest warning, of any reason or of one of `reasons`. */

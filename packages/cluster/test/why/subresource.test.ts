@@ -129,3 +129,13 @@ it("gives the scheduler's own message if running its plugins would cost too much
   const explanation = await cluster.run(askWhy(deps, { kind: 'pod', name: 'large', namespace: 'default' }));
   expect(explanation).toMatchObject({ nodes: undefined, details: [expect.stringContaining('1 Insufficient cpu')] });
 });
+
+it('does not parse a page of many megabytes', async () => {
+  await applyIn(
+    cluster,
+    'kube-public',
+    [...'abcde'].map((name) => pod({ args: ['x'.repeat(900_000)] }, { schedulerName: 'none' }, { name })),
+  );
+  const { json } = await ask(why('pods/large'));
+  expect(json).toMatchObject({ reason: 'Unschedulable', unread: [expect.stringContaining('too much for the server')] });
+});

@@ -21,7 +21,7 @@ export async function* watchWhy(
   yield await askWhy(deps, subject);
   for (;;) {
     // Expensive answers are requested less often.
-    await sleep(time, Math.min(mostIntervalMs, Math.max(leastIntervalMs, 5 * (time.monotonic() - startedMs))));
+    await sleep(time, Math.min(mostIntervalMs, Math.max(leastIntervalMs, 2 * (time.monotonic() - startedMs))));
     startedMs = time.monotonic();
     try {
       yield await askWhy(deps, subject);

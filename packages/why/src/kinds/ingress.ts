@@ -48,13 +48,13 @@ function* serviceProblems(
   const { namespace } = ingress.metadata;
   const service = yield* get(services, name, namespace);
   if (typeof service === 'object' && service.spec?.ports) {
-    const ports = service.spec.ports.flatMap((port) => present(String(port.port), port.name));
-    const unknown = uses.map(({ port }) => port?.name || String(port?.number)).find((port) => !ports.includes(port));
+    const ports = new Set(service.spec.ports.flatMap((port) => present(String(port.port), port.name)));
+    const unknown = uses.map(({ port }) => port?.name || String(port?.number)).find((port) => !ports.has(port));
     const advice = { next: 'Correct the port of the backend.', command: kubectlOn(ingress, 'edit') };
     if (unknown)
       return [
         failing(service, 'PortNotFound', `has no port ${unknown}`, {
-          details: [`its ports: ${listed(ports)}`],
+          details: [`its ports: ${listed([...ports])}`],
           ...advice,
         }),
       ];

@@ -22,7 +22,7 @@ export function* explainExit(container: PodContainer, exit: ContainerStateTermin
 
 /** `message`: the error of the container runtime. */
 export function startFailure({ pod, spec, title }: PodContainer, message: string): Finding {
-  const [, program] = /exec: "([^"]*)": (?:executable file not found|stat .*no such file)/.exec(message) ?? [];
+  const [, program] = /exec: "([^"]*)": (?:executable file not found|stat [^"]*no such file)/.exec(message) ?? [];
   if (program === undefined) {
     return failing(pod, 'StartFailed', `cannot start its ${title}`, {
       details: present(message),

@@ -13,7 +13,11 @@ export function* missingReference(pod: Pod, message: string): Reading<readonly F
   const ref = kind === 'secret' ? secrets : configmaps;
   const found = yield* get<ApiObject>(ref, name, namespace);
   if (typeof found === 'object')
-    return [waiting(found, 'RetryPending', 'was missing and exists now; the kubelet will try again')];
+    return [
+      waiting(found, 'RetryPending', 'was missing and exists now', {
+        next: 'Wait for the next attempt of the kubelet.',
+      }),
+    ];
   const command = kubectl(
     pod,
     kind === 'secret' ? 'create secret generic' : 'create configmap',

@@ -91,7 +91,7 @@ function endedByNode(pod: Pod): Finding {
       next: 'A failed pod never starts again. Remove the cause, and replace the pod.',
     });
   }
-  return /exceed(s|ed) .*limit/.test(message)
+  return /exceed(s|ed) [\w ]{0,40}limit/.test(message)
     ? failing(pod, 'StorageLimitExceeded', 'was evicted because it wrote more than its limit', {
         details,
         next: 'Raise the sizeLimit of the volume or the limit of ephemeral-storage, or write less.',

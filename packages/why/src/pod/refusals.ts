@@ -32,6 +32,8 @@ const filters: Readonly<Record<string, Filter>> = {
   },
 };
 
+const maxReasons = 5;
+
 export function refusalText(
   { plugin, reasons }: NodeRefusal,
   pod: Pod,
@@ -39,6 +41,7 @@ export function refusalText(
   neighbours: readonly Pod[],
 ): string {
   return reasons
+    .slice(0, maxReasons)
     .map((reason) => filters[plugin]?.detail?.(pod, node, neighbours, reason) ?? reason.replace('node(s) ', ''))
     .join('; ');
 }

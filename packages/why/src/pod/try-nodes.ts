@@ -1,6 +1,6 @@
 import { objectKey } from '@trireme/api-machinery';
 import { invariant } from '@trireme/base';
-import { claimNamesOf } from '@trireme/pod';
+import { claimNamesOf, hostPortsOf, podRequests } from '@trireme/pod';
 import {
   createSnapshot,
   decide,
@@ -75,8 +75,9 @@ export function* tryNodes(
 /** A rough number of microseconds. Each rule of the pod, of some 200 characters, is compared with each node and each pod. */
 function costOf(pod: Pod, nodeCount: number, podCount: number): number {
   const { affinity, topologySpreadConstraints, tolerations, nodeSelector } = pod.spec;
+  const needs = [hostPortsOf(pod), [...podRequests(pod).keys()]];
   const rules =
-    JSON.stringify([affinity, topologySpreadConstraints, tolerations, nodeSelector]).length / 200 +
+    JSON.stringify([affinity, topologySpreadConstraints, tolerations, nodeSelector, needs]).length / 200 +
     claimNamesOf(pod).length;
   return (1 + rules) * (10 * nodeCount + podCount);
 }

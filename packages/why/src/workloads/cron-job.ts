@@ -1,4 +1,4 @@
-import { nextScheduleTime, parseSchedule, parseTime, timeText } from '@trireme/api-machinery';
+import { newestFirst, nextScheduleTime, parseSchedule, parseTime, timeText } from '@trireme/api-machinery';
 import { jobs } from '@trireme/schema/resources';
 import type { CronJob } from '@trireme/schema/types/batch/v1';
 import { lastWarning } from '../events.ts';
@@ -23,7 +23,7 @@ export function* explainCronJob(cronJob: CronJob, inquiry: Inquiry): Reading<Fin
     });
   }
   const due = timeText(dueMs);
-  const causes = yield* collect((yield* ownedBy(cronJob, jobs)).slice(0, 1), inquiry.follow);
+  const causes = yield* collect((yield* ownedBy(cronJob, jobs)).toSorted(newestFirst).slice(0, 1), inquiry.follow);
   if (inquiry.nowMs < dueMs + patienceMs) {
     if (causes.length === 0) return ok(cronJob, 'Scheduled', `runs next at ${due}`);
     return waiting(cronJob, 'LastRunIncomplete', 'has not completed its latest run', { causes });

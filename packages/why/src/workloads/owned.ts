@@ -1,17 +1,17 @@
-import { isControlledBy, newestFirst, selectorOf } from '@trireme/api-machinery';
+import { isControlledBy, selectorOf } from '@trireme/api-machinery';
 import type { ApiObject, ResourceRef } from '@trireme/schema';
 import type { LabelSelector } from '@trireme/schema/types/meta/v1';
 import { type Finding, waiting } from '../finding.ts';
 import { list, type Reading } from '../reads.ts';
 
-/** The objects that the owner controls, the newest first. */
+/** The objects that the owner controls. */
 export function* ownedBy<T extends ApiObject>(
   { metadata }: ApiObject,
   ref: ResourceRef<T>,
   selector: LabelSelector = {},
 ): Reading<readonly T[]> {
   const found = yield* list(ref, { namespace: metadata.namespace, labelSelector: selectorOf(selector).toString() });
-  return (found ?? []).filter((object) => isControlledBy(object, metadata.uid)).sort(newestFirst);
+  return (found ?? []).filter((object) => isControlledBy(object, metadata.uid));
 }
 
 /** A finding if the status of the workload describes an earlier specification. */

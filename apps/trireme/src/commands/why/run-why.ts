@@ -24,11 +24,7 @@ export async function runWhy(object: string, options: WhyOptions): Promise<void>
     }
   } catch (cause) {
     if (!(cause instanceof StatusError)) throw cause;
-    throw new CodedError(
-      'not-explained',
-      `explain ${object}: ${cause.message.replace(/\.$/, '')}. ${nextStep(cause, kind)}`,
-      { cause },
-    );
+    throw new CodedError('not-explained', `explain ${object}: ${withNextStep(cause, kind)}`, { cause });
   } finally {
     await transport.close?.();
   }
@@ -43,9 +39,7 @@ async function printChanges(explanations: AsyncIterable<Explanation>, isJson: bo
   }
 }
 
-function nextStep({ status }: StatusError, kind: string): string {
-  if (status.code === 404) return `Look for its name and namespace with: kubectl get ${kind} -A`;
-  return status.code === 401 || status.code === 403
-    ? 'Use a context that may read this object'
-    : 'Check that the cluster runs';
+function withNextStep({ status: { code }, message }: StatusError, kind: string): string {
+  if (code === 404) return `${message}. Look for its name and namespace with: kubectl get ${kind} -A`;
+  return code === 401 || code === 403 ? `${message}. Use a context that may read this object` : message;
 }
