@@ -1,12 +1,13 @@
 import type { PeerTraffic } from '@trireme/adapter-peer';
 import { createMetrics, exponentialBuckets, type Metrics } from '@trireme/base/metrics';
+import type { Logger } from '@trireme/ports';
 import type { Member, MemberMeasures } from '@trireme/store';
 import { addProcessMetrics } from './process-metrics.ts';
 
 /** Metrics of a store's member under etcd's names, so that existing alerts and dashboards work. */
 export interface StoreMetrics {
   readonly metrics: Metrics;
-  /** Callback for the log's disk. */
+  /** Callback for the log's disk. It also logs slow syncs, which clients see only as timeouts. */
   readonly synced: (ms: number) => void;
   /** Callbacks for the transport between members. */
   readonly traffic: PeerTraffic;
@@ -16,7 +17,10 @@ export interface StoreMetrics {
   observe(member: Pick<Member, 'status'>): void;
 }
 
-export function createStoreMetrics(): StoreMetrics {
+/** As in etcd. */
+const slowSyncMs = 1000;
+
+export function createStoreMetrics(logger: Pick<Logger, 'log'>): StoreMetrics {
   const metrics = createMetrics();
   addProcessMetrics(metrics);
   const diskBuckets = exponentialBuckets(0.001, 2, 14);
@@ -34,7 +38,10 @@ export function createStoreMetrics(): StoreMetrics {
   const nameOf = (id: bigint): string => id.toString(16);
   return {
     metrics,
-    synced: (ms) => synced.observe(ms / 1000),
+    synced(ms) {
+      synced.observe(ms / 1000);
+      if (ms >= slowSyncMs) logger.log('warn', 'slow fdatasync: writes waited for the disk', { ms: Math.round(ms) });
+    },
     traffic: {
       sent: (to, bytes) => sent.of(nameOf(to)).add(bytes),
       received: (from, bytes) => received.of(nameOf(from)).add(bytes),

@@ -60,7 +60,7 @@ export async function startMember(world: World, identity: Identity, folder: Memb
   const id = BigInt(record.id);
   const tls = await peerCertificate(world, dataDirectory, id, held);
   const kubeletTls = await kubeletCertificate(world, dataDirectory, identity);
-  const storeMetrics = createStoreMetrics();
+  const storeMetrics = createStoreMetrics(world.logger);
   const { traffic } = storeMetrics;
   const transport = await createTlsPeerTransport({ id, listen: peerListen, tls, logger, time, traffic });
   const folders = {

@@ -19,7 +19,7 @@ export async function startStore(
   const { time, logger } = world;
   const id = BigInt(record.id);
   const clusterId = BigInt(record.clusterId);
-  const numbers = createStoreMetrics();
+  const numbers = createStoreMetrics(world.logger);
   let answer = async (): Promise<string | undefined> => undefined;
   const transport = await createTlsPeerTransport({
     id,
