@@ -147,6 +147,14 @@ describe('endpoint slices', () => {
     expect(slice?.endpoints).toMatchObject([{ hostname: 'a-0' }]);
   });
 
+  it('get their first pod, and lose their last, in one write', () => {
+    const filled = plan(service(), pod('a', { ip: '10.0.0.1' }), ...stored(written(plan(service()))));
+    expect(filled.actions).toMatchObject([{ type: 'update', object: { ports: [{ port: 8080 }], endpoints: [{}] } }]);
+    const emptied = plan(service(), ...written(filled));
+    expect(emptied.actions).toMatchObject([{ type: 'update', object: { ports: [], endpoints: [] } }]);
+    expect(plan(service(), ...written(emptied)).actions).toEqual([]);
+  });
+
   it('hold up to a hundred endpoints each, and as few as possible change', () => {
     const many = Array.from({ length: 250 }, (_, i) => pod(`p${i}`, { ip: `10.0.${i >> 8}.${i & 255}` }));
     const before = stored(written(plan(service(), ...many)));

@@ -121,7 +121,8 @@ function reconcileFamily(
   const unused = slices.filter((slice) => !wanted.has(portsKey(slice.ports)));
   const actions = [...wanted].flatMap(([key, group]) => {
     const own = slices.filter((slice) => portsKey(slice.ports) === key);
-    return reconcileGroup(family, own, group);
+    // New ports take over an unused slice. That saves a write, and no reader sees the empty slice beside its successor.
+    return reconcileGroup(family, own.length > 0 ? own : unused.splice(0, 1), group);
   });
   return [...actions, ...unused.map(deleteSlice)];
 }
@@ -137,7 +138,7 @@ function reconcileGroup(family: Family, slices: readonly EndpointSlice[], group:
     if (!slice) return [];
     const last = group.endpoints.length === 0 && i === 0;
     if (endpoints.length === 0 && !last) return [deleteSlice(slice)];
-    return updateSlice(family, slice, endpoints);
+    return updateSlice(family, slice, group.ports, endpoints);
   });
   const added = packed.added.length > 0 || slices.length > 0 ? packed.added : [[]];
   return [...kept, ...added.map((endpoints) => createSlice(family, group.ports, endpoints))];
@@ -171,12 +172,20 @@ function createSlice(family: Family, ports: readonly EndpointPort[], endpoints: 
   });
 }
 
-function updateSlice(family: Family, slice: EndpointSlice, endpoints: readonly Endpoint[]): readonly Action[] {
+function updateSlice(
+  family: Family,
+  slice: EndpointSlice,
+  ports: readonly EndpointPort[],
+  endpoints: readonly Endpoint[],
+): readonly Action[] {
   const { service, stamp } = family;
   const labels = labelsOf(service);
-  if (semanticEqual(endpoints, slice.endpoints) && semanticEqual(labels, slice.metadata.labels)) return [];
+  const hasPorts = portsKey(ports) === portsKey(slice.ports);
+  if (hasPorts && semanticEqual(endpoints, slice.endpoints) && semanticEqual(labels, slice.metadata.labels)) return [];
   const annotations = { ...slice.metadata.annotations, ...(stamp ? { [lastChangeAnnotation]: stamp } : {}) };
-  return [updateAction(endpointslices, { ...slice, metadata: { ...slice.metadata, labels, annotations }, endpoints })];
+  return [
+    updateAction(endpointslices, { ...slice, metadata: { ...slice.metadata, labels, annotations }, ports, endpoints }),
+  ];
 }
 
 function deleteSlice(slice: EndpointSlice): Action {
