@@ -219,3 +219,22 @@ describe('large integers', () => {
     ]);
   });
 });
+
+it('ignores the namespace of a cluster-wide object in all writes, as kustomize and charts set one', async () => {
+  const path = '/api/v1/nodes/n';
+  const node = (step: string) => ({
+    apiVersion: 'v1',
+    kind: 'Node',
+    metadata: { name: 'n', namespace: 'shop', labels: { step } },
+  });
+  const answers = [
+    await apply(path, node('1'), 'a'),
+    await apply(path, node('2'), 'a'),
+    await test.ask('PUT', path, node('3')),
+  ];
+  expect(answers.map(({ status, json }) => [status, json.metadata?.namespace])).toEqual([
+    [201, undefined],
+    [200, undefined],
+    [200, undefined],
+  ]);
+});

@@ -2,7 +2,7 @@ import type { Kind } from '@trireme/api';
 import { statusErrors } from '@trireme/api-machinery';
 import type { ApiObject } from '@trireme/schema';
 
-/** Checks the object's name and namespace against the path, and fills in a missing namespace. */
+/** Checks the object's name and namespace against the path, fills in a missing namespace, and drops that of a cluster-wide kind. */
 export function placeObject(kind: Kind, object: ApiObject, namespace: string, name: string | undefined): ApiObject {
   const { metadata } = object;
   const { namespaced } = kind.ref;
@@ -21,6 +21,7 @@ export function placeObject(kind: Kind, object: ApiObject, namespace: string, na
       `the name of the object (${metadata.name}) does not match the name on the URL (${name})`,
     );
   }
-  if (!namespaced || metadata.namespace) return object;
-  return { ...object, metadata: { ...metadata, namespace } };
+  if (namespaced) return metadata.namespace ? object : { ...object, metadata: { ...metadata, namespace } };
+  const { namespace: dropped, ...kept } = metadata;
+  return dropped === undefined ? object : { ...object, metadata: kept };
 }
