@@ -24,17 +24,13 @@ export interface ClientExchangeOptions {
 export function exchangeWith(options: ClientExchangeOptions, request: HttpRequest): Promise<HttpResponse> {
   return new Promise((resolve, reject) => {
     if (request.signal?.aborted) {
-      reject(
-        new ExchangeError('cancelled', `${request.method} ${withoutQuery(request.path)}: cancelled by the caller.`),
-      );
+      reject(cancellation(request));
       return;
     }
     const outgoing = openRequest(options, request);
     const state = { connected: false, answered: false };
     const cancel = (): void => {
-      outgoing.destroy(
-        new ExchangeError('cancelled', `${request.method} ${withoutQuery(request.path)}: cancelled by the caller.`),
-      );
+      outgoing.destroy(cancellation(request));
     };
     request.signal?.addEventListener('abort', cancel);
     outgoing.once('close', () => request.signal?.removeEventListener('abort', cancel));
@@ -67,14 +63,18 @@ function openRequest(options: ClientExchangeOptions, request: HttpRequest): Clie
     method: request.method,
     hostname: url.hostname.replace(/^\[|\]$/g, ''),
     port: url.port || (url.protocol === 'https:' ? 443 : 80),
-    path: `${url.pathname.replace(/\/$/, '')}${request.path}`,
+    path: pathAt(url, request),
     headers: nodeHeaders({ ...options.headers, ...lengthHeader(request) }),
   };
   if (url.protocol === 'http:') return requestHttp(settings);
   return requestHttps({ ...settings, ...options.tls, agent: options.agent });
 }
 
-function lengthHeader(request: HttpRequest): Headers {
+export function pathAt(url: URL, request: HttpRequest): string {
+  return `${url.pathname.replace(/\/$/, '')}${request.path}`;
+}
+
+export function lengthHeader(request: HttpRequest): Headers {
   if (!(request.body instanceof Uint8Array)) return {};
   return { 'content-length': String(request.body.length) };
 }
@@ -114,7 +114,11 @@ function responseOf(incoming: IncomingMessage): HttpResponse {
   return { status: incoming.statusCode ?? 0, headers: plainHeaders(incoming.headers), body: incoming };
 }
 
-function explain(error: Error, request: HttpRequest, url: URL, connected: boolean): ExchangeError {
+export function cancellation(request: HttpRequest): ExchangeError {
+  return new ExchangeError('cancelled', `${request.method} ${withoutQuery(request.path)}: cancelled by the caller.`);
+}
+
+export function explain(error: Error, request: HttpRequest, url: URL, connected: boolean): ExchangeError {
   if (error instanceof ExchangeError) return error;
   const what = `${request.method} ${withoutQuery(request.path)} at ${url.origin}`;
   const code = connected ? 'broken-off' : 'unreachable';

@@ -1,10 +1,12 @@
-import { Agent } from 'node:https';
+import { Agent, type AgentOptions } from 'node:https';
 import { createSecureContext } from 'node:tls';
 import { type CurrentTls, currentTls } from '@trireme/adapter-system';
 import { CodedError } from '@trireme/base';
 import type { Headers, HttpRequest, HttpResponse, HttpTransport } from '@trireme/ports';
 import { ExchangeError, exchangeWith } from './client-exchange.ts';
 import { createEndpointSet, type EndpointSet } from './endpoint-set.ts';
+import { exchangeOnPool } from './h2-client-exchange.ts';
+import { createHttp2Pool, type Http2Pool, type Http2PoolOptions } from './h2-client-pool.ts';
 
 /** In PEM. Default `ca`: that of the system. */
 export interface ClientTls {
@@ -29,10 +31,17 @@ export interface HttpsTransportOptions {
   readonly token?: string | (() => string | undefined) | undefined;
   readonly connectTimeoutMs?: number | undefined;
   readonly maxSockets?: number | undefined;
+  /**
+   * True: concurrent requests share a connection, instead of paying a TLS handshake each. The servers must speak HTTP/2, and
+   * requests cannot upgrade.
+   */
+  readonly http2?: boolean | undefined;
+  /** With `http2`: the time between pings, and the time that a server has to answer one. Default 10 s. */
+  readonly pingMs?: number | undefined;
 }
 
 /**
- * Creates a client for HTTP/1.1 with persistent connections. It sends a request to the next endpoint if the server
+ * Creates a client with persistent connections. It sends a request to the next endpoint if the server
  * cannot have received it, or if the request changes nothing. Rejects with a `CodedError`: 'unreachable' (not
  * received), 'broken-off' (possibly carried out) or 'cancelled'.
  */
@@ -45,44 +54,79 @@ export function createHttpsTransport(options: HttpsTransportOptions): HttpTransp
   const endpoints = createEndpointSet(urls, { monotonic: () => performance.now() });
   const connections = createConnections(options);
   return {
-    request: (request) => requestAny(options, endpoints, connections.agent(), request),
+    request: (request) => requestAny(options, endpoints, connections.current(), request),
     close: async () => connections.close(),
   };
 }
 
+/** The connections that were opened with one set of certificates. */
+interface Connections {
+  exchange(endpoint: string, headers: Headers, request: HttpRequest): Promise<HttpResponse>;
+  close(): void;
+}
+
 /**
- * Each set of certificates has its own agent. So they are parsed once, not for each connection, and a request never uses a
+ * Each set of certificates has its own connections. So they are parsed once, not for each connection, and a request never uses a
  * connection that another client certificate opened.
  */
-function createConnections(options: HttpsTransportOptions): { agent(): Agent; close(): void } {
-  const agents: Agent[] = [];
+function createConnections(options: HttpsTransportOptions): { current(): Connections; close(): void } {
+  const { connectTimeoutMs = 3000, pingMs = 10_000, maxSockets = Number.POSITIVE_INFINITY } = options;
+  const all: Connections[] = [];
   let shown: ClientTls | undefined;
-  const createAgent = ({ ca, cert, key, serverName, insecure }: ClientTls): Agent =>
-    new Agent({
-      keepAlive: true,
-      keepAliveMsecs: 15_000,
-      maxSockets: options.maxSockets ?? Number.POSITIVE_INFINITY,
-      // A node that starts a hundred pods needs as many connections, again and again. Each costs both sides a handshake.
-      maxFreeSockets: 128,
-      // Close idle connections well before the server does, so that no request is sent on a closing one.
-      timeout: 60_000,
-      scheduling: 'lifo',
+  const create = ({ ca, cert, key, serverName, insecure }: ClientTls): Connections => {
+    const tls = {
       secureContext: createSecureContext({ ca: ca || undefined, cert, key, minVersion: 'TLSv1.2' }),
       rejectUnauthorized: !insecure,
       ...(serverName && { servername: serverName }),
-    });
+    };
+    return options.http2
+      ? connectHttp2({ tls, connectTimeoutMs, pingMs })
+      : connectHttp1({ ...tls, maxSockets }, connectTimeoutMs);
+  };
   return {
-    agent() {
+    current() {
       const current = currentTls(options.tls);
       if (!shown || !isSame(current, shown)) {
-        // Requests on the former agent end as usual, and then its connections do.
-        agents.push(createAgent(current));
+        // Requests on the former connections end as usual, and then the connections do.
+        all.push(create(current));
         shown = current;
       }
-      return agents.at(-1) as Agent;
+      return all.at(-1) as Connections;
     },
     close() {
-      for (const agent of agents) agent.destroy();
+      for (const connections of all) connections.close();
+    },
+  };
+}
+
+function connectHttp1(options: AgentOptions, connectTimeoutMs: number): Connections {
+  const agent = new Agent({
+    ...options,
+    keepAlive: true,
+    keepAliveMsecs: 15_000,
+    // A burst of requests needs as many connections, again and again. Each costs both sides a handshake.
+    maxFreeSockets: 128,
+    // Close idle connections well before the server does, so that no request is sent on a closing one.
+    timeout: 60_000,
+    scheduling: 'lifo',
+  });
+  return {
+    exchange: (endpoint, headers, request) =>
+      exchangeWith({ url: new URL(endpoint), agent, headers, connectTimeoutMs }, request),
+    close: () => agent.destroy(),
+  };
+}
+
+function connectHttp2(options: Http2PoolOptions): Connections {
+  const servers = new Map<string, { readonly url: URL; readonly pool: Http2Pool }>();
+  return {
+    exchange(endpoint, headers, request) {
+      const server = servers.get(endpoint) ?? { url: new URL(endpoint), pool: createHttp2Pool(endpoint, options) };
+      servers.set(endpoint, server);
+      return exchangeOnPool(server.pool, server.url, headers, request);
+    },
+    close() {
+      for (const { pool } of servers.values()) pool.close();
     },
   };
 }
@@ -96,20 +140,14 @@ function isSame(a: ClientTls, b: ClientTls): boolean {
 async function requestAny(
   options: HttpsTransportOptions,
   endpoints: EndpointSet,
-  agent: Agent,
+  connections: Connections,
   request: HttpRequest,
 ): Promise<HttpResponse> {
   const headers = headersOf(options, request);
   let last: unknown;
   for (const endpoint of endpoints.inOrder()) {
     try {
-      const exchange = {
-        url: new URL(endpoint),
-        agent,
-        headers,
-        connectTimeoutMs: options.connectTimeoutMs ?? 3000,
-      };
-      const response = await exchangeWith(exchange, request);
+      const response = await connections.exchange(endpoint, headers, request);
       endpoints.worked(endpoint);
       return response;
     } catch (error) {

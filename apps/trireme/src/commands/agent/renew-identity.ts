@@ -61,6 +61,7 @@ export async function keepRenewed(
 export function nodeTransport(identity: () => NodeIdentity, more: readonly string[] = []): HttpTransport {
   return createHttpsTransport({
     endpoints: () => [...new Set([...identity().endpoints, ...more])],
+    http2: true,
     tls: () => {
       const { caPem, kubeletClient, keys } = identity();
       return { ca: caPem, cert: kubeletClient, key: keys.kubeletClient };

@@ -53,7 +53,7 @@ export async function runControllers(options: ControllersOptions): Promise<void>
     const certificate = { subject: subjects[part], usages: ['client'] as const };
     const signing = { authority: secrets.ca, chainPem: secrets.caCrossPem, more: { ca: rootCa } };
     const tls = await renewedCertificate(world, { directory: pki, name: part }, held, () => signing, certificate);
-    return createHttpsTransport({ endpoints, tls });
+    return createHttpsTransport({ endpoints, tls, http2: true });
   };
   const transport = await connect('controllers');
   const clients = {
