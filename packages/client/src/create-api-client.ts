@@ -1,5 +1,5 @@
 import { isStatus, StatusError } from '@trireme/api-machinery';
-import { createDeferred, isJsonObject } from '@trireme/base';
+import { isJsonObject } from '@trireme/base';
 import type { HttpTransport } from '@trireme/ports';
 import { type ApiObject, apiVersionOf, type ObjectList, type ResourceRef } from '@trireme/schema';
 import type { Status } from '@trireme/schema/types/meta/v1';
@@ -108,20 +108,17 @@ async function* watchStream<T extends ApiObject>(
   const call = { method: 'GET', path, signal: options.signal };
   const response = await sender.open(call);
   const lines = readLines(response.body)[Symbol.asyncIterator]();
-  const cancelled = createDeferred<'cancelled'>();
-  const cancel = (): void => cancelled.resolve('cancelled');
+  // The connection may take long to notice a cancellation, so the pending read is left behind. A race with one promise for the whole
+  // watch would keep every line in memory until the watch ends.
+  let endRead: ((result: IteratorResult<string>) => void) | undefined;
+  const cancel = (): void => endRead?.({ done: true, value: undefined });
   options.signal?.addEventListener('abort', cancel);
   try {
-    for (;;) {
-      const reading = lines.next().catch((error: unknown) => {
-        throw errorOfTransport({ ...call, headers: {} }, error);
+    while (!options.signal?.aborted) {
+      const next = await new Promise<IteratorResult<string>>((resolve, reject) => {
+        endRead = resolve;
+        lines.next().then(resolve, (error: unknown) => reject(errorOfTransport({ ...call, headers: {} }, error)));
       });
-      const next = await Promise.race([reading, cancelled.promise]);
-      if (next === 'cancelled') {
-        // The connection may take long to notice the cancellation, so the pending read is left behind.
-        reading.catch(() => undefined);
-        return;
-      }
       if (next.done) return;
       yield parseEvent<T>(next.value, path);
     }
