@@ -1,4 +1,4 @@
-import { createDeferred, deepFreeze, messageOf } from '@trireme/base';
+import { createDeferred, createHeap, deepFreeze, messageOf } from '@trireme/base';
 import type { ApiObject, ResourceRef } from '@trireme/schema';
 import type { ResourceClient, WatchEvent } from './api-client.ts';
 import type { Informer, InformerHandler } from './informer.ts';
@@ -28,7 +28,7 @@ export function createInformer<T extends ApiObject>(
   const handlers = new Set<InformerHandler<T>>();
   const firstList = createDeferred<void>();
   const stopped = new AbortController();
-  let waiters: Waiter[] = [];
+  const waiters = createHeap<Waiter>((a, b) => a.resourceVersion < b.resourceVersion);
   let synced = false;
   let resourceVersion = 0;
 
@@ -47,10 +47,7 @@ export function createInformer<T extends ApiObject>(
   };
   const moveTo = (version: string | undefined): void => {
     resourceVersion = Math.max(resourceVersion, Number(version) || 0);
-    const reached = waiters.filter((waiter) => waiter.resourceVersion <= resourceVersion);
-    if (reached.length === 0) return;
-    waiters = waiters.filter((waiter) => waiter.resourceVersion > resourceVersion);
-    for (const waiter of reached) waiter.resolve();
+    while ((waiters.peek()?.resourceVersion ?? Number.POSITIVE_INFINITY) <= resourceVersion) waiters.pop()?.resolve();
   };
   const own = (object: T): T => (options.freeze ? deepFreeze(object) : object);
   const changeOf = (event: WatchEvent<T>): Change<T> | undefined => {
