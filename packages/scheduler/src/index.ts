@@ -26,6 +26,7 @@ export {
 } from './framework/extenders.ts';
 export { matchingPods } from './framework/matching-pods.ts';
 export type { NodeInfo } from './framework/node-info.ts';
+export { defineNodeSum, type NodeSum } from './framework/node-sum.ts';
 export {
   definePlugin,
   type NodeRefusal,
@@ -47,12 +48,12 @@ export { isReserved, type ObjectReader, type ReservedObject, withReserved } from
 export {
   type Decision,
   decide,
-  type NodeScore,
   type Placed,
   type Rules,
   schedule,
   type Unschedulable,
 } from './framework/schedule.ts';
+export type { NodeScore } from './framework/score-nodes.ts';
 export { maxScore, normalizeByMax } from './framework/scores.ts';
 export {
   createSnapshot,

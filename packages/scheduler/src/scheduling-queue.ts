@@ -62,8 +62,8 @@ interface Entry extends QueuedPod, TakenPod {
   readonly dueMs: number;
   /** When the last try ended. */
   readonly triedMs: number;
-  /** The last change before the pod was taken. */
-  readonly seen: Change;
+  /** The last change before the pod was taken. Only a taken pod has it, since it keeps all later changes in memory. */
+  readonly seen?: Change | undefined;
 }
 
 /** The changes since a pod was taken are a list, which is freed from memory with the last pod that refers to it. */
@@ -126,7 +126,7 @@ export function createSchedulingQueue(
     [...plugins].some((plugin) => isHelped(pod, plugin, { type: 'itself', old }));
   const add = (pod: Pod, nowMs: number): void => {
     const times = { addedMs: nowMs, triedMs: nowMs, dueMs: nowMs };
-    enqueue({ pod, order: added++, attempts: 0, ...times, state: 'active', seen: latest }, nowMs);
+    enqueue({ pod, order: added++, attempts: 0, ...times, state: 'active' }, nowMs);
   };
 
   return {
@@ -156,10 +156,10 @@ export function createSchedulingQueue(
       if (!entry) return;
       const names = [...new Set(plugins)];
       if (names.length === 0) names.push(noPlugin);
-      const tried = { ...entry, triedMs: nowMs };
+      const tried = { ...entry, triedMs: nowMs, seen: undefined };
       const helps = (change: ClusterChange): boolean => names.some((plugin) => isHelped(entry.pod, plugin, change));
       if (isHelpedByItself(entry.pod, pod, names)) return enqueue(tried, nowMs);
-      for (let at = entry.seen.next; at; at = at.next) {
+      for (let at = entry.seen?.next; at; at = at.next) {
         if (at.change && helps(at.change)) return enqueue(tried, nowMs);
       }
       waiting.set(key, names);
@@ -167,7 +167,7 @@ export function createSchedulingQueue(
     },
     failed(pod, nowMs) {
       const entry = entries.get(podKey(pod));
-      if (entry) enqueue({ ...entry, triedMs: nowMs }, nowMs);
+      if (entry) enqueue({ ...entry, triedMs: nowMs, seen: undefined }, nowMs);
     },
     remove(pod) {
       entries.delete(podKey(pod));

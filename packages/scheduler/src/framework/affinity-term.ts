@@ -1,8 +1,11 @@
 import { everything, type LabelSelector, nothing, selectorOf } from '@trireme/api-machinery';
 import type { Pod, PodAffinityTerm } from '@trireme/schema/types/core/v1';
+import { selectorKey } from './selector-key.ts';
 
 /** A term of a pod's affinity or anti-affinity to other pods, with compiled selectors. */
 export interface AffinityTerm {
+  /** Terms with the same key are equal. */
+  readonly key: string;
   readonly type: 'affinity' | 'anti-affinity';
   /** 1 to 100; undefined if the term is required. */
   readonly weight: number | undefined;
@@ -47,12 +50,15 @@ function compileTerms(pod: Pod): readonly AffinityTerm[] {
 function compile(pod: Pod, type: AffinityTerm['type'], term: PodAffinityTerm, weight?: number): AffinityTerm {
   const { namespaces = [], namespaceSelector, topologyKey } = term;
   const namesNone = namespaces.length === 0 && !namespaceSelector;
+  const names = namesNone ? [pod.metadata.namespace ?? ''] : namespaces;
+  const selector = selectorWithKeys(pod, term);
   return {
+    key: JSON.stringify([type, weight, topologyKey, selectorKey(selector), names, namespaceSelector]),
     type,
     weight,
     topologyKey,
-    selector: selectorWithKeys(pod, term),
-    namespaces: namesNone ? [pod.metadata.namespace ?? ''] : namespaces,
+    selector,
+    namespaces: names,
     namespaceSelector: selectorOf(namespaceSelector),
   };
 }

@@ -1,4 +1,5 @@
 import type { Pod } from '@trireme/schema/types/core/v1';
+import { answerFor, nodeAnswers } from './node-answers.ts';
 import { addPod, type NodeInfo, removePod } from './node-info.ts';
 import type { NodeRefusal, Plugin, Refusal, Trial } from './plugin.ts';
 import type { Search } from './search-plan.ts';
@@ -11,6 +12,7 @@ export interface Stage {
 }
 
 export interface Prepared {
+  readonly plugins: readonly Plugin[];
   readonly stages: readonly Stage[];
   /** Plugins that named the only nodes that can suit the pod. */
   readonly limits: readonly { readonly plugin: string; readonly nodes: ReadonlySet<string> }[];
@@ -31,11 +33,13 @@ export function preFilter(
     if (result?.nodes) limits.push({ plugin: plugin.name, nodes: result.nodes });
     stages.push({ plugin, state: result?.state });
   }
-  return { stages, limits };
+  return { plugins, stages, limits };
 }
 
 export interface Filtered {
   readonly suitable: readonly NodeInfo[];
+  /** Of the suitable nodes, in the list that was searched. */
+  readonly positions: readonly number[];
   readonly refusals: readonly NodeRefusal[];
 }
 
@@ -48,23 +52,43 @@ export function filterNodes(
 ): Filtered {
   const { stages, limits } = prepared;
   const suitable: NodeInfo[] = [];
+  const positions: number[] = [];
   const refusals: NodeRefusal[] = [];
   const limiting = limits.map(({ plugin }) => plugin);
   const outside = {
     reasons: [`node(s) didn't satisfy plugin(s) [${limiting.toSorted().join(' ')}]`],
     unresolvable: true,
   };
-  const ordered = start === 0 ? nodes : [...nodes.slice(start), ...nodes.slice(0, start)];
-  for (const node of ordered) {
-    if (suitable.length >= wanted) break;
-    const limited = limits.find((limit) => !limit.nodes.has(node.name));
-    const refusal = limited
-      ? { ...outside, plugin: limited.plugin }
-      : refusalOf(pod, { node, stages }, nominatedBefore(pod, node, snapshot));
-    if (refusal) refusals.push({ ...refusal, node: node.name });
-    else suitable.push(node);
+  const { keyed, key, others } = splitFilters(pod, stages);
+  const answers = nodeAnswers(snapshot, prepared.plugins, key, (node) => firstRefusal(pod, node, keyed));
+  const refusalAt = (node: NodeInfo, position: number): NodeRefusal | undefined => {
+    for (const { plugin, nodes: allowed } of limits) if (!allowed.has(node.name)) return onNode(outside, plugin, node);
+    const refusal = answerFor(answers, node, position) ?? firstRefusal(pod, node, others);
+    return refusal || snapshot.nominated.size === 0 ? refusal : refusalBesideNominated(pod, { node, stages }, snapshot);
+  };
+  for (let step = 0; step < nodes.length && suitable.length < wanted; step++) {
+    const position = (start + step) % nodes.length;
+    const node = nodes[position] as NodeInfo;
+    const refusal = refusalAt(node, position);
+    if (refusal) refusals.push(refusal);
+    else {
+      suitable.push(node);
+      positions.push(position);
+    }
   }
-  return { suitable, refusals };
+  return { suitable, positions, refusals };
+}
+
+/** The filters before the first one without a key have one answer together, since the first refusal of a node counts. */
+function splitFilters(pod: Pod, stages: readonly Stage[]) {
+  const filters = stages.filter(({ plugin }) => plugin.filter);
+  const keys = filters.map(({ plugin, state }) => plugin.filterKey?.(pod, state));
+  const count = keys.includes(undefined) ? keys.indexOf(undefined) : keys.length;
+  return { keyed: filters.slice(0, count), key: JSON.stringify(keys.slice(0, count)), others: filters.slice(count) };
+}
+
+function onNode({ reasons, unresolvable }: Refusal, plugin: string, { name }: NodeInfo): NodeRefusal {
+  return { reasons, unresolvable, plugin, node: name };
 }
 
 /** A node, and the states of all plugins as if only this node had changed. */
@@ -73,14 +97,23 @@ interface Situation {
   readonly stages: readonly Stage[];
 }
 
+/** Starts the trials of a pod on nodes of the snapshot. */
+export function trialsOf(pod: Pod, prepared: Prepared, snapshot: Snapshot): (node: NodeInfo) => Trial {
+  const { keyed, key, others } = splitFilters(pod, prepared.stages);
+  const stages = [...keyed, ...others];
+  const shared = others.length === 0 ? snapshot.indexes.get(prepared.plugins, `trials ${key}`, () => ({})) : undefined;
+  return (node) => createTrial(pod, { node, stages }, snapshot, snapshot.nominated.has(node.name) ? undefined : shared);
+}
+
 /** Tries changes of a node, with the room that is reserved there for nominated pods. */
-export function createTrial(pod: Pod, situation: Situation, snapshot: Snapshot): Trial {
+export function createTrial(pod: Pod, situation: Situation, snapshot: Snapshot, key?: object): Trial {
   const { node } = situation;
   return {
     node,
+    key,
     with: (other) => createTrial(pod, withChange(pod, situation, other, 1), snapshot),
     without: (other) => createTrial(pod, withChange(pod, situation, other, -1), snapshot),
-    refusal: () => refusalOf(pod, situation, nominatedBefore(pod, node, snapshot)),
+    refusal: () => firstRefusal(pod, node, situation.stages) ?? refusalBesideNominated(pod, situation, snapshot),
   };
 }
 
@@ -94,19 +127,17 @@ export function createHopelessTrial(node: NodeInfo, refusal: Refusal): Trial {
  * The pod must fit beside the nominated pods. It must also fit without them, since they may never come, and it may need
  * them because of its affinity.
  */
-function refusalOf(pod: Pod, situation: Situation, nominated: readonly Pod[]): PluginRefusal | undefined {
-  const refusal = firstRefusal(pod, situation);
-  if (refusal || nominated.length === 0) return refusal;
-  return firstRefusal(
-    pod,
-    nominated.reduce((crowded, other) => withChange(pod, crowded, other, 1), situation),
-  );
+function refusalBesideNominated(pod: Pod, situation: Situation, snapshot: Snapshot): NodeRefusal | undefined {
+  const nominated = nominatedBefore(pod, situation.node, snapshot);
+  if (nominated.length === 0) return undefined;
+  const { node, stages } = nominated.reduce((crowded, other) => withChange(pod, crowded, other, 1), situation);
+  return firstRefusal(pod, node, stages);
 }
 
-function firstRefusal(pod: Pod, { node, stages }: Situation): PluginRefusal | undefined {
+function firstRefusal(pod: Pod, node: NodeInfo, stages: readonly Stage[]): NodeRefusal | undefined {
   for (const { plugin, state } of stages) {
-    const refusal: Refusal | undefined = plugin.filter?.(pod, node, state);
-    if (refusal) return { ...refusal, plugin: plugin.name };
+    const refusal = plugin.filter?.(pod, node, state);
+    if (refusal) return onNode(refusal, plugin.name, node);
   }
   return undefined;
 }

@@ -1,3 +1,4 @@
+import { remember } from '@trireme/base';
 import { hostPortKeys } from '@trireme/pod';
 import type { Node, Pod } from '@trireme/schema/types/core/v1';
 import { affinityTermsOf } from './affinity-term.ts';
@@ -42,31 +43,33 @@ export function withState(info: NodeInfo, node: Node): NodeInfo {
 }
 
 export function addPod(info: NodeInfo, pod: Pod): NodeInfo {
-  return {
-    ...count(info, pod, 1),
-    pods: [...info.pods, pod],
-    podsWithAffinity: hasAffinity(pod) ? [...info.podsWithAffinity, pod] : info.podsWithAffinity,
-    usedPorts: new Set([...info.usedPorts, ...hostPortKeys(pod)]),
-  };
+  return withPods(info, [...info.pods, pod], pod, 1);
 }
 
 /** `pod` is the same object that was added. */
 export function removePod(info: NodeInfo, pod: Pod): NodeInfo {
   const pods = info.pods.filter((each) => each !== pod);
-  const usedPorts = hostPortKeys(pod).length === 0 ? info.usedPorts : new Set(pods.flatMap(hostPortKeys));
-  const podsWithAffinity = hasAffinity(pod) ? pods.filter(hasAffinity) : info.podsWithAffinity;
-  return { ...count(info, pod, -1), pods, podsWithAffinity, usedPorts };
+  return withPods(info, pods, pod, -1);
 }
 
 function hasAffinity(pod: Pod): boolean {
   return affinityTermsOf(pod).length > 0;
 }
 
-function count(info: NodeInfo, pod: Pod, factor: 1 | -1): NodeInfo {
+/** A preemption adds and removes the same pods many times. */
+const usageOf = remember((pod: Pod) => {
   const requests = requestsOfPod(pod);
+  return { requests, scored: scoredAmounts(pod, requests), hasPorts: hostPortKeys(pod).length > 0 };
+});
+
+function withPods(info: NodeInfo, pods: readonly Pod[], changed: Pod, factor: 1 | -1): NodeInfo {
+  const { requests, scored, hasPorts } = usageOf(changed);
   return {
     ...info,
+    pods,
+    podsWithAffinity: hasAffinity(changed) ? pods.filter(hasAffinity) : info.podsWithAffinity,
     requested: addAmounts(info.requested, requests, factor),
-    scored: addAmounts(info.scored, scoredAmounts(pod, requests), factor),
+    scored: addAmounts(info.scored, scored, factor),
+    usedPorts: hasPorts ? new Set(pods.flatMap(hostPortKeys)) : info.usedPorts,
   };
 }

@@ -34,6 +34,12 @@ export interface Plugin<State = unknown> {
   updateState?(pod: Pod, state: State, other: Pod, node: NodeInfo, change: 1 | -1): State;
   /** The reason why the pod cannot run on this node. */
   filter?(pod: Pod, node: NodeInfo, state: State): Refusal | undefined;
+  /**
+   * Makes `filter` cheap: a text with everything besides the `NodeInfo` that its answer depends on, also once pods are removed from
+   * the node. Pods with the same text share the answer for a node until that node changes. Undefined: this filter
+   * and all later ones are always called.
+   */
+  filterKey?(pod: Pod, state: State): string | undefined;
   /** If no node is left: a way to make room, such as a preemption. The first plugin with an answer decides. */
   postFilter?(
     pod: Pod,
@@ -46,6 +52,8 @@ export interface Plugin<State = unknown> {
   preScore?(pod: Pod, nodes: readonly NodeInfo[], snapshot: Snapshot, state: State): State;
   /** Higher is better, on the plugin's own scale. */
   score?(pod: Pod, node: NodeInfo, state: State): number;
+  /** As `filterKey`, for `score`. */
+  scoreKey?(pod: Pod, state: State): string | undefined;
   /** Brings the scores of all nodes to 0..100. Absent: they are on that scale already. */
   normalizeScore?(scores: readonly number[], state: State): readonly number[];
 
@@ -82,6 +90,8 @@ export interface NodeRefusal extends Refusal {
 /** A node on which a PostFilter plugin tries changes. Immutable. */
 export interface Trial {
   readonly node: NodeInfo;
+  /** Trials with the same key and `node` give the same answers while only the node's own pods leave and return. */
+  readonly key?: object | undefined;
   with(other: Pod): Trial;
   /** `other` is an object of `node.pods`. */
   without(other: Pod): Trial;

@@ -5,6 +5,7 @@ import { createImmutableMap, type ImmutableMap } from './immutable-map.ts';
 export interface PodIndex {
   get(key: string): Pod | undefined;
   onNode(name: string): readonly Pod[];
+  /** Replaces a former state of the pod, which must be on the same node. */
   with(pod: Pod): PodIndex;
   without(pod: Pod): PodIndex;
 }
@@ -20,7 +21,9 @@ function createPodIndex(byKey: ImmutableMap<Pod>, byNode: ImmutableMap<readonly 
     onNode,
     with: (pod) => {
       const { nodeName = '' } = pod.spec;
-      return createPodIndex(byKey.with(podKey(pod), pod), byNode.with(nodeName, [...onNode(nodeName), pod]));
+      const known = byKey.get(podKey(pod));
+      const others = onNode(nodeName).filter((each) => each !== known);
+      return createPodIndex(byKey.with(podKey(pod), pod), byNode.with(nodeName, [...others, pod]));
     },
     without(pod) {
       const { nodeName = '' } = pod.spec;

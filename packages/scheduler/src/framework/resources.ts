@@ -15,6 +15,13 @@ function amountsIn(resources: Resources): Amounts {
   return new Map([...resources].map(([name, quantity]) => [name, resourceUnits(name, quantity)]));
 }
 
+/** Differs for different amounts. */
+export function amountsKey(amounts: Amounts): string {
+  let key = '';
+  for (const [name, amount] of amounts) key += `${name}=${amount} `;
+  return key;
+}
+
 /** a + factor * b */
 export function addAmounts(a: Amounts, b: Amounts, factor = 1): Amounts {
   if (b.size === 0) return a;

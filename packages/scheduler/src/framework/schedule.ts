@@ -4,19 +4,12 @@ import type { ExtenderConfiguration } from '../config/configuration.ts';
 import type { Action } from './action.ts';
 import { preFilterMessage, refusalMessage } from './explain.ts';
 import { type Asking, filterByExtenders, preemptByExtenders, scoreByExtenders } from './extenders.ts';
-import {
-  createHopelessTrial,
-  createTrial,
-  type Filtered,
-  filterNodes,
-  type Prepared,
-  preFilter,
-  type Stage,
-} from './filter.ts';
+import { createHopelessTrial, type Filtered, filterNodes, type Prepared, preFilter, trialsOf } from './filter.ts';
 import type { NodeInfo } from './node-info.ts';
 import type { NodeRefusal, Plugin, Trial } from './plugin.ts';
 import type { Profile } from './profile.ts';
 import type { ReservedObject } from './reserved-objects.ts';
+import { bestNode, type NodeScore, rankNodes, scoreNodes } from './score-nodes.ts';
 import { type Search, searchPlan } from './search-plan.ts';
 import { findNode, type Snapshot } from './snapshot.ts';
 
@@ -40,13 +33,6 @@ export interface Unschedulable {
   readonly victims?: readonly Pod[] | undefined;
   /** '' withdraws an earlier nomination. */
   readonly nominatedNode?: string | undefined;
-}
-
-export interface NodeScore {
-  readonly node: string;
-  readonly total: number;
-  /** Weighted. */
-  readonly byPlugin: Readonly<Record<string, number>>;
 }
 
 /** Everything besides the cluster that a decision depends on. */
@@ -83,16 +69,27 @@ export function* decide(pod: Pod, snapshot: Snapshot, rules: Rules, random: numb
   const { suitable } = accepted;
   const refusals = accepted.refusals.length > 0 ? [...found.refusals, ...accepted.refusals] : found.refusals;
   if (suitable.length === 0) {
-    const { stages } = prepared;
-    const tryOn = (node: NodeInfo): Trial => createTrial(pod, { node, stages }, snapshot);
-    const result = yield* postFilter(pod, snapshot, rules, refusals, tryOn);
+    const result = yield* postFilter(pod, snapshot, rules, refusals, trialsOf(pod, prepared, snapshot));
     return { ...result, message: refusalMessage(nodes.length, refusals, result.message) };
   }
   const extra = yield* scoreByExtenders(pod, suitable, extenders);
-  const scores = scoreNodes(pod, suitable, snapshot, prepared.stages, extra);
-  const equal = scores.filter(({ total }) => total === scores[0]?.total);
-  const chosen = (equal[Math.floor(tieBreak * equal.length)] ?? equal[0])?.node ?? '';
-  return reserve(pod, chosen, snapshot, plugins, { scores, refusals });
+  const table = scoreNodes(pod, { suitable, positions: found.positions }, snapshot, prepared.stages, extra);
+  const chosen = bestNode(table, tieBreak);
+  invariant(chosen !== undefined, 'the scores of all plugins are numbers');
+  const reserved = reserve(pod, chosen, snapshot, plugins);
+  if ('reasons' in reserved) return unschedulable(refusalMessage(1, [reserved]), [reserved]);
+  let scores: readonly NodeScore[] | undefined;
+  return {
+    type: 'placed',
+    node: chosen.name,
+    refusals,
+    reserved,
+    // The ranking costs more than the decision, and a binding does not need it.
+    get scores() {
+      scores ??= rankNodes(table);
+      return scores;
+    },
+  };
 }
 
 /** The node where room was made for the pod, if it suits, else other suitable nodes. */
@@ -126,51 +123,18 @@ function unschedulable(message: string, refusals: readonly NodeRefusal[]): Unsch
   return { type: 'unschedulable', message, refusals, actions: [] };
 }
 
-function scoreNodes(
-  pod: Pod,
-  nodes: readonly NodeInfo[],
-  snapshot: Snapshot,
-  stages: readonly Stage[],
-  extra: ReadonlyMap<string, number>,
-): readonly NodeScore[] {
-  const columns = stages.flatMap(({ plugin, state: before }) => {
-    if (!plugin.score) return [];
-    const state = plugin.preScore ? plugin.preScore(pod, nodes, snapshot, before) : before;
-    const raw = nodes.map((node) => plugin.score?.(pod, node, state) ?? 0);
-    const scores = plugin.normalizeScore?.(raw, state) ?? raw;
-    return [{ name: plugin.name, scores: scores.map((score) => score * (plugin.weight ?? 1)) }];
-  });
-  return nodes
-    .map((node, at) => {
-      const byPlugin: Record<string, number> = {};
-      let total = extra.get(node.name) ?? 0;
-      for (const { name, scores } of columns) {
-        const score = scores[at] ?? 0;
-        byPlugin[name] = score;
-        total += score;
-      }
-      return { node: node.name, total, byPlugin };
-    })
-    .sort((a, b) => b.total - a.total || (a.node < b.node ? -1 : 1));
-}
-
 function reserve(
   pod: Pod,
-  name: string,
+  node: NodeInfo,
   snapshot: Snapshot,
   plugins: readonly Plugin[],
-  found: Pick<Placed, 'scores' | 'refusals'>,
-): Decision {
-  const node = findNode(snapshot, name);
+): readonly ReservedObject[] | NodeRefusal {
   const reserved: ReservedObject[] = [];
   for (const plugin of plugins) {
-    const result = node && plugin.reserve?.(pod, node, snapshot);
+    const result = plugin.reserve?.(pod, node, snapshot);
     if (!result) continue;
-    if ('refusal' in result) {
-      const refusals = [{ ...result.refusal, node: name, plugin: plugin.name }];
-      return unschedulable(refusalMessage(1, refusals), refusals);
-    }
+    if ('refusal' in result) return { ...result.refusal, node: node.name, plugin: plugin.name };
     reserved.push(...result.objects);
   }
-  return { type: 'placed', node: name, ...found, reserved };
+  return reserved;
 }

@@ -1,4 +1,5 @@
 import type { Node, Pod } from '@trireme/schema/types/core/v1';
+import { createIndexes, type Indexes } from './indexes.ts';
 import { addPod, type NodeInfo, nodeInfoOf, removePod, withState } from './node-info.ts';
 import { noPodIndex, type PodIndex, podKey } from './pod-index.ts';
 import type { ObjectReader } from './reserved-objects.ts';
@@ -16,12 +17,13 @@ export interface Snapshot {
   readonly nominated: ReadonlyMap<string, readonly Pod[]>;
   /** Objects of the resources that plugins declare in `reads`: claims, volumes, disruption budgets. */
   readonly objects: ObjectReader;
+  readonly indexes: Indexes;
 }
 
 const noObjects: ObjectReader = { get: () => undefined, list: () => [] };
 
 export function createSnapshot(objects: ObjectReader = noObjects): Snapshot {
-  return { nodes: [], pods: noPodIndex, nominated: new Map(), objects };
+  return { nodes: [], pods: noPodIndex, nominated: new Map(), objects, indexes: createIndexes() };
 }
 
 export function findNode({ nodes }: Snapshot, name: string): NodeInfo | undefined {
@@ -43,10 +45,12 @@ export function withoutNode(snapshot: Snapshot, name: string): Snapshot {
 
 /** With a pod that has a node. It replaces the pod's former state. */
 export function withPod(snapshot: Snapshot, pod: Pod): Snapshot {
-  const rest = withoutPod(snapshot, pod);
+  const known = snapshot.pods.get(podKey(pod));
+  const stays = known !== undefined && known.spec.nodeName === pod.spec.nodeName;
+  const rest = stays ? withoutNomination(snapshot, pod) : withoutPod(snapshot, pod);
   const info = findNode(rest, pod.spec.nodeName ?? '');
   const added = { ...rest, pods: rest.pods.with(pod) };
-  return info ? putNode(added, addPod(info, pod)) : added;
+  return info ? putNode(added, addPod(stays ? removePod(info, known) : info, pod)) : added;
 }
 
 /** Without the pod and its nomination. */
@@ -68,7 +72,8 @@ export function withNomination(snapshot: Snapshot, pod: Pod, nodeName: string | 
 }
 
 function withoutNomination(snapshot: Snapshot, pod: Pod): Snapshot {
-  const isSelf = (each: Pod): boolean => podKey(each) === podKey(pod);
+  const key = podKey(pod);
+  const isSelf = (each: Pod): boolean => podKey(each) === key;
   const found = [...snapshot.nominated].find(([, pods]) => pods.some(isSelf));
   if (!found) return snapshot;
   const [name, pods] = found;
@@ -84,8 +89,11 @@ function withoutNomination(snapshot: Snapshot, pod: Pod): Snapshot {
 
 function putNode(snapshot: Snapshot, info: NodeInfo): Snapshot {
   const at = positionOf(snapshot.nodes, info.name);
-  const replaced = snapshot.nodes[at]?.name === info.name ? 1 : 0;
-  return { ...snapshot, nodes: snapshot.nodes.toSpliced(at, replaced, info) };
+  if (snapshot.nodes[at]?.name !== info.name) return { ...snapshot, nodes: snapshot.nodes.toSpliced(at, 0, info) };
+  // `slice` copies memory, while `with` visits each element.
+  const nodes = snapshot.nodes.slice();
+  nodes[at] = info;
+  return { ...snapshot, nodes };
 }
 
 /** Where the node is in the sorted list, or would be. */

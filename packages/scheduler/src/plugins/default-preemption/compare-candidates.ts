@@ -1,3 +1,4 @@
+import { remember } from '@trireme/base';
 import type { Candidate } from '../../framework/plugin.ts';
 import { priorityOf, startOf } from './find-victims.ts';
 
@@ -17,10 +18,10 @@ export function compareCandidates(a: Candidate, b: Candidate): number {
   return 0;
 }
 
-function costsOf({ victims, violations }: Candidate): readonly number[] {
+const costsOf = remember(({ victims, violations }: Candidate): readonly number[] => {
   const priorities = victims.map(priorityOf);
   const highest = Math.max(...priorities);
   const firstStart = Math.min(...victims.filter((pod) => priorityOf(pod) === highest).map(startOf));
   const sum = priorities.reduce((total, priority) => total + priority + priorityOffset, 0);
   return [violations, highest, sum, victims.length, -firstStart];
-}
+});

@@ -1,13 +1,37 @@
+import { poddisruptionbudgets } from '@trireme/schema/resources';
 import type { Pod } from '@trireme/schema/types/core/v1';
 import type { PodDisruptionBudget } from '@trireme/schema/types/policy/v1';
+import type { NodeInfo } from '../../framework/node-info.ts';
 import type { Candidate, Refusal, Trial } from '../../framework/plugin.ts';
+import type { Snapshot } from '../../framework/snapshot.ts';
 import { splitByBudgets } from './split-by-budgets.ts';
+
+interface Search {
+  readonly budgets: readonly PodDisruptionBudget[];
+  readonly found: Candidate | Refusal;
+}
+
+/** Finds the victims on a node. Equal pods share the result until the node or a budget changes. */
+export function createVictimSearch(pod: Pod, { objects, indexes }: Snapshot): (trial: Trial) => Candidate | Refusal {
+  const budgets = objects.list(poddisruptionbudgets);
+  let searches: WeakMap<NodeInfo, Search> | undefined;
+  return (trial) => {
+    if (trial.key === undefined) return findVictims(pod, trial, budgets);
+    // The trials of one pod have one key.
+    searches ??= indexes.get(trial.key, `victims below ${priorityOf(pod)}`, () => new WeakMap<NodeInfo, Search>());
+    const last = searches.get(trial.node);
+    if (last?.budgets === budgets) return last.found;
+    const found = findVictims(pod, trial, budgets);
+    searches.set(trial.node, { budgets, found });
+    return found;
+  };
+}
 
 /**
  * Removes all pods of lower priority, and then returns as many as fit beside the new pod: first those that a budget protects,
  * and the more important before the less important ones.
  */
-export function findVictims(pod: Pod, trial: Trial, budgets: readonly PodDisruptionBudget[]): Candidate | Refusal {
+function findVictims(pod: Pod, trial: Trial, budgets: readonly PodDisruptionBudget[]): Candidate | Refusal {
   const lower = trial.node.pods.filter((other) => priorityOf(other) < priorityOf(pod)).sort(compareImportance);
   if (lower.length === 0) {
     return { reasons: ['No preemption victims found for incoming pod'], unresolvable: true };

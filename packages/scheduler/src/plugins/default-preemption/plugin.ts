@@ -5,11 +5,18 @@ import { integer, record } from '../../config/schema-terms.ts';
 import type { Action } from '../../framework/action.ts';
 import { refusalMessage } from '../../framework/explain.ts';
 import type { NodeInfo } from '../../framework/node-info.ts';
-import { type Candidate, definePlugin, type NodeRefusal, type PostFilter, type Trial } from '../../framework/plugin.ts';
+import {
+  type Candidate,
+  definePlugin,
+  type NodeRefusal,
+  type PostFilter,
+  type Refusal,
+  type Trial,
+} from '../../framework/plugin.ts';
 import { definePluginFactory } from '../../framework/plugin-factory.ts';
 import { findNode, type Snapshot } from '../../framework/snapshot.ts';
 import { compareCandidates } from './compare-candidates.ts';
-import { findVictims, priorityOf } from './find-victims.ts';
+import { createVictimSearch, priorityOf } from './find-victims.ts';
 
 /** The reason in the condition DisruptionTarget of victims. */
 export const preemptionReason = 'PreemptionByScheduler';
@@ -40,7 +47,7 @@ export const defaultPreemption = definePluginFactory<PreemptionArgs>({
         const enough = Math.max(minCandidateNodesAbsolute, share);
         const { candidates, unsuitable } = findCandidates(pod, snapshot, refusals, tryOn, enough);
         const choose = (left: readonly Candidate[]): PostFilter => {
-          const best = left.toSorted(compareCandidates)[0];
+          const best = left.length > 0 && left.reduce((a, b) => (compareCandidates(b, a) < 0 ? b : a));
           if (best) return preemptionOn(best, pod, snapshot);
           const message = `preemption: ${refusalMessage(refusals.length, unsuitable)}`;
           return { message, actions: [], nominatedNode: '' };
@@ -67,22 +74,22 @@ function isPreempted({ metadata, status }: Pod): boolean {
   );
 }
 
+const notHelpful: Refusal = { reasons: ['Preemption is not helpful for scheduling'], unresolvable: true };
+
 function findCandidates(
   pod: Pod,
   snapshot: Snapshot,
   refusals: readonly NodeRefusal[],
   tryOn: (node: NodeInfo) => Trial,
   enough: number,
-): { readonly candidates: readonly Candidate[]; readonly unsuitable: readonly NodeRefusal[] } {
-  const budgets = snapshot.objects.list(poddisruptionbudgets);
+): { readonly candidates: readonly Candidate[]; readonly unsuitable: readonly Refusal[] } {
+  const search = createVictimSearch(pod, snapshot);
   const candidates: Candidate[] = [];
-  const unsuitable: NodeRefusal[] = [];
+  const unsuitable: Refusal[] = [];
   for (const refusal of refusals) {
     const node = refusal.unresolvable ? undefined : findNode(snapshot, refusal.node);
-    const found = node
-      ? findVictims(pod, tryOn(node), budgets)
-      : { reasons: ['Preemption is not helpful for scheduling'], unresolvable: true };
-    if ('reasons' in found) unsuitable.push({ ...refusal, ...found });
+    const found = node ? search(tryOn(node)) : notHelpful;
+    if ('reasons' in found) unsuitable.push(found);
     else candidates.push(found);
     if (candidates.length >= enough && candidates.some(({ violations }) => violations === 0)) break;
   }

@@ -1,4 +1,5 @@
 import { normalizedImageName } from '../../framework/node-images.ts';
+import { defineNodeSum } from '../../framework/node-sum.ts';
 import { definePlugin } from '../../framework/plugin.ts';
 import { maxScore } from '../../framework/scores.ts';
 
@@ -12,6 +13,8 @@ interface SpreadImage {
   readonly share: number;
 }
 
+const sumHolders = defineNodeSum(() => ({ nodes: 0 }));
+
 /**
  * Prefers nodes that have the pod's images already, the more so the larger they are. An image on few nodes counts less, so that
  * these nodes do not attract all pods.
@@ -20,12 +23,15 @@ export const imageLocality = definePlugin<readonly SpreadImage[]>({
   name: 'ImageLocality',
   weight: 1,
   preFilter: () => ({ state: [] }),
-  preScore: ({ spec }, _, { nodes }) =>
+  preScore: ({ spec }, _, snapshot) =>
     [...(spec.initContainers ?? []), ...spec.containers].map(({ image = '' }) => {
       const name = normalizedImageName(image);
-      const count = nodes.reduce((sum, node) => sum + (node.imageBytes.has(name) ? 1 : 0), 0);
-      return { name, share: count / nodes.length };
+      const holders = sumHolders(snapshot, name, (sum, { imageBytes }, sign) => {
+        if (imageBytes.has(name)) sum.nodes += sign;
+      });
+      return { name, share: holders().nodes / snapshot.nodes.length };
     }),
+  scoreKey: (_, images) => JSON.stringify(images),
   score: (_, { imageBytes }, images) => {
     const present = images.reduce((sum, { name, share }) => sum + Math.floor((imageBytes.get(name) ?? 0) * share), 0);
     const largest = largestBytesPerContainer * images.length;

@@ -1,24 +1,50 @@
 import type { NodeInfo } from '../../framework/node-info.ts';
+import { addCount } from '../../framework/node-sum.ts';
 
-/** Numbers by topology domain. A node is in the domain 'KEY=VALUE' for each of its labels. */
-export type DomainCounts = ReadonlyMap<string, number>;
+/** Numbers of pods by topology domain: by the value that their nodes have in the label `topologyKey`. Immutable. */
+export interface DomainCounts {
+  readonly topologyKey: string;
+  /** In all domains. */
+  readonly total: number;
+  inDomain(domain: string): number;
+}
+
+/** The same numbers as a part of a sum over nodes. */
+export interface DomainSum {
+  total: number;
+  readonly byDomain: Map<string, number>;
+}
+
+export const emptyDomainSum = (): DomainSum => ({ total: 0, byDomain: new Map() });
+
+export function addToDomain(sum: DomainSum, domain: string, amount: number): void {
+  sum.total += amount;
+  addCount(sum.byDomain, domain, amount);
+}
+
+export function domainCounts(topologyKey: string, read: () => DomainSum | undefined = () => undefined): DomainCounts {
+  return { topologyKey, total: read()?.total ?? 0, inDomain: (domain) => read()?.byDomain.get(domain) ?? 0 };
+}
 
 export function domainOf({ node }: NodeInfo, topologyKey: string): string | undefined {
-  const value = node.metadata.labels?.[topologyKey];
-  return value === undefined ? undefined : `${topologyKey}=${value}`;
+  return node.metadata.labels?.[topologyKey];
 }
 
-/** Adds `amount` to the node's domain, if it has one. */
-export function addToDomain(counts: Map<string, number>, topologyKey: string, node: NodeInfo, amount: number): void {
-  const domain = amount === 0 ? undefined : domainOf(node, topologyKey);
-  if (domain === undefined) return;
-  const sum = (counts.get(domain) ?? 0) + amount;
-  if (sum === 0) counts.delete(domain);
-  else counts.set(domain, sum);
+/** The pods in the node's domain; 0 if the node lacks the label. */
+export function countAround(counts: DomainCounts, node: NodeInfo): number {
+  const domain = domainOf(node, counts.topologyKey);
+  return domain === undefined ? 0 : counts.inDomain(domain);
 }
 
-/** True if the node has the label `topologyKey`, and its domain a pod. */
-export function hasPod(counts: DomainCounts, node: NodeInfo, topologyKey: string): boolean {
-  const domain = domainOf(node, topologyKey);
-  return domain !== undefined && (counts.get(domain) ?? 0) > 0;
+/** With one pod more or less on the node. */
+export function withCountChange(counts: DomainCounts, node: NodeInfo, change: 1 | -1): DomainCounts {
+  const { topologyKey, total } = counts;
+  const changed = domainOf(node, topologyKey);
+  if (changed === undefined) return counts;
+  const count = counts.inDomain(changed) + change;
+  return {
+    topologyKey,
+    total: total + change,
+    inDomain: (domain) => (domain === changed ? count : counts.inDomain(domain)),
+  };
 }

@@ -1,39 +1,48 @@
+import { nothing } from '@trireme/api-machinery';
 import type { Pod } from '@trireme/schema/types/core/v1';
-import { affinityTermsOf, isAbout } from '../../framework/affinity-term.ts';
+import { type AffinityTerm, affinityTermsOf, isAbout } from '../../framework/affinity-term.ts';
 import type { NodeInfo } from '../../framework/node-info.ts';
-import { createPodMemory } from '../../framework/pod-memory.ts';
+import { defineNodeSum } from '../../framework/node-sum.ts';
 import type { Snapshot } from '../../framework/snapshot.ts';
+import {
+  addToDomain,
+  type DomainCounts,
+  type DomainSum,
+  domainCounts,
+  domainOf,
+  emptyDomainSum,
+} from './domain-counts.ts';
 import { labelsOfNamespace } from './pods-of-term.ts';
 
-/** How the pods on a node stand to a new pod. All numbers are by topology key. */
-export interface PlacedTerms {
-  /** Pods with a required anti-affinity to it. */
-  readonly repelling: ReadonlyMap<string, number>;
-  /** Pods that require its company. */
-  readonly needing: ReadonlyMap<string, number>;
-  /** The sum of the weights of preferred terms, negative for anti-affinity. */
-  readonly preferring: ReadonlyMap<string, number>;
+/** A term with the placed pods that matter for it. */
+export interface CountedTerm {
+  readonly term: AffinityTerm;
+  readonly pods: DomainCounts;
 }
 
-const noTerms: PlacedTerms = { repelling: new Map(), needing: new Map(), preferring: new Map() };
-const memory = createPodMemory<PlacedTerms>();
+/** By the keys of the terms. The pods of a workload have equal terms, so there are few. */
+type OwnersByTerm = Map<string, { readonly term: AffinityTerm; readonly owners: DomainSum }>;
 
-/** Sums up the affinity terms of the pods on a node that are about `pod`. */
-export function createTermReader(pod: Pod, snapshot: Snapshot): (node: NodeInfo) => PlacedTerms {
-  const { namespace, labels } = pod.metadata;
-  const namespaceLabels = labelsOfNamespace(snapshot, namespace);
-  const question = JSON.stringify([namespace, labels, namespaceLabels]);
-  const sumUp = (owners: readonly Pod[]): PlacedTerms => {
-    const sums = { repelling: new Map<string, number>(), needing: new Map<string, number>(), preferring: new Map() };
-    const add = (to: Map<string, number>, key: string, amount: number) => to.set(key, (to.get(key) ?? 0) + amount);
-    for (const term of owners.flatMap(affinityTermsOf)) {
-      const { type, weight, topologyKey } = term;
-      if (!isAbout(term, pod, namespaceLabels)) continue;
-      if (weight === undefined) add(type === 'affinity' ? sums.needing : sums.repelling, topologyKey, 1);
-      else add(sums.preferring, topologyKey, type === 'affinity' ? weight : -weight);
+const sumOwners = defineNodeSum((): OwnersByTerm => new Map());
+
+/** The terms of placed pods that are about `pod`, each with the pods that have it. */
+export function placedTermsAbout(pod: Pod, snapshot: Snapshot): readonly CountedTerm[] {
+  const read = sumOwners(snapshot, '', addOwners);
+  const labels = labelsOfNamespace(snapshot, pod.metadata.namespace);
+  return [...read()]
+    .filter(([, { term }]) => isAbout(term, pod, labels))
+    .map(([key, { term }]) => ({ term, pods: domainCounts(term.topologyKey, () => read().get(key)?.owners) }));
+}
+
+function addOwners(sum: OwnersByTerm, node: NodeInfo, sign: 1 | -1): void {
+  for (const pod of node.podsWithAffinity) {
+    for (const term of affinityTermsOf(pod)) {
+      const domain = domainOf(node, term.topologyKey);
+      if (domain === undefined || term.selector === nothing) continue;
+      const entry = sum.get(term.key) ?? { term, owners: emptyDomainSum() };
+      addToDomain(entry.owners, domain, sign);
+      if (entry.owners.total === 0) sum.delete(term.key);
+      else sum.set(term.key, entry);
     }
-    return sums;
-  };
-  return ({ podsWithAffinity: owners }) =>
-    owners.length === 0 ? noTerms : memory(owners, question, () => sumUp(owners));
+  }
 }

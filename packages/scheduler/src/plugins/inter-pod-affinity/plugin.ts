@@ -3,12 +3,12 @@ import { flag, integer, record } from '../../config/schema-terms.ts';
 import { definePlugin } from '../../framework/plugin.ts';
 import { definePluginFactory } from '../../framework/plugin-factory.ts';
 import { maxScore } from '../../framework/scores.ts';
-import { domainOf, hasPod } from './domain-counts.ts';
-import { countPreferences, type PreferenceOptions, type Preferences } from './preferences.ts';
+import { countAround, domainOf } from './domain-counts.ts';
+import { countPreferences, type Preference, type PreferenceOptions } from './preferences.ts';
 import { countRequirements, type Requirements, withPodChange } from './requirements.ts';
 import { retryOn } from './retry-on.ts';
 
-type State = Requirements & Partial<Preferences>;
+type State = Requirements & { readonly preferences?: readonly Preference[] };
 
 /**
  * Places pods beside pods that they need or like, and apart from pods that they must or want to avoid. The terms of placed
@@ -25,30 +25,28 @@ export const interPodAffinity = definePluginFactory<PreferenceOptions>({
       retryOn,
       preFilter: (pod, snapshot) => ({ state: countRequirements(pod, snapshot) }),
       updateState: withPodChange,
-      filter: (_, node, { affinity, antiAffinity, attracting, repelling, repelled, suitsItself }) => {
-        if (affinity.some(({ topologyKey }) => !hasPod(attracting, node, topologyKey))) {
+      filterKey: (_, { affinity, antiAffinity, repelled }) =>
+        affinity.length + antiAffinity.length + repelled.length === 0 ? '' : undefined,
+      filter: (_, node, { affinity, antiAffinity, repelled, suitsItself }) => {
+        if (affinity.some(({ pods }) => countAround(pods, node) === 0)) {
           // The first pod of a group that wants to be together may go anywhere.
-          const isFirst = attracting.size === 0 && suitsItself;
-          if (!isFirst || affinity.some(({ topologyKey }) => domainOf(node, topologyKey) === undefined)) {
+          const isFirst = suitsItself && affinity.every(({ pods }) => pods.total === 0);
+          if (!isFirst || affinity.some(({ term }) => domainOf(node, term.topologyKey) === undefined)) {
             return { reasons: ["node(s) didn't match pod affinity rules"], unresolvable: true };
           }
         }
-        if (antiAffinity.some(({ topologyKey }) => hasPod(repelling, node, topologyKey))) {
+        if (antiAffinity.some(({ pods }) => countAround(pods, node) > 0)) {
           return { reasons: ["node(s) didn't match pod anti-affinity rules"], unresolvable: false };
         }
-        for (const [key, value] of repelled.size > 0 ? Object.entries(node.node.metadata.labels ?? {}) : []) {
-          if (repelled.has(`${key}=${value}`)) {
-            return { reasons: ["node(s) didn't satisfy existing pods anti-affinity rules"], unresolvable: false };
-          }
+        if (repelled.reduce((sum, pods) => sum + countAround(pods, node), 0) > 0) {
+          return { reasons: ["node(s) didn't satisfy existing pods anti-affinity rules"], unresolvable: false };
         }
         return undefined;
       },
-      preScore: (pod, _, snapshot, state) => ({ ...state, ...countPreferences(pod, snapshot, args) }),
-      score: (_, node, { preferences, topologyKeys }) => {
-        let score = 0;
-        for (const key of topologyKeys ?? []) score += preferences?.get(domainOf(node, key) ?? '') ?? 0;
-        return score;
-      },
+      preScore: (pod, _, snapshot, state) => ({ ...state, preferences: countPreferences(pod, snapshot, args) }),
+      scoreKey: (_, { preferences = [] }) => (preferences.length === 0 ? '' : undefined),
+      score: (_, node, { preferences = [] }) =>
+        preferences.reduce((sum, { weight, pods }) => sum + weight * countAround(pods, node), 0),
       normalizeScore: (scores) => {
         const least = Math.min(...scores);
         const range = Math.max(...scores) - least;

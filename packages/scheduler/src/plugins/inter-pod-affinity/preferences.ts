@@ -1,14 +1,14 @@
 import type { Pod } from '@trireme/schema/types/core/v1';
-import { affinityTermsOf } from '../../framework/affinity-term.ts';
+import { type AffinityTerm, affinityTermsOf } from '../../framework/affinity-term.ts';
 import type { Snapshot } from '../../framework/snapshot.ts';
-import { addToDomain, type DomainCounts } from './domain-counts.ts';
-import { createTermReader } from './placed-terms.ts';
-import { createCounter } from './pods-of-term.ts';
+import type { DomainCounts } from './domain-counts.ts';
+import { placedTermsAbout } from './placed-terms.ts';
+import { podsOfTerms } from './pods-of-term.ts';
 
-/** How much the placed pods speak for a domain, or against it if negative. */
-export interface Preferences {
-  readonly preferences: DomainCounts;
-  readonly topologyKeys: ReadonlySet<string>;
+/** Each of the pods speaks for its domain with this weight, or against it if the weight is negative. */
+export interface Preference {
+  readonly weight: number;
+  readonly pods: DomainCounts;
 }
 
 export interface PreferenceOptions {
@@ -22,25 +22,19 @@ export function countPreferences(
   pod: Pod,
   snapshot: Snapshot,
   { hardPodAffinityWeight = 1, ignorePreferredTermsOfExistingPods = false }: PreferenceOptions,
-): Preferences {
-  const preferences = new Map<string, number>();
-  const topologyKeys = new Set<string>();
-  const own = affinityTermsOf(pod).flatMap((term) => {
-    const { type, weight, topologyKey } = term;
-    if (weight === undefined) return [];
-    return [{ topologyKey, weight: type === 'affinity' ? weight : -weight, countOn: createCounter([term], snapshot) }];
-  });
+): readonly Preference[] {
+  const own = affinityTermsOf(pod)
+    .filter(({ weight }) => weight !== undefined)
+    .map((term) => ({ weight: signedWeight(term), pods: podsOfTerms([term], term.topologyKey, snapshot) }));
   const ignoresPreferred = ignorePreferredTermsOfExistingPods && affinityTermsOf(pod).length === 0;
-  const termsOn = createTermReader(pod, snapshot);
-  for (const node of snapshot.nodes) {
-    const add = (topologyKey: string, amount: number): void => {
-      topologyKeys.add(topologyKey);
-      addToDomain(preferences, topologyKey, node, amount);
-    };
-    for (const { topologyKey, weight, countOn } of own) add(topologyKey, weight * countOn(node));
-    const { preferring, needing } = termsOn(node);
-    if (!ignoresPreferred) for (const [key, weight] of preferring) add(key, weight);
-    for (const [key, count] of needing) add(key, count * hardPodAffinityWeight);
-  }
-  return { preferences, topologyKeys };
+  const weightOf = (term: AffinityTerm): number => {
+    if (term.weight === undefined) return term.type === 'affinity' ? hardPodAffinityWeight : 0;
+    return ignoresPreferred ? 0 : signedWeight(term);
+  };
+  const placed = placedTermsAbout(pod, snapshot).map(({ term, pods }) => ({ weight: weightOf(term), pods }));
+  return [...own, ...placed].filter(({ weight, pods }) => weight !== 0 && pods.total > 0);
+}
+
+function signedWeight({ type, weight = 0 }: AffinityTerm): number {
+  return type === 'affinity' ? weight : -weight;
 }

@@ -15,6 +15,7 @@ export const nodeAffinity = definePluginFactory<{ readonly addedAffinity?: NodeA
       name: 'NodeAffinity',
       weight: 2,
       retryOn: { node: nodeHint(nodeMatchesPod) },
+      filterKey: ({ spec }) => JSON.stringify([spec.nodeSelector, spec.affinity?.nodeAffinity]),
       filter: (pod, { node }) => {
         const { requiredDuringSchedulingIgnoredDuringExecution: added } = addedAffinity;
         if (added && !matchesNodeSelector(added, node)) {
@@ -23,6 +24,8 @@ export const nodeAffinity = definePluginFactory<{ readonly addedAffinity?: NodeA
         if (nodeMatchesPod(pod, node)) return undefined;
         return { reasons: ["node(s) didn't match Pod's node affinity/selector"], unresolvable: true };
       },
+      scoreKey: ({ spec }) =>
+        JSON.stringify(spec.affinity?.nodeAffinity?.preferredDuringSchedulingIgnoredDuringExecution ?? []),
       score: (pod, { node }) => {
         const own = pod.spec.affinity?.nodeAffinity?.preferredDuringSchedulingIgnoredDuringExecution ?? [];
         const preferred = [...own, ...(addedAffinity.preferredDuringSchedulingIgnoredDuringExecution ?? [])];

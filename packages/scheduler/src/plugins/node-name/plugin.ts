@@ -5,6 +5,7 @@ import { definePlugin } from '../../framework/plugin.ts';
 export const nodeName = definePlugin({
   name: 'NodeName',
   retryOn: { node: nodeHint((pod, { metadata }) => pod.spec.nodeName === metadata.name) },
+  filterKey: ({ spec }) => spec.nodeName ?? '',
   filter: (pod, node) =>
     pod.spec.nodeName && pod.spec.nodeName !== node.name
       ? { reasons: ["node(s) didn't match the requested node name"], unresolvable: true }

@@ -15,6 +15,7 @@ export const nodePorts = definePlugin<readonly ContainerPort[]>({
     },
   },
   preFilter: (pod) => ({ state: hostPortsOf(pod) }),
+  filterKey: (_, wanted) => JSON.stringify(wanted),
   filter: (_, { usedPorts }, wanted) =>
     wanted.some((port) => isHostPortUsed(port, usedPorts)) ? { reasons, unresolvable: false } : undefined,
 });

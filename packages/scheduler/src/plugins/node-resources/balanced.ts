@@ -1,7 +1,7 @@
 import { integer, listOf, record, text } from '../../config/schema-terms.ts';
 import { definePlugin } from '../../framework/plugin.ts';
 import { definePluginFactory } from '../../framework/plugin-factory.ts';
-import { type Amounts, requestsOfPod } from '../../framework/resources.ts';
+import { type Amounts, amountsKey, requestsOfPod } from '../../framework/resources.ts';
 import { maxScore } from '../../framework/scores.ts';
 import { cpuAndMemory, type WeightedResource } from './scoring-strategy.ts';
 import { usedShare } from './used-share.ts';
@@ -15,6 +15,7 @@ export const nodeResourcesBalanced = definePluginFactory<{ readonly resources?: 
       name: 'NodeResourcesBalancedAllocation',
       weight: 1,
       preFilter: (pod) => ({ state: requestsOfPod(pod) }),
+      scoreKey: (_, requests) => amountsKey(requests),
       score: (_, node, requests) => {
         const used = resources.flatMap(({ name }) => {
           const share = usedShare(name, requests, node);

@@ -3,7 +3,7 @@ import { listOf, record, text } from '../../config/schema-terms.ts';
 import type { NodeInfo } from '../../framework/node-info.ts';
 import { definePlugin } from '../../framework/plugin.ts';
 import { definePluginFactory } from '../../framework/plugin-factory.ts';
-import { type Amounts, amountsOf, requestsOfPod } from '../../framework/resources.ts';
+import { type Amounts, amountsKey, amountsOf, requestsOfPod } from '../../framework/resources.ts';
 import { type ScoringStrategy, scoreBy, strategyErrors, strategySchema } from './scoring-strategy.ts';
 
 interface FitArgs {
@@ -45,6 +45,7 @@ export const nodeResourcesFit = definePluginFactory<FitArgs>({
         itself: (pod, { old }) => asksLess(requestsOfPod(pod), requestsOfPod(old)),
       },
       preFilter: (pod) => ({ state: requestsOfPod(pod) }),
+      filterKey: (_, requests) => amountsKey(requests),
       filter: (_, node, all) => {
         const requests = ignores ? withoutIgnored(all) : all;
         const reasons = insufficient(requests, node);
@@ -52,6 +53,7 @@ export const nodeResourcesFit = definePluginFactory<FitArgs>({
         const never = [...requests].some(([name, amount]) => amount > (node.allocatable.get(name) ?? 0));
         return { reasons, unresolvable: never };
       },
+      scoreKey: (_, requests) => amountsKey(requests),
       score: (_, node, requests) => scoreBy(scoringStrategy, requests, node),
     });
   },

@@ -9,10 +9,15 @@ const cordoned = { key: 'node.kubernetes.io/unschedulable', effect: 'NoSchedule'
 export const nodeUnschedulable = definePlugin({
   name: 'NodeUnschedulable',
   retryOn: { node: nodeHint(suits), itself: hasOtherTolerations },
+  filterKey: (pod) => String(toleratesCordon(pod)),
   filter: (pod, { node }) =>
     suits(pod, node) ? undefined : { reasons: ['node(s) were unschedulable'], unresolvable: true },
 });
 
-function suits({ spec }: Pod, node: Node): boolean {
-  return !node.spec?.unschedulable || spec.tolerations?.some((toleration) => tolerates(toleration, cordoned)) === true;
+function suits(pod: Pod, node: Node): boolean {
+  return !node.spec?.unschedulable || toleratesCordon(pod);
+}
+
+function toleratesCordon({ spec }: Pod): boolean {
+  return spec.tolerations?.some((toleration) => tolerates(toleration, cordoned)) === true;
 }

@@ -27,6 +27,7 @@ export const nodeVolumeLimits = definePlugin<State>({
     ),
   },
   preFilter: (pod, { objects }) => ({ state: { wanted: driversOf(pod, objects), objects } }),
+  filterKey: (_, { wanted }) => (wanted.size === 0 ? '' : undefined),
   filter: (_, node, { wanted, objects }) => {
     if (wanted.size === 0) return undefined;
     const limits = (objects.get(csinodes, node.name)?.spec.drivers ?? []).flatMap(({ name, allocatable }) =>

@@ -1,5 +1,6 @@
 import type { Pod, TopologySpreadConstraint } from '@trireme/schema/types/core/v1';
 import type { NodeInfo } from '../../framework/node-info.ts';
+import { addCount } from '../../framework/node-sum.ts';
 import type { Snapshot } from '../../framework/snapshot.ts';
 import {
   type Constraint,
@@ -9,12 +10,14 @@ import {
   takesPart,
   withDefaultSelector,
 } from './constraints.ts';
-import { createCounter, isSpread } from './count-pods.ts';
+import { countByDomain, isSpread } from './count-pods.ts';
 
 /** A hard constraint with the present number of matching pods in each domain. */
 export interface HardSpread {
   readonly constraint: Constraint;
-  readonly byDomain: ReadonlyMap<string, number>;
+  podsIn(domain: string): number;
+  /** For each number of pods, the number of domains that have so many. */
+  readonly domainsByPods: ReadonlyMap<number, number>;
   /** The number in the emptiest domain, 0 while there are fewer domains than the constraint asks for. */
   readonly least: number;
   /** 1 if the pod itself will count in its domain. */
@@ -30,14 +33,12 @@ export function hardSpreadsOf(
   const constraints = hasOwnConstraints(pod)
     ? own
     : withDefaultSelector(defaults, 'DoNotSchedule', pod, snapshot.objects);
-  if (constraints.length === 0) return [];
-  const nodes = snapshot.nodes.filter(({ node }) => hasAllKeys(node, constraints));
   return constraints.map((constraint) => {
-    const countOn = createCounter(pod, constraint);
-    const byDomain = new Map<string, number>();
-    for (const node of nodes) if (takesPart(pod, node.node, constraint)) add(byDomain, node, constraint, countOn(node));
+    const read = countByDomain(pod, constraint, constraints, snapshot);
+    const podsIn = (domain: string): number => read().byDomain.get(domain)?.pods ?? 0;
+    const domainsByPods = new Map(read().domainsByPods);
     const self = Number(constraint.selector.matches(pod.metadata.labels));
-    return { constraint, byDomain, self, least: leastOf(byDomain, constraint) };
+    return { constraint, podsIn, domainsByPods, self, least: leastOf(domainsByPods, constraint) };
   });
 }
 
@@ -58,24 +59,17 @@ export function withPodChange(
       hasAllKeys(node.node, constraints) &&
       takesPart(pod, node.node, constraint);
     if (!isCounted) return spread;
-    const byDomain = new Map(spread.byDomain);
-    add(byDomain, node, constraint, change);
-    return { ...spread, byDomain, least: leastOf(byDomain, constraint) };
+    const changed = node.node.metadata.labels?.[constraint.topologyKey] ?? '';
+    const before = spread.podsIn(changed);
+    const podsIn = (domain: string): number => (domain === changed ? before + change : spread.podsIn(domain));
+    const domainsByPods = new Map(spread.domainsByPods);
+    addCount(domainsByPods, before, -1);
+    addCount(domainsByPods, before + change, 1);
+    return { ...spread, podsIn, domainsByPods, least: leastOf(domainsByPods, constraint) };
   });
 }
 
-export function domainOf({ metadata }: NodeInfo['node'], { topologyKey }: Constraint): string {
-  return metadata.labels?.[topologyKey] ?? '';
-}
-
-function add(byDomain: Map<string, number>, { node }: NodeInfo, constraint: Constraint, amount: number): void {
-  const domain = domainOf(node, constraint);
-  byDomain.set(domain, (byDomain.get(domain) ?? 0) + amount);
-}
-
-function leastOf(byDomain: ReadonlyMap<string, number>, { minDomains }: Constraint): number {
-  if (byDomain.size < minDomains) return 0;
-  let least = Number.POSITIVE_INFINITY;
-  for (const count of byDomain.values()) least = Math.min(least, count);
-  return least;
+function leastOf(domainsByPods: ReadonlyMap<number, number>, { minDomains }: Constraint): number {
+  const domains = [...domainsByPods.values()].reduce((sum, count) => sum + count, 0);
+  return domains < minDomains ? 0 : Math.min(...domainsByPods.keys());
 }

@@ -7,7 +7,7 @@ import { definePluginFactory } from '../../framework/plugin-factory.ts';
 import { maxScore } from '../../framework/scores.ts';
 import { constraintsOf } from './constraints.ts';
 import { selectorSources } from './default-selector.ts';
-import { domainOf, type HardSpread, hardSpreadsOf, withPodChange } from './hard-spreads.ts';
+import { type HardSpread, hardSpreadsOf, withPodChange } from './hard-spreads.ts';
 import { crowdingOf, type SoftSpreads, softSpreadsOf } from './soft-spreads.ts';
 
 interface SpreadArgs {
@@ -75,12 +75,14 @@ export const podTopologySpread = definePluginFactory<SpreadArgs>({
         ...state,
         hard: withPodChange(pod, state.hard, other, node, change),
       }),
+      filterKey: (_, { hard }) => (hard.length === 0 ? '' : undefined),
       filter: (_, { node }, { hard }) => {
-        for (const { constraint, byDomain, least, self } of hard) {
-          if (node.metadata.labels?.[constraint.topologyKey] === undefined) {
+        for (const { constraint, podsIn, least, self } of hard) {
+          const domain = node.metadata.labels?.[constraint.topologyKey];
+          if (domain === undefined) {
             return { reasons: [`${mismatch} (missing required label)`], unresolvable: true };
           }
-          if ((byDomain.get(domainOf(node, constraint)) ?? 0) + self - least > constraint.maxSkew) {
+          if (podsIn(domain) + self - least > constraint.maxSkew) {
             return { reasons: [mismatch], unresolvable: false };
           }
         }
@@ -90,6 +92,7 @@ export const podTopologySpread = definePluginFactory<SpreadArgs>({
         ...state,
         soft: softSpreadsOf(pod, nodes, snapshot, defaultConstraints),
       }),
+      scoreKey: (_, { soft }) => (soft?.spreads.length === 0 ? '' : undefined),
       score: (_, node, { soft }) => (soft && crowdingOf(node, soft)) ?? missingLabel,
       normalizeScore: (scores, { soft }) => {
         if (!soft || soft.spreads.length === 0) return scores.map(() => 0);

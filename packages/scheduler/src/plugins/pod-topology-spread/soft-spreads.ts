@@ -8,16 +8,15 @@ import {
   hasOwnConstraints,
   hostnameLabel,
   systemDefaults,
-  takesPart,
   withDefaultSelector,
 } from './constraints.ts';
-import { createCounter } from './count-pods.ts';
+import { countByDomain, countByNode, type SpreadPods } from './count-pods.ts';
 
-/** A soft constraint with the number of matching pods in the domains of the suitable nodes. */
+/** A soft constraint with the number of matching pods in each domain. */
 interface SoftSpread {
   readonly constraint: Constraint;
   /** By the value of the label, or by the name of the node for the hostname. */
-  readonly byDomain: ReadonlyMap<string, number>;
+  readonly read: () => SpreadPods;
   /** Grows with the number of domains, so that a constraint over many nodes is comparable with one over few zones. */
   readonly weight: number;
 }
@@ -41,16 +40,13 @@ export function softSpreadsOf(
   const isMember = ({ node }: NodeInfo): boolean => !needsAllKeys || hasAllKeys(node, constraints);
   const members = constraints.length > 0 ? suitable.filter(isMember) : [];
   const spreads = constraints.map((constraint) => {
-    const countOn = createCounter(pod, constraint);
-    const byDomain = new Map(members.map((node) => [domainOf(node, constraint), 0]));
-    const isCounted = (node: NodeInfo): boolean => isMember(node) && takesPart(pod, node.node, constraint);
-    for (const node of isPerNode(constraint) ? members : snapshot.nodes) {
-      const domain = domainOf(node, constraint);
-      const count = byDomain.get(domain);
-      if (count === undefined || !(isPerNode(constraint) || isCounted(node))) continue;
-      byDomain.set(domain, count + countOn(node));
-    }
-    return { constraint, byDomain, weight: Math.log(byDomain.size + 2) };
+    const read = isPerNode(constraint)
+      ? countByNode(pod, constraint, snapshot)
+      : countByDomain(pod, constraint, needsAllKeys ? constraints : [], snapshot);
+    const domains = isPerNode(constraint)
+      ? members.length
+      : new Set(members.map((node) => domainOf(node, constraint))).size;
+    return { constraint, read, weight: Math.log(domains + 2) };
   });
   return { spreads, needsAllKeys };
 }
@@ -58,12 +54,12 @@ export function softSpreadsOf(
 /** Lower is better; undefined for a node that lacks a label. */
 export function crowdingOf(info: NodeInfo, { spreads, needsAllKeys }: SoftSpreads): number | undefined {
   let score = 0;
-  for (const { constraint, byDomain, weight } of spreads) {
+  for (const { constraint, read, weight } of spreads) {
     if (info.node.metadata.labels?.[constraint.topologyKey] === undefined) {
       if (needsAllKeys) return undefined;
       continue;
     }
-    score += (byDomain.get(domainOf(info, constraint)) ?? 0) * weight + (constraint.maxSkew - 1);
+    score += (read().byDomain.get(domainOf(info, constraint))?.pods ?? 0) * weight + (constraint.maxSkew - 1);
   }
   return Math.round(score);
 }

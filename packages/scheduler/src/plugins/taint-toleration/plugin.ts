@@ -9,11 +9,13 @@ export const taintToleration = definePlugin({
   name: 'TaintToleration',
   weight: 3,
   retryOn: { node: nodeHint((pod, node) => !obstacle(pod, node)), itself: hasOtherTolerations },
+  filterKey: tolerationsKey,
   filter: (pod, { node }) => {
     const taint = obstacle(pod, node);
     if (!taint) return undefined;
     return { reasons: [`node(s) had untolerated taint {${taint.key}: ${taint.value ?? ''}}`], unresolvable: true };
   },
+  scoreKey: tolerationsKey,
   score: (pod, { node }) => {
     const tolerations = pod.spec.tolerations ?? [];
     const soft = (node.spec?.taints ?? []).filter((taint) => taint.effect === 'PreferNoSchedule');
@@ -21,6 +23,10 @@ export const taintToleration = definePlugin({
   },
   normalizeScore: (scores) => normalizeByMax(scores, true),
 });
+
+function tolerationsKey({ spec }: Pod): string {
+  return JSON.stringify(spec.tolerations ?? []);
+}
 
 function obstacle(pod: Pod, { spec }: Node): Taint | undefined {
   return untoleratedTaint(pod, spec?.taints, ['NoSchedule', 'NoExecute']);

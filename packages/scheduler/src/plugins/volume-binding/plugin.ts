@@ -42,6 +42,7 @@ export const volumeBinding = definePluginFactory<{ readonly bindTimeoutSeconds?:
         if (typeof claims === 'string') return { refusal: { reasons: [claims], unresolvable: true } };
         return { state: { bound: claims.bound, waiting: optionsOf(claims.waiting, objects), objects } };
       },
+      filterKey: (_, { bound, waiting }) => (bound.length + waiting.length === 0 ? '' : undefined),
       filter(_, { node }, { bound, waiting, objects }) {
         for (const claim of bound) {
           const volume = volumeOf(claim, objects);

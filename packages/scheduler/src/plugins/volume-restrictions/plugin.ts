@@ -36,6 +36,7 @@ export const volumeRestrictions = definePlugin<State>({
     other.metadata.namespace === pod.metadata.namespace && usesOneOf(other, state.exclusive)
       ? { ...state, users: state.users + change }
       : state,
+  filterKey: (_, { exclusive }) => (exclusive.size === 0 ? '' : undefined),
   filter: (_, __, { users }) =>
     users === 0
       ? undefined
