@@ -1,5 +1,5 @@
 import { statusErrors } from '@trireme/api-machinery';
-import { silentLogger } from '@trireme/ports';
+import { silentLogger, sleep } from '@trireme/ports';
 import { events } from '@trireme/schema/resources';
 import type { Pod } from '@trireme/schema/types/core/v1';
 import { createSeededRandom, createVirtualTime } from '@trireme/testkit';
@@ -15,19 +15,27 @@ const pod: Pod = {
   spec: { containers: [] },
 };
 
-function setup() {
+function setup(writers = 1) {
   const time = createVirtualTime();
   const random = createSeededRandom(3);
   const api = createFakeApi({ time, random });
   const recorder = createEventRecorder(
     { client: api, time, random, logger: silentLogger },
-    { component: 'kubelet', host: 'node-1' },
+    { component: 'kubelet', host: 'node-1', writers },
   );
   const all = async () => (await api.resource(events).list()).items;
   return { time, api, recorder, all };
 }
 
 describe('event recorder', () => {
+  it('can write about different objects in parallel, and still counts repetitions', async () => {
+    const { time, api, recorder, all } = setup(3);
+    api.intercept = ({ verb }) => (verb === 'list' ? undefined : sleep(time, 100));
+    for (const name of 'aabc') recorder.event({ kind: 'Pod', namespace: 'ns', name }, 'Normal', 'Scheduled', 'done');
+    await time.advance(250);
+    expect((await all()).map(({ count }) => count)).toEqual([2, 1, 1]);
+  });
+
   it('writes all fields of a core/v1 Event', async () => {
     const { recorder, all } = setup();
     recorder.event(pod, 'Normal', 'Pulled', 'Container image "a" already present on machine');

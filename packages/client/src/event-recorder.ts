@@ -28,6 +28,8 @@ export interface EventRecorderOptions extends EventCorrelatorOptions {
   readonly host?: string;
   /** The number of events that may wait to be written; further ones are dropped. Default 1000. */
   readonly maxQueued?: number;
+  /** The most writes at a time. Events about the same object stay in order. Default 1. */
+  readonly writers?: number;
 }
 
 interface Recorded {
@@ -43,12 +45,12 @@ const retryMs = 10_000;
 
 export function createEventRecorder(deps: EventRecorderDeps, options: EventRecorderOptions): EventRecorder {
   const { time, random, logger } = deps;
-  const { component, host, maxQueued = 1000 } = options;
+  const { component, host, maxQueued = 1000, writers = 1 } = options;
   const correlator = createEventCorrelator(options);
   const resource = deps.client.resource(events);
   let lastNanos = 0n;
   let queued = 0;
-  let tail: Promise<void> = Promise.resolve();
+  const tails = Array.from({ length: writers }, () => Promise.resolve());
 
   const newEvent = (recorded: Recorded, message: string): Event => {
     const { regarding, type, reason, atMs } = recorded;
@@ -122,10 +124,21 @@ export function createEventRecorder(deps: EventRecorderDeps, options: EventRecor
       }
       queued++;
       const recorded = { regarding: referenceTo(regarding), type, reason, message, atMs: time.now() };
-      tail = tail.then(() => writeWithRetries(recorded)).finally(() => queued--);
+      const writer = sumOfCharacters(recorded.regarding.name ?? '') % writers;
+      tails[writer] = Promise.resolve(tails[writer])
+        .then(() => writeWithRetries(recorded))
+        .finally(() => queued--);
     },
-    flush: () => tail,
+    async flush() {
+      await Promise.all(tails);
+    },
   };
+}
+
+function sumOfCharacters(text: string): number {
+  let sum = 0;
+  for (let at = 0; at < text.length; at++) sum += text.charCodeAt(at);
+  return sum;
 }
 
 /** The reference by which an Event names the object in its present version. */

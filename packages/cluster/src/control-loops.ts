@@ -83,6 +83,9 @@ const leases = {
   ownControllers: 'trireme-controllers',
 } as const;
 
+/** Each pod gets an event. In a burst, bindings take most of the API server, and the events follow. */
+const schedulerEvents = { component: 'default-scheduler', writers: 16, maxQueued: 20_000 };
+
 export function createControlLoops(deps: ControlLoopsDeps, options: ControlLoopsOptions): ControlLoops {
   const { clients, time, random, logger, metrics = createMetrics() } = deps;
   const reconcileMetrics = createReconcileMetrics(time, metrics);
@@ -150,7 +153,7 @@ async function leadScheduler(
   signal: CancelSignal,
 ): Promise<void> {
   const informers = createInformerFactory(deps);
-  const events = createEventRecorder(deps, { component: 'default-scheduler' });
+  const events = createEventRecorder(deps, schedulerEvents);
   const host = createSchedulerHost({ ...deps, informers, events, metrics }, options);
   try {
     await Promise.race([host.start(), aborted(signal)]);

@@ -70,7 +70,7 @@ export function createKubelet(deps: KubeletDeps, options: KubeletOptions): Kubel
   const settings = podSettings(options);
   const registry = deps.metrics ?? createMetrics();
   const runtime = measuredRuntime(deps.runtime, registry, time);
-  const recorder = createEventRecorder(deps, { component: 'kubelet', host: nodeName });
+  const recorder = createEventRecorder(deps, { component: 'kubelet', host: nodeName, writers: 4 });
   const informer = informers.informer(pods, { fieldSelector: `spec.nodeName=${nodeName}` });
   const serviceInformer = informers.informer(services);
   const objects = createObjectReader(client, time);

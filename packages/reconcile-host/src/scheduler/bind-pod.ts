@@ -53,6 +53,7 @@ export async function bindPod(
 ): Promise<BindingResult> {
   const { plugins, executor } = deps;
   const perform = async (actions: readonly Action[], onConflict: BindingResult): Promise<BindingResult | undefined> => {
+    if (actions.length === 0) return undefined;
     const { conflict, failures, writes } = await executor.perform({ actions });
     if (conflict) return onConflict;
     if (failures[0]) return { type: 'failed', message: failures[0].message };
@@ -89,7 +90,8 @@ export async function bindPod(
   if (problem) return { type: 'failed', message: problem };
   const failed = deps.bindOutside ? undefined : await perform(bindingActions(pod, node, plugins), { type: 'gone' });
   if (failed) return failed;
-  await executor.perform({ actions: plugins.flatMap((plugin) => plugin.postBind?.(pod, node) ?? []) });
+  const actions = plugins.flatMap((plugin) => plugin.postBind?.(pod, node) ?? []);
+  if (actions.length > 0) await executor.perform({ actions });
   return { type: 'bound' };
 }
 

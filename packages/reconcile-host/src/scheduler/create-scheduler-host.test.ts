@@ -2,7 +2,7 @@ import { selectorOf } from '@trireme/api-machinery';
 import { createMetrics } from '@trireme/base/metrics';
 import { createEventRecorder, createInformerFactory } from '@trireme/client';
 import { createFakeApi } from '@trireme/client/testing';
-import { silentLogger } from '@trireme/ports';
+import { silentLogger, sleep } from '@trireme/ports';
 import {
   defaultPlugins,
   defaultProfile,
@@ -339,4 +339,21 @@ describe('scheduler host', () => {
     expect(await placed()).toEqual({ bad: undefined, good: 'a' });
     expect(registry.text()).toMatch(/scheduler_schedule_attempts_total\{result="error",[^}]*\} 3/);
   });
+});
+
+it('keeps pods in the queue while many bindings have no answer', async () => {
+  const { time, api, host, placed } = await raise();
+  for (const name of ['a', 'b']) await api.resource(nodes).create(node(name));
+  for (let i = 0; i < 150; i++) await api.resource(pods).create(pod(`p${i}`, '1m'));
+  let sent = 0;
+  api.intercept = async ({ subresource }) => {
+    if (subresource !== 'binding') return;
+    sent++;
+    await sleep(time, 1000);
+  };
+  await host.start();
+  await time.advance(500);
+  expect(sent).toBe(100);
+  await time.advance(2000);
+  expect(Object.values(await placed()).filter(Boolean)).toHaveLength(150);
 });

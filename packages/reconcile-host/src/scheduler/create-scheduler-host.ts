@@ -28,7 +28,7 @@ import { nodes, pods } from '@trireme/schema/resources';
 import type { Pod } from '@trireme/schema/types/core/v1';
 import { createInformerView } from '../informer-view.ts';
 import type { OwnWrite } from '../own-writes.ts';
-import { createPlanExecutor } from '../plan-executor.ts';
+import { createPlanExecutor, type PlanExecutor } from '../plan-executor.ts';
 import { answerAll, askExtender, type CallExtender } from './ask-extender.ts';
 import { type BindingProgress, bindPod } from './bind-pod.ts';
 import { createClusterState } from './cluster-state.ts';
@@ -67,6 +67,8 @@ export interface SchedulerHostOptions {
 
 /** Limits the attempts in one turn of the event loop, so that many pods do not block it. */
 const attemptsPerTurn = 20;
+/** Decisions are faster than writes. Further pods stay in the queue, where a more important one can still overtake them. */
+const maxOpenWrites = 100;
 
 export function createSchedulerHost(deps: SchedulerHostDeps, options: SchedulerHostOptions = {}): SchedulerHost {
   const { client, informers, time, random, logger, events, metrics = createSchedulerMetrics() } = deps;
@@ -76,20 +78,31 @@ export function createSchedulerHost(deps: SchedulerHostDeps, options: SchedulerH
   const state = createClusterState(view, time);
   const queue = createSchedulingQueue(profiles, { snapshot: () => state.snapshot, ...(backoff && { backoff }) });
   const bindings = new Map<string, BindingProgress>();
-  const executor = createPlanExecutor({ client, recorder: events, logger, fieldManager: 'kube-scheduler' });
+  const { perform } = createPlanExecutor({ client, recorder: events, logger, fieldManager: 'kube-scheduler' });
+  const executor: PlanExecutor = { perform: (plan) => counted(perform(plan)) };
+  let openWrites = 0;
   let unfollow = (): void => undefined;
   let running = false;
   let isAsking = false;
-  let timer: Timer | undefined;
+  let timer: { readonly atMs: number; readonly handle: Timer } | undefined;
 
   const arm = (): void => {
-    timer?.cancel();
-    const nextAtMs = queue.nextAtMs();
-    if (!running || isAsking || nextAtMs === undefined) return;
-    timer = time.after(Math.max(0, nextAtMs - time.monotonic()), turn);
+    const atMs = running && !isAsking && openWrites < maxOpenWrites ? queue.nextAtMs() : undefined;
+    if (atMs === timer?.atMs) return;
+    timer?.handle.cancel();
+    timer = atMs === undefined ? undefined : { atMs, handle: time.after(Math.max(0, atMs - time.monotonic()), turn) };
+  };
+  const counted = async <T>(write: Promise<T>): Promise<T> => {
+    openWrites++;
+    try {
+      return await write;
+    } finally {
+      if (openWrites-- === maxOpenWrites) arm();
+    }
   };
   const turn = (): void => {
-    for (let i = 0; i < attemptsPerTurn && running; i++) {
+    timer = undefined;
+    for (let i = 0; i < attemptsPerTurn && running && openWrites < maxOpenWrites; i++) {
       const taken = queue.pop(time.monotonic());
       if (!taken) break;
       const asking = attempt(taken);
@@ -136,7 +149,7 @@ export function createSchedulerHost(deps: SchedulerHostDeps, options: SchedulerH
 
   const tellUnschedulable = (pod: Pod, decision: Refused, reason?: 'SchedulerError'): void => {
     events.event(pod, 'Warning', 'FailedScheduling', decision.message);
-    reportUnschedulable(client, pod, { ...decision, reason }, time.now()).catch((error: unknown) => {
+    counted(reportUnschedulable(client, pod, { ...decision, reason }, time.now())).catch((error: unknown) => {
       logger.log('debug', 'the status of a waiting pod was not written', { error: messageOf(error) });
     });
   };
@@ -231,7 +244,7 @@ export function createSchedulerHost(deps: SchedulerHostDeps, options: SchedulerH
     stop() {
       running = false;
       metrics.pending = undefined;
-      timer?.cancel();
+      arm();
       unfollow();
     },
   };
