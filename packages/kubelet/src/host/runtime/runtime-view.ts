@@ -4,6 +4,7 @@ import type { ObservedContainer, ObservedPod, ObservedSandbox } from '../../sync
 import { sharedRuns } from '../shared-runs.ts';
 import { ifPresent } from './if-present.ts';
 import { observedContainer, observedSandbox } from './observed-status.ts';
+import { createPodItems, type PodItems } from './pod-items.ts';
 import { readTerminationMessage } from './termination-message.ts';
 
 /** The pods in the container runtime. Lists are cheap; the status of a container is read once for each of its states. */
@@ -39,30 +40,25 @@ export interface RuntimeCounts {
 }
 
 interface Snapshot {
-  /** By pod uid. */
-  readonly sandboxes: ReadonlyMap<string, readonly PodSandboxSummary[]>;
-  readonly containers: ReadonlyMap<string, readonly ContainerSummary[]>;
+  readonly sandboxes: PodItems<PodSandboxSummary>;
+  readonly containers: PodItems<ContainerSummary>;
 }
 
 export function createRuntimeView(runtime: ContainerRuntime, files: NodeFiles): RuntimeView {
   let runtimeName = '';
-  let snapshot: Snapshot = { sandboxes: new Map(), containers: new Map() };
-  let fingerprints: ReadonlyMap<string, string> = new Map();
   const changed = new Set<string>();
   const sandboxDetails = new Map<string, ObservedSandbox>();
   const containerDetails = new Map<string, ObservedContainer>();
+  const snapshot: Snapshot = {
+    sandboxes: createPodItems(({ ready }) => ready, sandboxDetails),
+    containers: createPodItems(({ state }) => state, containerDetails),
+  };
 
   const list = sharedRuns(async () => {
     runtimeName ||= (await runtime.version()).name;
     const [sandboxes, containers] = await Promise.all([runtime.listPodSandboxes(), runtime.listContainers()]);
-    snapshot = { sandboxes: groupByPod(sandboxes), containers: groupByPod(containers) };
-    const next = fingerprintsOf(snapshot);
-    for (const uid of new Set([...next.keys(), ...fingerprints.keys()])) {
-      if (next.get(uid) !== fingerprints.get(uid)) changed.add(uid);
-    }
-    fingerprints = next;
-    retain(sandboxDetails, sandboxes);
-    retain(containerDetails, containers);
+    for (const uid of snapshot.sandboxes.replace(sandboxes)) changed.add(uid);
+    for (const uid of snapshot.containers.replace(containers)) changed.add(uid);
   });
 
   const sandboxDetail = async (summary: PodSandboxSummary): Promise<ObservedSandbox | undefined> => {
@@ -90,8 +86,8 @@ export function createRuntimeView(runtime: ContainerRuntime, files: NodeFiles): 
   };
 
   const known = async (uid: string): Promise<ObservedPod | undefined> => {
-    const sandboxes = snapshot.sandboxes.get(uid) ?? [];
-    const containers = snapshot.containers.get(uid) ?? [];
+    const sandboxes = snapshot.sandboxes.byPod.get(uid) ?? [];
+    const containers = snapshot.containers.byPod.get(uid) ?? [];
     const [any] = [...sandboxes, ...containers];
     if (!any) return undefined;
     const [observedSandboxes, observedContainers] = await Promise.all([
@@ -123,40 +119,17 @@ export function createRuntimeView(runtime: ContainerRuntime, files: NodeFiles): 
       return known(uid);
     },
     known,
-    has: (uid) => fingerprints.has(uid),
+    has: (uid) => snapshot.sandboxes.byPod.has(uid) || snapshot.containers.byPod.has(uid),
     pods: () => identitiesOf(snapshot),
     counts: () => countsOf(snapshot),
   };
 }
 
-type Labelled = { readonly labels: Readonly<Record<string, string>> };
-
-/** Leaves out sandboxes and containers without the label: another program made them. */
-function groupByPod<T extends Labelled>(items: readonly T[]): ReadonlyMap<string, readonly T[]> {
-  return Map.groupBy(
-    items.filter((item) => item.labels[labels.podUid]),
-    (item) => item.labels[labels.podUid] ?? '',
-  );
-}
-
-/** A text for each pod that changes with the states of its sandboxes and containers. */
-function fingerprintsOf({ sandboxes, containers }: Snapshot): ReadonlyMap<string, string> {
-  const uids = new Set([...sandboxes.keys(), ...containers.keys()]);
-  const textOf = (uid: string): string =>
-    [
-      ...(sandboxes.get(uid) ?? []).map(({ id, ready }) => `${id}=${ready}`),
-      ...(containers.get(uid) ?? []).map(({ id, state }) => `${id}=${state}`),
-    ]
-      .sort()
-      .join();
-  return new Map([...uids].map((uid) => [uid, textOf(uid)]));
-}
-
 function identitiesOf({ sandboxes, containers }: Snapshot): readonly PodIdentity[] {
-  const uids = new Set([...sandboxes.keys(), ...containers.keys()]);
+  const uids = new Set([...sandboxes.byPod.keys(), ...containers.byPod.keys()]);
   return [...uids].map((uid) => {
-    const own = containers.get(uid) ?? [];
-    const podLabels = (sandboxes.get(uid)?.[0] ?? own[0])?.labels ?? {};
+    const own = containers.byPod.get(uid) ?? [];
+    const podLabels = (sandboxes.byPod.get(uid)?.[0] ?? own[0])?.labels ?? {};
     return {
       uid,
       name: podLabels[labels.podName] ?? '',
@@ -167,14 +140,9 @@ function identitiesOf({ sandboxes, containers }: Snapshot): readonly PodIdentity
 }
 
 function countsOf({ sandboxes, containers }: Snapshot): RuntimeCounts {
-  const readyPods = [...sandboxes.values()].filter((group) => group.some(({ ready }) => ready)).length;
-  const byState = Map.groupBy([...containers.values()].flat(), ({ state }) => state);
+  const readyPods = [...sandboxes.byPod.values()].filter((group) => group.some(({ ready }) => ready)).length;
+  const byState = Map.groupBy([...containers.byPod.values()].flat(), ({ state }) => state);
   return { readyPods, containers: new Map([...byState].map(([state, group]) => [state, group.length])) };
-}
-
-function retain(details: Map<string, unknown>, present: readonly { readonly id: string }[]): void {
-  const ids = new Set(present.map(({ id }) => id));
-  for (const id of details.keys()) if (!ids.has(id)) details.delete(id);
 }
 
 /** `order` decides between items of the same moment. */

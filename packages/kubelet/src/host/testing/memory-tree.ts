@@ -37,6 +37,8 @@ const parentOf = (path: string): string => path.slice(0, path.lastIndexOf('/')) 
 
 export function createMemoryTree(): MemoryTree {
   const inodes = new Map<string, Inode>();
+  /** The paths in each directory. */
+  const entries = new Map<string, Set<string>>();
   let made = 0;
 
   const inode = (type: Inode['type'], mode: number): Inode => ({
@@ -49,7 +51,25 @@ export function createMemoryTree(): MemoryTree {
   });
   inodes.set('/', inode('directory', 0o755));
 
+  const put = (path: string, found: Inode): void => {
+    inodes.set(path, found);
+    entries.set(parentOf(path), (entries.get(parentOf(path)) ?? new Set<string>()).add(path));
+  };
+  /** Removes the path and all below it, and returns them. */
+  const cut = (path: string): readonly (readonly [string, Inode])[] => {
+    const found = inodes.get(path);
+    if (!found) return [];
+    const below = [...(entries.get(path) ?? [])].flatMap(cut);
+    inodes.delete(path);
+    entries.delete(path);
+    entries.get(parentOf(path))?.delete(path);
+    return [[path, found], ...below];
+  };
+
   const resolve = (path: string, followLast: boolean, depth = 0): string | undefined => {
+    // Inodes are stored under their real paths.
+    const direct = inodes.get(path);
+    if (direct && !(followLast && direct.type === 'symlink')) return path;
     if (depth > 32) return undefined;
     let at = '/';
     const parts = normalize(path).split('/').slice(1);
@@ -73,7 +93,7 @@ export function createMemoryTree(): MemoryTree {
     if (found?.type === 'directory') return;
     if (found) throw new NodeFilesError('failed', `make ${path}: ${parent} is not a directory`);
     makeParents(parent);
-    inodes.set(parent, inode('directory', 0o755));
+    put(parent, inode('directory', 0o755));
   };
 
   return {
@@ -87,13 +107,12 @@ export function createMemoryTree(): MemoryTree {
       const real = resolve(path, false) ?? normalize(path);
       makeParents(real);
       const fresh = inode(type, mode);
-      inodes.set(real, fresh);
+      put(real, fresh);
       return fresh;
     },
     remove(path) {
       const real = resolve(path, false);
-      if (real === undefined) return;
-      for (const other of [...inodes.keys()]) if (other === real || other.startsWith(`${real}/`)) inodes.delete(other);
+      if (real !== undefined) cut(real);
     },
     move(from, to) {
       const real = resolve(from, false);
@@ -101,20 +120,12 @@ export function createMemoryTree(): MemoryTree {
       if (real === undefined || !inodes.has(real))
         throw new NodeFilesError('failed', `rename ${from}: it does not exist`);
       makeParents(target);
-      for (const [path, found] of [...inodes]) {
-        if (path !== real && !path.startsWith(`${real}/`)) continue;
-        inodes.delete(path);
-        inodes.set(target + path.slice(real.length), found);
-      }
+      for (const [path, found] of cut(real)) put(target + path.slice(real.length), found);
     },
     children(path) {
       const real = resolve(path, true);
       if (real === undefined) return [];
-      const prefix = real === '/' ? '/' : `${real}/`;
-      return [...inodes.keys()]
-        .filter((other) => other.startsWith(prefix) && other !== real && !other.slice(prefix.length).includes('/'))
-        .map((other) => other.slice(prefix.length))
-        .sort();
+      return [...(entries.get(real) ?? [])].map((other) => other.slice(other.lastIndexOf('/') + 1)).sort();
     },
     get paths() {
       return inodes.keys();
