@@ -1,7 +1,7 @@
 import { statusErrors } from '@trireme/api-machinery';
 import { createInformerFactory } from '@trireme/client';
 import { createFakeApi } from '@trireme/client/testing';
-import { silentLogger } from '@trireme/ports';
+import { silentLogger, sleep } from '@trireme/ports';
 import { pods } from '@trireme/schema/resources';
 import type { Pod } from '@trireme/schema/types/core/v1';
 import { createSeededRandom, createVirtualTime } from '@trireme/testkit';
@@ -38,6 +38,27 @@ describe('createStatusWriter', () => {
     await time.advance(30_000);
     expect(stored().metadata.uid).not.toBe(pod.metadata.uid);
     expect(stored().status?.phase).toBeUndefined();
+  });
+
+  it('writes few statuses at a time, and of a waiting pod only the newest', async () => {
+    const { time, api, writer } = await setUp();
+    const create = (name: string) => api.resource(pods).create(makePod({}, { name, uid: undefined }));
+    const many = await Promise.all([...'abcdefghij'].map(create));
+    await time.advance(100);
+    let writes = 0;
+    api.intercept = async ({ verb }) => {
+      if (verb === 'update') writes++;
+      await sleep(time, 50);
+    };
+    for (const pod of many) writer.set(pod, { phase: 'Pending' });
+    await time.advance(10);
+    expect(writes).toBe(2);
+    for (const pod of many) writer.set(pod, { phase: 'Running' });
+    await time.advance(1000);
+    expect(writes).toBe(12);
+    for (const { metadata } of many) {
+      expect(api.store.get(pods, `default/${metadata.name}`)).toMatchObject({ status: { phase: 'Running' } });
+    }
   });
 
   it('retries after a conflict with the newest version', async () => {

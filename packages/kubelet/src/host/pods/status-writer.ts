@@ -6,6 +6,7 @@ import { type Logger, sleep, type Time } from '@trireme/ports';
 import { pods } from '@trireme/schema/resources';
 import type { Pod, PodStatus } from '@trireme/schema/types/core/v1';
 import { isOwnedCondition } from '../../status/pod-conditions.ts';
+import { createLimitedRuns } from '../limited-runs.ts';
 import { withDeadline } from '../with-deadline.ts';
 
 /**
@@ -32,6 +33,8 @@ interface Entry {
 const retry = { initialMs: 1000, maxMs: 10_000 };
 /** Attempts after a conflict without a delay. */
 const maxConflicts = 5;
+/** A status that waits can still be replaced, so a busy API server gets fewer writes. */
+const maxParallelWrites = 2;
 
 export function createStatusWriter(deps: {
   readonly client: ApiClient;
@@ -40,6 +43,7 @@ export function createStatusWriter(deps: {
   readonly logger: Logger;
 }): StatusWriter {
   const entries = new Map<string, Entry>();
+  const inTurn = createLimitedRuns(maxParallelWrites);
   const resource = deps.client.resource(pods);
 
   const newest = (entry: Entry): Pod | undefined => {
@@ -80,10 +84,13 @@ export function createStatusWriter(deps: {
     const target = { name: entry.pod.metadata.name, namespace: entry.pod.metadata.namespace };
     let stale = false;
     for (let attempt = 0; entry.dirty && !entry.forgotten; attempt++) {
-      entry.dirty = false;
       try {
-        const current = stale ? undefined : newest(entry);
-        await writeOnce(entry, current ?? (await read(target)));
+        await inTurn(async () => {
+          entry.dirty = false;
+          if (entry.forgotten) return;
+          const current = stale ? undefined : newest(entry);
+          await writeOnce(entry, current ?? (await read(target)));
+        });
         stale = false;
         attempt = -1;
       } catch (error) {

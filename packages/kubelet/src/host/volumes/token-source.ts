@@ -4,6 +4,7 @@ import type { Time } from '@trireme/ports';
 import { serviceaccounts } from '@trireme/schema/resources';
 import type { TokenRequest } from '@trireme/schema/types/authentication/v1';
 import type { Pod, ServiceAccountTokenProjection } from '@trireme/schema/types/core/v1';
+import { createLimitedRuns } from '../limited-runs.ts';
 import { withDeadline } from '../with-deadline.ts';
 
 /** Service account tokens that are bound to pods. A token is replaced after 80 % of its lifetime, or after one day. */
@@ -24,9 +25,12 @@ interface CachedToken extends IssuedToken {
 }
 
 const dayMs = 86_400_000;
+/** Each token costs the API server a signature. If all pods of many nodes asked at once, requests would miss their deadline. */
+const maxParallelRequests = 8;
 
 export function createTokenSource(client: ApiClient, time: Time): TokenSource {
   const held = new Map<string, CachedToken>();
+  const inTurn = createLimitedRuns(maxParallelRequests);
 
   const request = async (pod: Pod, wish: TokenWish): Promise<CachedToken> => {
     const { name, namespace, uid } = pod.metadata;
@@ -60,7 +64,7 @@ export function createTokenSource(client: ApiClient, time: Time): TokenSource {
       const key = JSON.stringify([pod.metadata.uid, wish.audience, wish.expirationSeconds]);
       const known = held.get(key);
       if (known && time.now() < known.renewAtMs) return known;
-      const fresh = await request(pod, wish);
+      const fresh = await inTurn(() => request(pod, wish));
       held.set(key, fresh);
       return fresh;
     },
