@@ -5,9 +5,12 @@ import { parseArgs } from 'node:util';
 import { messageOf } from '@trireme/base';
 import { benchApi } from './api/bench-api.ts';
 import { type ApiBenchOptions, apiWorks, fullApiSize, quickApiSize } from './api/options.ts';
+import { benchControllers, controllerWorks } from './controllers/bench-controllers.ts';
 import { printReport } from './report/print.ts';
 import { isWhole, type Report } from './report/report.ts';
 import { describeProfiles } from './run/profile.ts';
+import { benchScheduler } from './scheduler/bench-scheduler.ts';
+import { schedulerWorks } from './scheduler/workloads.ts';
 import { benchStore } from './store/bench-store.ts';
 import { fullSize, quickSize, type StoreBenchOptions, storeWorks } from './store/options.ts';
 
@@ -17,22 +20,28 @@ const usage = `Measures us beside who one would use instead, in one run on one m
 
 Usage: npm run bench -- store [options]
        npm run bench -- api [options]
+       npm run bench -- scheduler [--quick] [--only WORK,...] [--pods N] [--peer FOLDER] [--json FILE] [--profile PATH]
+       npm run bench -- controllers [--quick] [--only WORK,...] [--json FILE] [--profile PATH]
        npm run bench -- pods [--rounds N] [--json FILE]
        npm run bench -- overload [--seconds S] [--pods N] [--dir PATH]
        npm run bench -- generator [--seconds S] [--clients N,...]
 
   store       our three members beside a three-member etcd
   api         our three members beside three kube-apiservers on etcd
+  scheduler   our scheduler beside kube-scheduler, with 5,000 nodes on the same API server
+  controllers large Deployments, the deletion of a full namespace, a thousand simulated nodes
   pods        the start of a pod in a cluster of ours, beside containerd alone (needs what ./trireme up needs for containers)
   overload    one member with twice the requests that it can handle: memory, health checks, leases, lost writes
   generator   the load generator against a server that does nothing: what it can measure at most
 
-  --quick          short: one round of one second, 10,000 keys
+  --quick          short: one round of one second, 10,000 keys; for scheduler and controllers a tenth of the size
   --json FILE      write the report as JSON too
   --etcd PATH      the etcd to measure against (default: 3.7.3 built with Go; else the one on PATH, else Debian's)
-  --peer FOLDER    has the kube-apiserver and etcd to measure the API against (default: built with Go; else ours alone)
+  --peer FOLDER    has the kube-apiserver and etcd, or the kube-scheduler (default: built with Go; else ours alone)
   --only WORK,...  store: ${storeWorks.join(', ')}
                    api: ${apiWorks.join(', ')}
+                   scheduler: ${schedulerWorks.join(', ')}
+                   controllers: ${controllerWorks.join(', ')}
   --clients N,...  default 1,10,100,1000; for api 1,10,100
   --seconds S      how long each measurement counts
   --rounds R       how often the sides take turns
@@ -66,12 +75,16 @@ const { values, positionals } = parseArgs({
   },
 });
 
+const scale = values.quick ? 0.1 : 1;
 const say = (line: string): void => void process.stderr.write(`${line}\n`);
 
 /** Each returns its report; undefined if there is no peer to measure against. */
 const benchmarks: Readonly<Record<string, () => Promise<Report | undefined>>> = {
   store: () => benchStore(storeOptions(), say),
   api: () => benchApi(apiOptions(), say),
+  scheduler: () =>
+    benchScheduler({ ...runOptions(schedulerWorks), scale, pods: number('pods'), peer: values.peer }, say),
+  controllers: () => benchControllers({ ...runOptions(controllerWorks), scale }, say),
   pods: async () => (await import('./pods/bench-pods.ts')).benchPods({ rounds: number('rounds') ?? 20 }, say),
 };
 
@@ -136,19 +149,26 @@ function commonOptions<Work extends string>(
   size: Omit<CommonSize, 'only'> & { readonly only: readonly Work[] },
   works: readonly Work[],
 ) {
-  const only = values.only?.split(',').map((work) => {
-    const known = works.find((each) => each === work);
-    if (known === undefined) throw new Error(`--only: there is no work "${work}"; there are: ${works.join(', ')}`);
-    return known;
-  });
   const seconds = number('seconds') ?? size.seconds;
   return {
-    only: only ?? size.only,
+    ...runOptions(works, size.only),
     clients: clients() ?? size.clients,
     seconds,
     warmSeconds: Math.min(size.warmSeconds, seconds),
     rounds: number('rounds') ?? size.rounds,
     watchers: number('watchers') ?? size.watchers,
+  };
+}
+
+/** Which works run, and where their files go. */
+function runOptions<Work extends string>(works: readonly Work[], byDefault = works) {
+  const only = values.only?.split(',').map((work) => {
+    const known = works.find((each) => each === work);
+    if (known === undefined) throw new Error(`--only: there is no work "${work}"; there are: ${works.join(', ')}`);
+    return known;
+  });
+  return {
+    only: only ?? byDefault,
     profile: values.profile === undefined ? undefined : resolve(values.profile),
     folder: values.dir ?? tmpdir(),
   };

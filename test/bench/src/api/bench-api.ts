@@ -2,15 +2,14 @@ import { type ApiLoopWork, apiLoopWorks, benchNamespace, watchNamespaces } from 
 import { ask } from '../load/ask.ts';
 import { connectGrpc } from '../load/connection.ts';
 import { rssMb } from '../load/process-sample.ts';
-import { sleep } from '../load/window.ts';
-import { busyCores, describeEnvironment } from '../report/environment.ts';
+import { describeEnvironment } from '../report/environment.ts';
 import { type Figure, type Report, type Row, spreadOf } from '../report/report.ts';
 import { byTurns, endpointsOf } from '../run/by-turns.ts';
 import type { Running, Sides } from '../run/contender.ts';
 import { wantedKubernetes } from '../run/kubernetes-program.ts';
-import { isInMemory, openWorkshop } from '../run/processes.ts';
+import { openWorkshop } from '../run/processes.ts';
 import { profileFlags } from '../run/profile.ts';
-import { createSession, type Session, settle } from '../run/session.ts';
+import { createSession, type Session, settle, warnOfMachine } from '../run/session.ts';
 import type { ApiCluster } from './api-cluster.ts';
 import { judgeApi } from './demands.ts';
 import { findPeer, type PeerPrograms } from './find-peer.ts';
@@ -34,7 +33,7 @@ export async function benchApi(options: ApiBenchOptions, say: (line: string) => 
   const session = createSession(workshop, say);
   try {
     const environment = describeEnvironment(workshop.folder);
-    await warnOfSurroundings(session, peer, workshop.folder);
+    await warnOfSurroundings(session, peer);
     const { rows, figures } = await measureAll(session, peer, options);
     return {
       benchmark: 'api',
@@ -53,13 +52,10 @@ export async function benchApi(options: ApiBenchOptions, say: (line: string) => 
   }
 }
 
-async function warnOfSurroundings(session: Session, peer: PeerPrograms | undefined, folder: string): Promise<void> {
+async function warnOfSurroundings(session: Session, peer: PeerPrograms | undefined): Promise<void> {
   if (peer && !peer.title.includes(wantedKubernetes))
     session.warnings.push(`the demands are against kube-apiserver ${wantedKubernetes}, and this is ${peer.title}`);
-  if (await isInMemory(folder)) session.warnings.push(`${folder} is in memory, where syncing costs nothing: use --dir`);
-  const busy = await busyCores(sleep);
-  if (busy > 0.2)
-    session.warnings.push(`before anything started, ${busy.toFixed(1)} cores were busy with something else`);
+  await warnOfMachine(session);
 }
 
 async function measureAll(session: Session, peer: PeerPrograms | undefined, options: ApiBenchOptions) {

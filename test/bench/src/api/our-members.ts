@@ -7,25 +7,39 @@ import type { Command, Workshop } from '../run/processes.ts';
 import { bundleTrireme } from '../store/ours.ts';
 import { type ApiCluster, type ApiMember, type Credentials, startApiCluster } from './api-cluster.ts';
 
-/**
- * Three members of the product with default settings. Scheduler and controllers are off: the peer has none either, and
- * they would change the pods that are measured.
- */
-export async function startOurMembers(workshop: Workshop, nodeFlags: readonly string[]): Promise<ApiCluster> {
+export interface MemberPlan {
+  readonly count: 1 | 3;
+  /** Further flags of `trireme server`. */
+  readonly flags: readonly string[];
+  readonly env?: Command['env'];
+}
+
+/** The peer has no scheduler and no controllers either, and they would change the pods that are measured. */
+export const apiAlone: MemberPlan = { count: 3, flags: ['--disable-scheduler', '--disable-controller-manager'] };
+
+/** The data folder of the member at this position, from 0. */
+export const memberFolder = ({ folder }: Workshop, index: number): string => join(folder, 'ours', `m${index + 1}`);
+
+/** Members of the product with default settings. */
+export async function startOurMembers(
+  workshop: Workshop,
+  nodeFlags: readonly string[],
+  members = apiAlone,
+): Promise<ApiCluster> {
   const program = bundleTrireme(nodeFlags);
   const folder = join(workshop.folder, 'ours');
   await mkdir(folder, { recursive: true });
   const ports = await freePorts(6);
-  const dataOf = (index: number): string => join(folder, `m${index + 1}`);
+  const dataOf = (index: number): string => memberFolder(workshop, index);
   const plan = (index: number, token?: string): ApiMember => {
     const name = `m${index + 1}`;
     const flags = [
       ...['server', '--name', name, '--data-dir', dataOf(index)],
       ...['--listen', `127.0.0.1:${ports[index]}`, '--peer-listen', `127.0.0.1:${ports[3 + index]}`],
-      ...['--disable-scheduler', '--disable-controller-manager'],
+      ...members.flags,
       ...(token === undefined ? [] : ['--join', `127.0.0.1:${ports[0]}`]),
     ];
-    const env = { TRIREME_EGRESS: 'off', ...(token !== undefined && { TRIREME_TOKEN: token }) };
+    const env = { ...members.env, TRIREME_EGRESS: 'off', ...(token !== undefined && { TRIREME_TOKEN: token }) };
     const command = { program: program.program, args: [...program.args, ...flags], env };
     return { name, port: ports[index] ?? 0, processes: [{ command, logFile: join(folder, `${name}.log`) }] };
   };
@@ -34,7 +48,8 @@ export async function startOurMembers(workshop: Workshop, nodeFlags: readonly st
     () => readAdministrator(join(dataOf(0), 'admin.kubeconfig')),
     [plan(0)],
     async () => {
-      const token = await createToken(program, dataOf(0));
+      if (members.count === 1) return [];
+      const token = await createToken(program, dataOf(0), 'server');
       return [plan(1, token), plan(2, token)];
     },
   );
@@ -54,7 +69,11 @@ async function readAdministrator(file: string): Promise<Credentials> {
   };
 }
 
-async function createToken({ program, args }: Command, dataDir: string): Promise<string> {
-  const create = [...args, 'token', 'create', '--role', 'server', '--data-dir', dataDir];
+export async function createToken(
+  { program, args }: Command,
+  dataDir: string,
+  role: 'server' | 'agent',
+): Promise<string> {
+  const create = [...args, 'token', 'create', '--role', role, '--data-dir', dataDir];
   return (await promisify(execFile)(program, create)).stdout.trim();
 }

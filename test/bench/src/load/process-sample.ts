@@ -15,6 +15,11 @@ export function totalCpuUs(pids: readonly number[]): number {
   return pids.reduce((sum, pid) => sum + cpuUs(pid), 0);
 }
 
+/** The running processes that the main thread of a process has started. */
+export function childrenOf(pid: number): number[] {
+  return readFileSync(`/proc/${pid}/task/${pid}/children`, 'latin1').split(' ').filter(Boolean).map(Number);
+}
+
 /** Resets the peak memory of a process. If the kernel cannot, the peak covers the whole life of the process. */
 export function resetPeakMemory(pid: number): void {
   try {

@@ -1,9 +1,6 @@
-import { readFileSync } from 'node:fs';
-import { createHttpsTransport } from '@trireme/adapter-http';
-import { createSystemTime } from '@trireme/adapter-system';
-import { createApiClient } from '@trireme/client';
 import { pods } from '@trireme/schema/resources';
 import type { Pod } from '@trireme/schema/types/core/v1';
+import { connectAdministrator } from '../run/administrator.ts';
 
 /** Milliseconds since the request that created the pod. */
 export interface PodStart {
@@ -20,8 +17,7 @@ const namespace = 'default';
 const limitMs = 60_000;
 
 export function openPods(kubeconfigFile: string): Pods {
-  const time = createSystemTime();
-  const client = createApiClient(transportOf(kubeconfigFile), { time }).resource(pods);
+  const client = connectAdministrator(kubeconfigFile).resource(pods);
   return {
     async start(name, image) {
       const signal = AbortSignal.timeout(limitMs);
@@ -58,22 +54,4 @@ export function openPods(kubeconfigFile: string): Pods {
 
 function isReady({ status }: Pod): boolean {
   return status?.conditions?.some(({ type, status: is }) => type === 'Ready' && is === 'True') ?? false;
-}
-
-function transportOf(kubeconfigFile: string) {
-  const config = JSON.parse(readFileSync(kubeconfigFile, 'utf8')) as {
-    readonly clusters: readonly [{ readonly cluster: Readonly<Record<string, string>> }];
-    readonly users: readonly [{ readonly user: Readonly<Record<string, string>> }];
-  };
-  const [{ cluster }] = config.clusters;
-  const [{ user }] = config.users;
-  const decode = (text: string | undefined): string => Buffer.from(text ?? '', 'base64').toString();
-  return createHttpsTransport({
-    endpoints: [cluster.server ?? ''],
-    tls: {
-      ca: decode(cluster['certificate-authority-data']),
-      cert: decode(user['client-certificate-data']),
-      key: decode(user['client-key-data']),
-    },
-  });
 }

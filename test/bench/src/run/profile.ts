@@ -15,6 +15,16 @@ const idle = '(idle)';
 /** Flags with which Node writes a profile into `folder` when it ends. */
 export const profileFlags = (folder: string): string[] => ['--cpu-prof', `--cpu-prof-dir=${folder}`];
 
+/** The same for a process and all that it starts. Empty without a folder. */
+export function profileEnvironment(folder: string | undefined): Record<string, string> {
+  if (folder === undefined) return {};
+  return {
+    NODE_OPTIONS: profileFlags(folder)
+      .map((flag) => JSON.stringify(flag))
+      .join(' '),
+  };
+}
+
 /** Lists the most expensive functions of each profiled process, the busiest process first. */
 export function describeProfiles(folder: string, most = 30): string[] {
   const profiles = readdirSync(folder)

@@ -2,8 +2,9 @@ import { messageOf } from '@trireme/base';
 import type { Job, JobResult } from '../load/jobs.ts';
 import { totalCpuUs } from '../load/process-sample.ts';
 import { sleep } from '../load/window.ts';
+import { busyCores } from '../report/environment.ts';
 import { type Generator, startGenerator } from './generator.ts';
-import type { Workshop } from './processes.ts';
+import { isInMemory, type Workshop } from './processes.ts';
 
 /** One run of a benchmark: its load generator, output and warnings. */
 export interface Session {
@@ -47,6 +48,15 @@ export function createSession(workshop: Workshop, say: (line: string) => void): 
       return done;
     },
   };
+}
+
+/** Warns of a machine that distorts the figures. Call it before anything runs. */
+export async function warnOfMachine(session: Session): Promise<void> {
+  const { folder } = session.workshop;
+  if (await isInMemory(folder)) session.warnings.push(`${folder} is in memory, where syncing costs nothing: use --dir`);
+  const busy = await busyCores(sleep);
+  if (busy > 0.2)
+    session.warnings.push(`before anything started, ${busy.toFixed(1)} cores were busy with something else`);
 }
 
 const quietCores = 0.1;

@@ -1,0 +1,127 @@
+import { peakRssMb, totalCpuUs } from '../load/process-sample.ts';
+import { sleep } from '../load/window.ts';
+import { describeEnvironment } from '../report/environment.ts';
+import { type Figure, type Report, spreadOf } from '../report/report.ts';
+import { countRequests, describeRequests, totalOf, untilEventsWritten } from '../run/administrator.ts';
+import { openWorkshop } from '../run/processes.ts';
+import { createSession, type Session, settle, warnOfMachine } from '../run/session.ts';
+import { type SimulatedCluster, type StartCluster, startOneProcess, startProcesses } from './simulated-clusters.ts';
+import { deleteNamespace, startDaemonSet, startDeployment, type Task } from './tasks.ts';
+
+interface Work {
+  readonly start: StartCluster;
+  readonly nodes: number;
+  readonly task: Task;
+  readonly count: number;
+  /** Also measures the start of the cluster, and its CPU while it is idle for this time. */
+  readonly idleMs?: number;
+}
+
+const works = {
+  deployment: { start: startProcesses, nodes: 10, task: startDeployment, count: 1000 },
+  'deployment-in-process': { start: startOneProcess, nodes: 10, task: startDeployment, count: 1000 },
+  'large-deployment': { start: startOneProcess, nodes: 50, task: startDeployment, count: 5000 },
+  namespace: { start: startProcesses, nodes: 0, task: deleteNamespace, count: 10_000 },
+  // Each node renews its lease once in that time.
+  nodes: { start: startOneProcess, nodes: 1000, task: startDaemonSet, count: 1000, idleMs: 10_000 },
+} satisfies Record<string, Work>;
+
+export const controllerWorks = Object.keys(works) as readonly (keyof typeof works)[];
+
+export interface ControllersBenchOptions {
+  readonly only: typeof controllerWorks;
+  /** Factor of the numbers of nodes and objects. */
+  readonly scale: number;
+  /** Folder for CPU profiles of all processes. */
+  readonly profile?: string | undefined;
+  /** Folder for the clusters' data. */
+  readonly folder: string;
+}
+
+/** Measures each work on a new cluster. */
+export async function benchControllers(options: ControllersBenchOptions, say: (line: string) => void): Promise<Report> {
+  const workshop = await openWorkshop(options.folder);
+  const session = createSession(workshop, say);
+  try {
+    const environment = describeEnvironment(workshop.folder);
+    await warnOfMachine(session);
+    const figures: Figure[] = [];
+    const method = ['Real kubelets with simulated containers. CPU is user and system time of all processes.'];
+    for (const name of options.only) {
+      const scaled = (size: number): number => Math.ceil(size * options.scale);
+      const work = { ...works[name], nodes: scaled(works[name].nodes), count: scaled(works[name].count) };
+      const form = work.start === startProcesses ? 'three members, separate processes' : 'all in one process';
+      const title = `${name}: ${work.count} ${work.task.unit}s, ${work.nodes} nodes, ${form}`;
+      method.push(title);
+      say(title);
+      const measured = (await session.guard(name, () => measureWork(session, work, options.profile))) ?? [];
+      figures.push(...measured.map((each) => ({ ...each, name: `${name}: ${each.name}` })));
+    }
+    return {
+      benchmark: 'controllers',
+      date: new Date().toISOString(),
+      contenders: { ours: 'trireme' },
+      environment,
+      method,
+      rows: [],
+      figures,
+      demands: [],
+      warnings: session.warnings,
+      failed: session.failed,
+    };
+  } finally {
+    await workshop.close();
+  }
+}
+
+async function measureWork(session: Session, work: Work, profile: string | undefined): Promise<Figure[]> {
+  const workshop = await openWorkshop(session.workshop.folder);
+  try {
+    const startMs = performance.now();
+    const cluster = await work.start(workshop, work.nodes, profile);
+    const pids = Object.values(cluster.parts).flat();
+    const figures: Figure[] = [];
+    await work.task.prepare?.(cluster.client, work.count);
+    if (work.idleMs === undefined) await settle(() => pids);
+    else {
+      figures.push(figure('start of the cluster', 's', (performance.now() - startMs) / 1000));
+      figures.push(await measureIdle(pids, work.idleMs));
+    }
+    figures.push(...(await measureTask(session, cluster, work)));
+    figures.push(figure('memory of the largest process', 'MB', Math.max(...pids.map(peakRssMb))));
+    await work.task.check(cluster.client, work.count);
+    await cluster.stop();
+    return figures;
+  } finally {
+    await workshop.close();
+  }
+}
+
+async function measureIdle(pids: readonly number[], idleMs: number): Promise<Figure> {
+  const beforeUs = totalCpuUs(pids);
+  await sleep(idleMs);
+  return figure('CPU while idle', '% of a core', (100 * (totalCpuUs(pids) - beforeUs)) / (idleMs * 1000));
+}
+
+async function measureTask({ say }: Session, cluster: SimulatedCluster, { task, count }: Work): Promise<Figure[]> {
+  const before = await countRequests(cluster.servers);
+  const parts = Object.entries(cluster.parts).map(([name, pids]) => ({ name, pids, beforeUs: totalCpuUs(pids) }));
+  const startMs = performance.now();
+  await task.run(cluster.client, count);
+  const seconds = (performance.now() - startMs) / 1000;
+  await untilEventsWritten(cluster.client);
+  const cpu = parts.map(({ name, pids, beforeUs }) => ({ name, ms: (totalCpuUs(pids) - beforeUs) / 1000 / count }));
+  const totalMs = cpu.reduce((sum, { ms }) => sum + ms, 0);
+  const requests = await countRequests(cluster.servers, before);
+  say(`  requests: ${describeRequests(requests)}`);
+  return [
+    figure('time', 's', seconds),
+    figure('CPU', `ms/${task.unit}`, totalMs),
+    ...(cpu.length > 1 ? cpu.map(({ name, ms }) => figure(`CPU of ${name}`, `ms/${task.unit}`, ms)) : []),
+    figure('requests', `1/${task.unit}`, totalOf(requests) / count),
+  ];
+}
+
+function figure(name: string, unit: string, value: number): Figure {
+  return { name, unit, ours: spreadOf([value]), peer: null };
+}
