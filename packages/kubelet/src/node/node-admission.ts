@@ -1,7 +1,11 @@
 import { nodeMatchesPod, resourceCount, validResources } from '@trireme/api-machinery';
+import { remember } from '@trireme/base';
 import { hostPortKeys, hostPortsOf, isHostPortUsed, podRequests } from '@trireme/pod';
 import type { Node, Pod } from '@trireme/schema/types/core/v1';
 import type { Reason } from '../sync/memory.ts';
+
+/** Each admission adds up all pods of the node. */
+const requestsOf = remember(podRequests);
 
 /**
  * Returns the reason and message of the condition PodResizePending if running containers of a pod cannot get the resources of
@@ -33,7 +37,7 @@ export function admissionProblem(pod: Pod, active: readonly Pod[], node: Node): 
   const maxPods = resourceCount(allocatable, 'pods');
   if (active.length + 1 > maxPods) return insufficient('pods', 1, active.length, maxPods);
   const requests = podRequests(pod);
-  const others = active.map(podRequests);
+  const others = active.map(requestsOf);
   for (const resource of [...requests.keys()].sort()) {
     const requested = resourceCount(requests, resource);
     if (requested === 0) continue;

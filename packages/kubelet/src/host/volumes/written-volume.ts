@@ -15,8 +15,8 @@ export interface WrittenVolumeDeps {
   readonly time: Time;
 }
 
-/** At a mount, objects may be this old: pods that start together share one read. A refresh reads again. */
-const mountMaxAgeMs = 1000;
+/** Objects may be this old, so that pods that start or are refreshed together share one read. */
+const maxAgeMs = 1000;
 
 /** Volumes whose files the kubelet writes: ConfigMaps, Secrets, the downward API, and projections of them and of tokens. */
 export function createWrittenVolumePlugin({ files, objects, tokens, time }: WrittenVolumeDeps): VolumePlugin {
@@ -27,10 +27,7 @@ export function createWrittenVolumePlugin({ files, objects, tokens, time }: Writ
     return new Map(await Promise.all(entries));
   };
 
-  const contentOf = async (
-    { pod, volume, facts }: VolumeRequest,
-    maxAgeMs: number,
-  ): Promise<ReadonlyMap<string, VolumeFile>> => {
+  const contentOf = async ({ pod, volume, facts }: VolumeRequest): Promise<ReadonlyMap<string, VolumeFile>> => {
     const namespace = pod.metadata.namespace ?? '';
     const projections = projectionsOf(volume);
     const [configMaps, secrets, tokenTexts] = await Promise.all([
@@ -43,9 +40,9 @@ export function createWrittenVolumePlugin({ files, objects, tokens, time }: Writ
     return content.files;
   };
 
-  const write = async (request: VolumeRequest, maxAgeMs: number): Promise<void> => {
+  const write = async (request: VolumeRequest): Promise<void> => {
     const { pod, volume, directory } = request;
-    const content = await contentOf(request, maxAgeMs);
+    const content = await contentOf(request);
     const gid = pod.spec.securityContext?.fsGroup;
     const kind = volumeKindOf(volume);
     // Secrets and tokens must not reach the disk.
@@ -55,8 +52,8 @@ export function createWrittenVolumePlugin({ files, objects, tokens, time }: Writ
   };
 
   return {
-    mount: (request) => write(request, mountMaxAgeMs),
-    refresh: (request) => write(request, 0),
+    mount: write,
+    refresh: write,
     async unmount({ podUid, directory }) {
       tokens.forget(podUid);
       await removeTree(files, directory);
