@@ -6,6 +6,7 @@ import { messageOf } from '@trireme/base';
 import { benchApi } from './api/bench-api.ts';
 import { type ApiBenchOptions, apiWorks, fullApiSize, quickApiSize } from './api/options.ts';
 import { benchControllers, controllerWorks } from './controllers/bench-controllers.ts';
+import { fullNetworkSize, type NetworkBenchOptions, networkWorks, quickNetworkSize } from './network/options.ts';
 import { printReport } from './report/print.ts';
 import { isWhole, type Report } from './report/report.ts';
 import { describeProfiles } from './run/profile.ts';
@@ -23,6 +24,7 @@ Usage: npm run bench -- store [options]
        npm run bench -- scheduler [--quick] [--only WORK,...] [--pods N] [--peer FOLDER] [--json FILE] [--profile PATH]
        npm run bench -- controllers [--quick] [--only WORK,...] [--json FILE] [--profile PATH]
        npm run bench -- pods [--rounds N] [--json FILE]
+       npm run bench -- network [--quick] [--json FILE] [--peer FOLDER] [--only WORK] [--services N,...]
        npm run bench -- overload [--seconds S] [--pods N] [--dir PATH]
        npm run bench -- generator [--seconds S] [--clients N,...]
 
@@ -31,22 +33,25 @@ Usage: npm run bench -- store [options]
   scheduler   our scheduler beside kube-scheduler, with 5,000 nodes on the same API server
   controllers large Deployments, the deletion of a full namespace, a thousand simulated nodes
   pods        the start of a pod in a cluster of ours, beside containerd alone (needs what ./trireme up needs for containers)
+  network     a node's proxy beside kube-proxy, and its Ingress beside nginx (needs root, nginx and wrk)
   overload    one member with twice the requests that it can handle: memory, health checks, leases, lost writes
   generator   the load generator against a server that does nothing: what it can measure at most
 
   --quick          short: one round of one second, 10,000 keys; for scheduler and controllers a tenth of the size
   --json FILE      write the report as JSON too
   --etcd PATH      the etcd to measure against (default: 3.7.3 built with Go; else the one on PATH, else Debian's)
-  --peer FOLDER    has the kube-apiserver and etcd, or the kube-scheduler (default: built with Go; else ours alone)
+  --peer FOLDER    has the kube-apiserver and etcd, kube-scheduler or kube-proxy (default: built with Go; else ours alone)
   --only WORK,...  store: ${storeWorks.join(', ')}
                    api: ${apiWorks.join(', ')}
                    scheduler: ${schedulerWorks.join(', ')}
                    controllers: ${controllerWorks.join(', ')}
+                   network: ${networkWorks.join(', ')}
   --clients N,...  default 1,10,100,1000; for api 1,10,100
   --seconds S      how long each measurement counts
   --rounds R       how often the sides take turns
   --keys N         how many keys there are, at least 200
   --pods N         how many pods there are
+  --services N,... how many Services there are (default 10,1000,10000)
   --watchers N     how many watchers see every put of that work
   --profile PATH   leave CPU profiles of our members there, and say which functions took most
   --dir PATH       where members keep their data (default: the folder for temporary files)
@@ -69,6 +74,7 @@ const { values, positionals } = parseArgs({
     rounds: { type: 'string' },
     keys: { type: 'string' },
     watchers: { type: 'string' },
+    services: { type: 'string' },
     dir: { type: 'string' },
     profile: { type: 'string' },
     help: { type: 'boolean', short: 'h', default: false },
@@ -80,6 +86,7 @@ const say = (line: string): void => void process.stderr.write(`${line}\n`);
 
 /** Each returns its report; undefined if there is no peer to measure against. */
 const benchmarks: Readonly<Record<string, () => Promise<Report | undefined>>> = {
+  network: async () => (await import('./network/bench-network.ts')).benchNetwork(networkOptions(), say),
   store: () => benchStore(storeOptions(), say),
   api: () => benchApi(apiOptions(), say),
   scheduler: () =>
@@ -132,6 +139,13 @@ async function main(benchmark: string | undefined): Promise<number> {
   console.log(printReport(report));
   if (values.profile !== undefined) console.log(['', ...describeProfiles(values.profile)].join('\n'));
   return isWhole(report) ? 0 : 1;
+}
+
+function networkOptions(): NetworkBenchOptions {
+  const size = values.quick ? quickNetworkSize : fullNetworkSize;
+  const services = values.services?.split(',').map((text) => positive('services', text)) ?? size.services;
+  const common = commonOptions({ ...size, warmSeconds: 0, watchers: 0 }, networkWorks);
+  return { ...common, services: services.toSorted((a, b) => a - b), peer: values.peer };
 }
 
 function storeOptions(): StoreBenchOptions {

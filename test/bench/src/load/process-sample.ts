@@ -5,10 +5,19 @@ const tickUs = 10_000;
 
 /** User and system time of a process so far. */
 export function cpuUs(pid: number): number {
+  return timesUs(pid, 11);
+}
+
+/** User and system time of the children of a process that have ended. */
+export function childrenCpuUs(pid: number): number {
+  return timesUs(pid, 13);
+}
+
+function timesUs(pid: number, userField: number): number {
   const stat = readFileSync(`/proc/${pid}/stat`, 'latin1');
   // The name in brackets can contain anything, so count fields from its end.
   const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
-  return (Number(fields[11]) + Number(fields[12])) * tickUs;
+  return (Number(fields[userField]) + Number(fields[userField + 1])) * tickUs;
 }
 
 export function totalCpuUs(pids: readonly number[]): number {

@@ -1,0 +1,24 @@
+export const networkWorks = ['ingress', 'services'] as const;
+
+export interface NetworkBenchOptions {
+  readonly only: readonly (typeof networkWorks)[number][];
+  /** The sizes of the cluster, in rising order. */
+  readonly services: readonly number[];
+  /** Numbers of connections to the Ingress. */
+  readonly clients: readonly number[];
+  readonly seconds: number;
+  readonly rounds: number;
+  /** The folder that has kube-proxy. */
+  readonly peer?: string | undefined;
+  readonly folder: string;
+}
+
+export const fullNetworkSize = {
+  only: networkWorks,
+  services: [10, 1000, 10_000],
+  clients: [1, 100],
+  seconds: 4,
+  rounds: 3,
+};
+/** Without 10,000 Services, because kube-proxy can take minutes to start with them. */
+export const quickNetworkSize = { only: networkWorks, services: [10, 1000], clients: [100], seconds: 2, rounds: 1 };
