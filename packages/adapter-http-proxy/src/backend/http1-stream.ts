@@ -153,6 +153,8 @@ export class Http1BackendConnection implements BackendStream, Limited {
     this.#head = undefined;
     this.#body = undefined;
     if (canServeAgain) {
+      // A slow client may have paused the last part of the answer.
+      this.#socket.resume();
       this.idleSinceMs = performance.now();
       this.deadlineMs = this.idleSinceMs + limits.idleBackendMs;
       this.#owner.onIdle(this);
