@@ -11,8 +11,8 @@ export interface CertificatePair {
 }
 
 /**
- * Prepares certificates for TLS. Each is read once, and again if it changes. Without a pair, or with one that cannot be read,
- * clients get a certificate that is signed here.
+ * Parses certificates for TLS and caches them by content. If the key pair of a host is missing or invalid, clients get a
+ * self-signed default certificate.
  */
 export interface ServerCertificates {
   contextOf(certificate: ServerCertificate | undefined): Promise<SecureContext>;
@@ -52,7 +52,7 @@ export function createServerCertificates(logger: Logger): ServerCertificates {
   };
 }
 
-/** Browsers warn about it, but the connection works. */
+/** Creates the default certificate. No client trusts it, so browsers show a warning. */
 async function signOwn(): Promise<CertificatePair> {
   const subject = { commonName: 'Trireme Ingress without a certificate' };
   const nowMs = Date.now();

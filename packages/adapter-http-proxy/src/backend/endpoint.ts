@@ -10,10 +10,10 @@ export class Endpoint implements Http1ConnectionOwner {
   readonly deadlines: Deadlines;
   /** Requests in progress. */
   openRequests = 0;
-  /** Until then, other endpoints are preferred. */
+  /** Until this time, new requests go to other endpoints if there are any. */
   avoidedUntilMs = 0;
   readonly #address: HttpEndpoint;
-  /** The one that was used last is at the end. */
+  /** Open connections without a request. The most recently used connection is last. */
   readonly #idle: Http1BackendConnection[] = [];
   #session: Http2Session | undefined;
   #isRemoved = false;
@@ -23,7 +23,7 @@ export class Endpoint implements Http1ConnectionOwner {
     this.deadlines = deadlines;
   }
 
-  /** Uses an open connection only if that was idle for at most `maxIdleMs`. */
+  /** Sends a request. Reuses a connection that has been idle for less than `maxIdleMs`, or opens a new one. */
   start(
     protocol: HttpBackend['protocol'],
     request: BackendRequest,
@@ -39,7 +39,7 @@ export class Endpoint implements Http1ConnectionOwner {
     return connection;
   }
 
-  /** Prefers other endpoints for a while. */
+  /** Marks this endpoint as failed for `limits.avoidFailedMs`. */
   avoid(): void {
     this.avoidedUntilMs = performance.now() + limits.avoidFailedMs;
   }
@@ -63,7 +63,7 @@ export class Endpoint implements Http1ConnectionOwner {
     if (at >= 0) this.#idle.splice(at, 1);
   }
 
-  /** Closes unused connections now, and the others after their request. */
+  /** Closes idle connections now, and busy connections when their request ends. */
   remove(): void {
     this.#isRemoved = true;
     this.#session?.close();

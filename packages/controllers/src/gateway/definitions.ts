@@ -4,14 +4,14 @@ import { customresourcedefinitions, namespaces } from '@trireme/schema/resources
 import { createAction } from '../actions.ts';
 import { type Controller, nothing, type Watch, watchOf } from '../controller.ts';
 
-/** Reports `key` once when the controllers start, because the namespace always exists. */
+/** Queues `key` once at each start of the controllers. The trigger is the namespace kube-system, which always exists. */
 function atStart(key: string): Watch {
   return watchOf(namespaces, ({ metadata }, _, old) => (metadata.name === 'kube-system' && !old ? [key] : []));
 }
 
 /**
- * Creates the definitions of the Gateway API that are missing when the controllers start. It never changes one that exists, and
- * never restores one that a user deletes, so users can install any release of the Gateway API.
+ * Creates the missing CustomResourceDefinitions of the Gateway API when the controllers start. Existing definitions stay unchanged,
+ * and deleted ones return only at the next start, so users can install another release of the Gateway API.
  */
 export function createGatewayDefinitionsController(): Controller {
   return {
@@ -20,7 +20,7 @@ export function createGatewayDefinitionsController(): Controller {
     watches: [atStart('definitions')],
     reconcile(_, view) {
       const missing = gatewayDefinitions.filter(({ metadata }) => !view.get(customresourcedefinitions, metadata.name));
-      // `kubectl apply --server-side` of another release then replaces them without conflicts.
+      // With kubectl as the field manager, `kubectl apply --server-side` of another release has no conflicts.
       return { actions: missing.map((each) => createAction(customresourcedefinitions, each, { applyAs: 'kubectl' })) };
     },
   };

@@ -10,7 +10,7 @@ const extendPool = 'Add addresses with --load-balancer';
 
 /**
  * Gives each Service one address of the pool for each of its IP families. A Service keeps its addresses while the pool has them;
- * `spec.loadBalancerIP` asks for a certain one.
+ * `spec.loadBalancerIP` requests a specific address.
  */
 export function assignPoolAddresses(
   wanting: readonly Service[],
@@ -27,6 +27,7 @@ export function assignPoolAddresses(
     owners.set(ip, `Service ${objectKey(service)}`);
     taken.get(service)?.push(ip);
   };
+  // Present addresses come first, then requested ones, then free ones. In each pass, older Services win.
   for (const service of sorted) {
     const present = ingressOf(service).flatMap(({ ip = '' }) => (mayKeep(service, ip) ? [ip] : []));
     for (const ip of present) if (isInPool(ip, pool) && !owners.has(ip)) take(service, ip);
@@ -64,7 +65,7 @@ export function assignPoolAddresses(
   return new Map(sorted.map((service) => [service, assignmentOf(service)]));
 }
 
-/** False for an address of a family that the Service does not have, and beside the one that it asks for. */
+/** False if the Service lacks the address's IP family, or if `loadBalancerIP` requests another address of that family. */
 function mayKeep({ spec }: Service, ip: string): boolean {
   const { ipFamilies = ['IPv4'], loadBalancerIP: asked } = spec;
   if (!ipFamilies.some((family) => isOfFamily(ip, family))) return false;
