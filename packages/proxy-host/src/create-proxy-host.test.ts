@@ -21,7 +21,7 @@ describe('createProxyHost', () => {
     await world.addSlice('web', ['10.244.0.5']);
     const proxy = await started(world);
     expect(kernel.scripts).toHaveLength(1);
-    expect(kernel.scripts[0]).toContain('dnat to 10.244.0.5:8080');
+    expect(kernel.scripts[0]).toContain('10.96.0.20 . tcp . 80 : 10.244.0.5 . 8080');
     await world.addService('other', { clusterIP: '10.96.0.21' });
     await time.advance(100);
     expect(kernel.scripts[1]).toBe(
@@ -78,6 +78,35 @@ describe('createProxyHost', () => {
     expect(world.kernel.scripts).toHaveLength(2);
     expect(world.kernel.scripts[1]).toBe(world.kernel.scripts[0]);
     expect(world.warnings).toEqual(['another program changed the packet filter of this node; replacing it']);
+    await proxy.stop();
+  });
+
+  it('restores the table also after changes of its own', async () => {
+    const world = createWorld();
+    const proxy = await started(world);
+    await world.addService('web');
+    await world.time.advance(1000);
+    world.kernel.meddle();
+    await world.time.advance(1_000_000);
+    expect(await world.nft.list('ip')).not.toContain('meddled');
+    expect(world.kernel.scripts).toHaveLength(3);
+    await proxy.stop();
+  });
+
+  it('applies a burst of changes at once, and a constant stream twice a second', async () => {
+    const world = createWorld();
+    const proxy = await started(world);
+    const transactionsOf = async (network: number, changes: number): Promise<number> => {
+      world.kernel.scripts.length = 0;
+      for (let i = 0; i < changes; i++) {
+        await world.addService(`s${network}-${i}`, { clusterIP: `10.96.${network}.${i}` });
+        await world.time.advance(100);
+      }
+      return world.kernel.scripts.length;
+    };
+    expect(await transactionsOf(1, 20)).toBe(20);
+    await transactionsOf(2, 20);
+    expect(await transactionsOf(3, 20)).toBe(4);
     await proxy.stop();
   });
 
@@ -154,7 +183,7 @@ describe('createProxyHost', () => {
     kernel.forgotten.length = 0;
     const proxy = await started({ ...world, conntrack: { ...kernel.conntrack, listUdp: async () => flows } });
     expect(kernel.scripts[1]).toMatch(/^flush table ip trireme\n/);
-    expect(kernel.scripts[1]).not.toMatch(/delete (table|set)/);
+    expect(kernel.scripts[1]).not.toMatch(/delete (table|set ip trireme affinity)/);
     expect(kernel.forgotten).toEqual([expect.stringContaining('--orig-port-src 1 ')]);
     // If the kernel refuses to keep the sessions, it gets the whole table.
     await proxy.stop();

@@ -4,12 +4,13 @@ import type { InformerFactory } from '@trireme/client';
 import type { ConnectionTable, Logger, PacketFilter, RouteTable, Time } from '@trireme/ports';
 import { endpointslices, nodes, services } from '@trireme/schema/resources';
 import type { Node } from '@trireme/schema/types/core/v1';
-import { healthChecks, nftFamily, type RuleSet, type ServiceRulesOptions, serviceRules } from '@trireme/service-proxy';
+import { createServiceTable, type NodeRulesInput, nftFamily, type ServiceRulesOptions } from '@trireme/service-proxy';
 import { clusterAddresses } from './cluster-addresses.ts';
 import { createRouteHost } from './create-route-host.ts';
 import { createHealthService, type OpenHealthPort } from './health/health-service.ts';
 import { createProxyMetrics } from './proxy-metrics.ts';
 import { createRuleKeeper } from './rule-keeper.ts';
+import { followServiceTables } from './service-tables.ts';
 import { createSyncLoop } from './sync-loop.ts';
 import type { TunnelPorts } from './tunnel-keeper.ts';
 
@@ -55,6 +56,9 @@ export interface ProxyHost {
   stop(): Promise<void>;
 }
 
+/** Each transaction starts nft, which takes more CPU than many changes do. */
+const rate = { burst: 20, everyMs: 500 };
+
 export function createProxyHost(deps: ProxyHostDeps, options: ProxyHostOptions): ProxyHost {
   const { minSyncMs = 50, resyncMs = 300_000, nodeName } = options;
   const serviceInformer = deps.informers.informer(services);
@@ -64,38 +68,36 @@ export function createProxyHost(deps: ProxyHostDeps, options: ProxyHostOptions):
   const metrics = createProxyMetrics(deps.time, families, deps.metrics);
   const tables = families.map((family) => {
     const measured = metrics.of(family);
-    return { family, measured, rules: createRuleKeeper({ ...deps, refused: measured.refused }) };
+    const table = createServiceTable({ ...options.rules, family: nftFamily(family) });
+    return { family, table, measured, rules: createRuleKeeper({ ...deps, refused: measured.refused }) };
   });
   const routes = deps.routes && createRouteHost({ ...deps, routes: deps.routes }, { ...options, resyncMs });
   const { openHealthPort: open } = deps;
   const node = (): Node | undefined => nodeInformer.lister.get(nodeName);
   const health = open && createHealthService({ ...deps, open, node, families }, options.nodeAddresses[0] ?? '0.0.0.0');
-  const leave: (() => void)[] = [];
+  const wanted = followServiceTables(serviceInformer, sliceInformer, nodeName);
+  const leave = [wanted.stop];
 
-  const wantedRules = (family: IpFamily): RuleSet =>
-    serviceRules({
-      ...options,
-      clusterCidr: rangeOfFamily(options.clusterCidr, family) ?? '',
-      // A cluster with one range for Services has no Services of the other family.
-      serviceCidr: rangeOfFamily(options.serviceCidr, family),
-      services: serviceInformer.lister.list(),
-      endpointSlices: sliceInformer.lister.list(),
-      podCidr: rangeOfFamily(options.podCidr ?? rangesOf(node()) ?? '', family),
-      zone: zoneOf(node()),
-      clusterAddresses:
-        options.egress === 'off'
-          ? clusterAddresses(nodeInformer.lister.list(), sliceInformer.lister.list())
-          : undefined,
-      options: { ...options.rules, family: nftFamily(family) },
-    });
+  const nodeInput = (family: IpFamily): NodeRulesInput => ({
+    ...options,
+    clusterCidr: rangeOfFamily(options.clusterCidr, family) ?? '',
+    // A cluster with one range for Services has no Services of the other family.
+    serviceCidr: rangeOfFamily(options.serviceCidr, family),
+    podCidr: rangeOfFamily(options.podCidr ?? rangesOf(node()) ?? '', family),
+    zone: zoneOf(node()),
+    clusterAddresses:
+      options.egress === 'off'
+        ? clusterAddresses(nodeInformer.lister.list(), wanted.slicesOf('default/kubernetes'))
+        : undefined,
+    options: { ...options.rules, family: nftFamily(family) },
+  });
   const loop = createSyncLoop(
     deps,
-    { minPauseMs: minSyncMs, resyncMs, what: 'make Services work' },
+    { minPauseMs: minSyncMs, rate, resyncMs, what: 'make Services work' },
     async (isResync) => {
-      for (const { family, measured, rules } of tables) {
-        await measured.sync(() => rules.keep(wantedRules(family), isResync));
-      }
-      await health?.synced(healthChecks(serviceInformer.lister.list(), sliceInformer.lister.list(), nodeName));
+      wanted.update(tables.map(({ family, table }) => ({ table, node: nodeInput(family) })));
+      for (const { table, measured, rules } of tables) await measured.sync(() => rules.keepTable(table, isResync));
+      await health?.synced(wanted.healthChecks());
     },
   );
 

@@ -1,6 +1,15 @@
 import { messageOf } from '@trireme/base';
 import type { ConnectionTable, Logger, PacketFilter } from '@trireme/ports';
-import { changeNft, type RuleSet, renderNft, renewNft, staleConnections, staleFlows } from '@trireme/service-proxy';
+import {
+  changeNft,
+  type RuleChange,
+  type RuleSet,
+  type RuleTable,
+  renderNft,
+  renewNft,
+  staleConnections,
+  staleFlows,
+} from '@trireme/service-proxy';
 import type { SyncKind } from './proxy-metrics.ts';
 
 export interface RuleKeeper {
@@ -9,6 +18,11 @@ export interface RuleKeeper {
    * the kernel if that refuses the rules.
    */
   keep(wanted: RuleSet, compare: boolean): Promise<SyncKind>;
+  /**
+   * As `keep`, for a large table. It does not list the kernel's table after a change, so the next call with `compare` replaces
+   * the table.
+   */
+  keepTable(wanted: RuleTable, compare: boolean): Promise<SyncKind>;
 }
 
 export interface RuleKeeperDeps {
@@ -19,82 +33,98 @@ export interface RuleKeeperDeps {
   refused(): void;
 }
 
-export function createRuleKeeper({ nft, conntrack, logger, refused }: RuleKeeperDeps): RuleKeeper {
-  /** The rules that the kernel has; undefined if that is not certain. */
-  let applied: RuleSet | undefined;
-  /** The last rules that were in force. Existing connections were made under them. */
-  let lastInForce: RuleSet | undefined;
-  /** The kernel's listing of the table right after `applied` was applied. */
-  let listing = '';
+export function createRuleKeeper(deps: RuleKeeperDeps): RuleKeeper {
+  const { nft, logger } = deps;
+  /** The kernel has the rules of the last call. */
+  let isApplied = false;
+  let lastWanted: RuleSet | undefined;
+  /** The kernel's listing of these rules; undefined if it was not read. */
+  let listing: string | undefined;
 
-  const apply = async (script: string): Promise<void> => {
-    try {
-      await nft.apply(script);
-    } catch (error) {
-      refused();
-      throw error;
-    }
+  const isIntact = async ({ family, table }: RuleSet): Promise<boolean> => {
+    if (listing === undefined) return false;
+    if ((await nft.list(family)) === listing) return true;
+    logger.log('warn', 'another program changed the packet filter of this node; replacing it', { table });
+    return false;
   };
 
-  /** Replaces a table that an earlier process made. Keeps the client sessions recorded in it if the kernel can. */
-  const renew = async (wanted: RuleSet): Promise<void> => {
-    const whole = renderNft(wanted);
-    const withSessions = renewNft(await nft.list(wanted.family), wanted);
-    if (withSessions !== whole) {
-      try {
-        return await apply(withSessions);
-      } catch (error) {
-        logger.log('info', 'could not keep client sessions in the new rules', { error: messageOf(error) });
-      }
+  const sync = async (next: RuleChange | undefined, whole: () => RuleSet, compare: boolean): Promise<SyncKind> => {
+    const change = isApplied ? next : undefined;
+    isApplied = false;
+    const kind = change && (!compare || (await isIntact(change.after))) ? await tryChange(deps, change) : undefined;
+    if (change && kind) {
+      if (kind === 'partial') listing = undefined;
+      await forget(deps, change);
+    } else {
+      const after = whole();
+      await renew(deps, after);
+      await forget(deps, change ?? { after });
+      listing = await nft.list(after.family);
     }
-    await apply(whole);
-  };
-
-  const change = async (wanted: RuleSet): Promise<SyncKind> => {
-    if (!applied) {
-      await renew(wanted);
-      return 'full';
-    }
-    const script = changeNft(applied, wanted);
-    if (script === '') return 'none';
-    try {
-      await apply(script);
-      return 'partial';
-    } catch (error) {
-      logger.log('warn', 'the kernel refused a change of rules; replacing all rules', { error: messageOf(error) });
-    }
-    applied = undefined;
-    await apply(renderNft(wanted));
-    return 'full';
-  };
-
-  /** Ends tracked connections to endpoints that are gone, so that their clients reach another endpoint. */
-  const forget = async (wanted: RuleSet): Promise<void> => {
-    try {
-      const flows = lastInForce ? undefined : await conntrack.listUdp?.(wanted.family);
-      const filters = flows ? staleFlows(flows, wanted) : staleConnections(lastInForce, wanted);
-      for (const filter of filters) await conntrack.forget(filter);
-    } catch (error) {
-      // The new rules are in force, and old connections end by their own timeout.
-      logger.log('warn', 'could not forget connections to a removed endpoint', { error: messageOf(error) });
-    }
+    isApplied = true;
+    return kind ?? 'full';
   };
 
   return {
     async keep(wanted, compare) {
-      if (compare && applied && (await nft.list(wanted.family)) !== listing) {
-        logger.log('warn', 'another program changed the packet filter of this node; replacing it', {
-          table: wanted.table,
-        });
-        applied = undefined;
-      }
-      const kind = await change(wanted);
-      applied = wanted;
-      if (kind === 'none') return kind;
-      await forget(wanted);
-      lastInForce = wanted;
-      listing = await nft.list(wanted.family);
+      const change = lastWanted && { before: lastWanted, after: wanted };
+      lastWanted = wanted;
+      const kind = await sync(change, () => wanted, compare);
+      listing ??= await nft.list(wanted.family);
       return kind;
     },
+    keepTable: (wanted, compare) => sync(wanted.takeChange(), wanted.whole, compare),
   };
+}
+
+async function apply({ nft, refused }: RuleKeeperDeps, script: string): Promise<void> {
+  try {
+    await nft.apply(script);
+  } catch (error) {
+    refused();
+    throw error;
+  }
+}
+
+/** Undefined if the kernel refuses the change. */
+async function tryChange(deps: RuleKeeperDeps, { before, after }: RuleChange): Promise<SyncKind | undefined> {
+  const script = changeNft(before, after);
+  if (script === '') return 'none';
+  try {
+    await apply(deps, script);
+    return 'partial';
+  } catch (error) {
+    deps.logger.log('warn', 'the kernel refused a change of rules; replacing all rules', { error: messageOf(error) });
+    return undefined;
+  }
+}
+
+/** Replaces the table. Keeps the client sessions recorded in it if the kernel can. */
+async function renew(deps: RuleKeeperDeps, wanted: RuleSet): Promise<void> {
+  const whole = renderNft(wanted);
+  const hasSessions = wanted.sets.some(({ flags }) => flags?.includes('dynamic'));
+  const withSessions = hasSessions ? renewNft(await deps.nft.list(wanted.family), wanted) : whole;
+  if (withSessions !== whole) {
+    try {
+      return await apply(deps, withSessions);
+    } catch (error) {
+      deps.logger.log('info', 'could not keep client sessions in the new rules', { error: messageOf(error) });
+    }
+  }
+  await apply(deps, whole);
+}
+
+/** Ends tracked connections to endpoints that are gone, so that their clients reach another endpoint. */
+async function forget(
+  { conntrack, logger }: RuleKeeperDeps,
+  { before, after }: { readonly before?: RuleSet; readonly after: RuleSet },
+): Promise<void> {
+  try {
+    const flows = before ? undefined : await conntrack.listUdp?.(after.family);
+    const filters = flows ? staleFlows(flows, after) : staleConnections(before, after);
+    for (const filter of filters) await conntrack.forget(filter);
+  } catch (error) {
+    // The new rules are in force, and old connections end by their own timeout.
+    logger.log('warn', 'could not forget connections to a removed endpoint', { error: messageOf(error) });
+  }
 }

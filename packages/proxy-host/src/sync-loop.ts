@@ -13,6 +13,8 @@ export interface SyncLoop {
 export interface SyncLoopOptions {
   /** The time from the end of a run to the start of the next, at least. */
   readonly minPauseMs: number;
+  /** After `burst` runs in quick succession, there is one run in `everyMs`. Default: no limit. */
+  readonly rate?: { readonly burst: number; readonly everyMs: number };
   /** Without a request, the next run begins after this time. */
   readonly resyncMs: number;
   /** The purpose of a run, for the log: 'publish the cluster DNS'. */
@@ -37,6 +39,9 @@ export function createSyncLoop(
   let [requested, stopped, done] = [false, false, false];
   let earliestMs = 0;
   let failures = 0;
+  const { burst, everyMs } = options.rate ?? { burst: 1, everyMs: 0 };
+  /** The time at which a whole burst is allowed again. */
+  let restedMs = 0;
 
   const settle = (): void => {
     done = true;
@@ -67,9 +72,11 @@ export function createSyncLoop(
       return;
     }
     failures = 0;
-    earliestMs = time.monotonic() + options.minPauseMs;
+    const nowMs = time.monotonic();
+    restedMs = Math.max(restedMs, nowMs) + everyMs;
+    earliestMs = Math.max(nowMs + options.minPauseMs, restedMs - (burst - 1) * everyMs);
     settle();
-    if (requested) schedule(options.minPauseMs, false);
+    if (requested) schedule(earliestMs - nowMs, false);
     else schedule(options.resyncMs, true);
   };
   return {

@@ -123,6 +123,8 @@ function masqueradeChains({ family, podCidr, clusterCidr }: BaseContext): readon
       rules: [
         // Clears the mark, since the packet passes this chain again if it is sent through a tunnel.
         `meta mark and ${masqueradeMark} == ${masqueradeMark} meta mark set meta mark xor ${masqueradeMark} masquerade fully-random`,
+        // A pod that reaches itself through a shared chain would drop packets with its own source address.
+        `ct status dnat ${family} saddr . ${family} daddr @hairpins masquerade fully-random`,
         ...(podCidr === undefined ? [] : [`${family} saddr ${podCidr} ${leaving} masquerade fully-random`]),
       ],
     },

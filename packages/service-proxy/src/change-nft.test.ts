@@ -3,8 +3,8 @@ import type { EndpointSlice } from '@trireme/schema/types/discovery/v1';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { applyScript, modelOf } from '../test/nft-model.ts';
-import { dns, endpoint, http, rules, service, slice } from '../test/objects.ts';
-import { changeNft, type RuleSet, renderNft } from './index.ts';
+import { dns, endpoint, http, node, rules, service, slice } from '../test/objects.ts';
+import { changeNft, createServiceTable, type RuleSet, renderNft, setBaseRules, setServiceRules } from './index.ts';
 
 const [here, there] = ['10.244.0.5', '10.244.1.6'];
 
@@ -15,7 +15,9 @@ describe('changeNft', () => {
   });
 
   it('changes only the chains of the Service whose endpoints changed', () => {
-    const [one, two] = [[here], [here, there]].map((each) => rules([service('web', {})], [slice('web', each)]));
+    const [one, two] = [[here], [here, there]].map((each) =>
+      rules([service('web', { externalIPs: ['192.0.2.7'] })], [slice('web', each)]),
+    );
     if (!one || !two) throw new TypeError('two rule sets were made');
     const lines = changeNft(one, two).trim().split('\n');
     expect(lines.map((line) => line.split(' ').slice(0, 5).join(' '))).toEqual([
@@ -46,6 +48,52 @@ describe('changeNft', () => {
       }),
       { numRuns: 300 },
     );
+  });
+});
+
+describe('the changes of a table', () => {
+  it('lead to the same rules as a computation from nothing', () => {
+    const step = fc.nat(2).chain((index) => fc.tuple(fc.constant(`default/s${index}`), fc.option(objects(index))));
+    fc.assert(
+      fc.property(fc.array(fc.array(step, { maxLength: 3 })), (batches) => {
+        const table = createServiceTable();
+        setBaseRules(table, node);
+        table.takeChange();
+        const model = modelOf(table.whole());
+        const present = new Map<string, readonly [Service, EndpointSlice] | null>();
+        for (const batch of batches) {
+          for (const [key, pair] of batch) {
+            present.set(key, pair);
+            if (pair) setServiceRules(table, pair[0], [pair[1]], node);
+            else table.set(key, undefined);
+          }
+          const change = table.takeChange();
+          if (change) applyScript(model, changeNft(change.before, change.after));
+          const expected = rulesOf([...present.values()]);
+          expect(sorted(model)).toEqual(sorted(modelOf(expected)));
+          expect(renderNft(table.whole())).toBe(renderNft(expected));
+        }
+      }),
+    );
+  });
+
+  it('do not grow with the number of Services', () => {
+    const changeAmong = (count: number) => {
+      const table = createServiceTable();
+      const set = (index: number, address: string): void =>
+        setServiceRules(
+          table,
+          service(`s${index}`, { clusterIP: `10.96.1.${index}` }),
+          [slice(`s${index}`, [address])],
+          node,
+        );
+      setBaseRules(table, node);
+      for (let index = 0; index < count; index++) set(index, there);
+      table.takeChange();
+      set(0, here);
+      return { change: table.takeChange(), chains: table.whole().chains };
+    };
+    expect(changeAmong(100)).toEqual(changeAmong(1));
   });
 });
 
@@ -95,12 +143,12 @@ const objects = (index: number): fc.Arbitrary<readonly [Service, EndpointSlice]>
       ];
     });
 
-const ruleSets: fc.Arbitrary<RuleSet> = fc
-  .tuple(...[0, 1, 2].map((index) => fc.option(objects(index))))
-  .map((pairs) => pairs.filter((pair) => pair !== null))
-  .map((pairs) =>
-    rules(
-      pairs.map(([each]) => each),
-      pairs.map(([, each]) => each),
-    ),
+const ruleSets: fc.Arbitrary<RuleSet> = fc.tuple(...[0, 1, 2].map((index) => fc.option(objects(index)))).map(rulesOf);
+
+function rulesOf(pairs: readonly (readonly [Service, EndpointSlice] | null)[]): RuleSet {
+  const present = pairs.filter((pair) => pair !== null);
+  return rules(
+    present.map(([each]) => each),
+    present.map(([, each]) => each),
   );
+}

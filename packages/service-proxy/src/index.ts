@@ -35,6 +35,15 @@ export {
 export { deleteNft, renderNft } from './render-nft.ts';
 export { renewNft } from './renew-nft.ts';
 export { type Family, type NftChain, type NftSet, nftFamily, type RuleSet, type UdpFrontend } from './rule-set.ts';
-export { type ServiceRulesInput, type ServiceRulesOptions, serviceRules } from './service-rules.ts';
+export type { RuleChange, RuleTable } from './rule-table.ts';
+export {
+  createServiceTable,
+  type NodeRulesInput,
+  type ServiceRulesInput,
+  type ServiceRulesOptions,
+  serviceRules,
+  setBaseRules,
+  setServiceRules,
+} from './service-rules.ts';
 export { staleConnections } from './stale-connections.ts';
 export { staleFlows } from './stale-flows.ts';

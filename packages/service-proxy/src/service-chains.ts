@@ -1,19 +1,17 @@
 import { cidrContains, parseCidr, parseIp } from '@trireme/base';
 import { endpointText, type Target } from './endpoints.ts';
-import type { Lookup } from './lookups.ts';
+import { addressType, type Lookup } from './lookups.ts';
 import { nftName } from './names.ts';
-import type { Family, NftChain, NftSet } from './rule-set.ts';
+import type { Family, NftChain } from './rule-set.ts';
+import type { RulePart, SetDefinition } from './rule-table.ts';
 import type { ServicePortPlan } from './service-ports.ts';
 
-export interface ServiceChains {
-  readonly chains: readonly NftChain[];
-  readonly sets: readonly NftSet[];
-  readonly lookups: readonly Lookup[];
-}
+export type ServiceChains = Omit<RulePart, 'udp'>;
 
 export interface ChainContext {
   readonly family: Family;
   readonly clusterCidr: string;
+  readonly podCidr?: string | undefined;
   readonly masqueradeAll: boolean;
   readonly nodeAddresses: readonly string[];
 }
@@ -40,11 +38,11 @@ export function servicePortChains(plan: ServicePortPlan, context: ChainContext):
       ...[...used].map((target) => endpointChain(plan, target, context)),
     ],
     sets: plan.affinitySeconds === undefined ? [] : [...used].map((target) => affinitySet(plan, target, context)),
-    lookups: [...internalLookups(plan), ...externalLookups(plan)],
+    elements: [...internalLookups(plan), ...externalLookups(plan)],
   };
 }
 
-function isExternal({ externalIps, loadBalancerIps, nodePort }: ServicePortPlan): boolean {
+export function isExternal({ externalIps, loadBalancerIps, nodePort }: ServicePortPlan): boolean {
   return externalIps.length + loadBalancerIps.length > 0 || nodePort !== undefined;
 }
 
@@ -108,13 +106,12 @@ function endpointChain(plan: ServicePortPlan, target: Target, { family }: ChainC
   };
 }
 
-function affinitySet(plan: ServicePortPlan, target: Target, { family }: ChainContext): NftSet {
+function affinitySet(plan: ServicePortPlan, target: Target, { family }: ChainContext): SetDefinition {
   return {
     name: affinityName(plan, target),
-    type: family === 'ip' ? 'ipv4_addr' : 'ipv6_addr',
+    type: addressType(family),
     flags: 'dynamic,timeout',
     size: affinitySize,
-    elements: new Map(),
   };
 }
 
@@ -128,7 +125,7 @@ function firewallChains(plan: ServicePortPlan, { family, nodeAddresses }: ChainC
   return [{ name: nftName('firewall', ...plan.nameParts), rules: [rule] }];
 }
 
-function isInRanges(address: string, ranges: readonly string[]): boolean {
+export function isInRanges(address: string, ranges: readonly string[]): boolean {
   const ip = parseIp(address);
   return ip !== undefined && ranges.some((range) => cidrContains(parseCidr(range), ip));
 }
@@ -140,15 +137,15 @@ function isFirewalled({ sourceRanges, loadBalancerIps }: ServicePortPlan): boole
 function internalLookups(plan: ServicePortPlan): readonly Lookup[] {
   const key = `${plan.clusterIp} . ${plan.protocol} . ${plan.port}`;
   const usable = plan.internalLocal ? plan.targets.local : plan.targets.cluster;
-  if (usable.length === 0) return [{ map: 'no-endpoint-services', key, verdict: refusal(plan) }];
+  if (usable.length === 0) return [{ set: 'no-endpoint-services', key, value: refusal(plan) }];
   const kind = plan.internalLocal ? 'local' : 'service';
-  return [{ map: 'service-ips', key, verdict: `goto ${nftName(kind, ...plan.nameParts)}` }];
+  return [{ set: 'service-ips', key, value: `goto ${nftName(kind, ...plan.nameParts)}` }];
 }
 
 function externalLookups(plan: ServicePortPlan): readonly Lookup[] {
   const { protocol, port, nodePort, targets } = plan;
   const usable = plan.externalLocal ? targets.local : targets.cluster;
-  const verdict = `goto ${nftName('external', ...plan.nameParts)}`;
+  const value = `goto ${nftName('external', ...plan.nameParts)}`;
   const address = (ip: string): string => `${ip} . ${protocol} . ${port}`;
   const keys = [...new Set([...plan.externalIps, ...plan.loadBalancerIps])].map(address);
   const guarded = isFirewalled(plan) ? plan.loadBalancerIps.map(address) : [];
@@ -157,15 +154,15 @@ function externalLookups(plan: ServicePortPlan): readonly Lookup[] {
   // With the policy Local an address can be in both maps: clients inside the cluster reach endpoints on other nodes, and
   // packets that were not translated are refused.
   return [
-    ...(targets.any ? keys.map((key): Lookup => ({ map: 'service-ips', key, verdict })) : []),
-    ...(targets.any ? onNode.map((key): Lookup => ({ map: 'service-nodeports', key, verdict })) : []),
+    ...(targets.any ? keys.map((key): Lookup => ({ set: 'service-ips', key, value })) : []),
+    ...(targets.any ? onNode.map((key): Lookup => ({ set: 'service-nodeports', key, value })) : []),
     ...(usable.length > 0
       ? []
-      : keys.map((key): Lookup => ({ map: 'no-endpoint-services', key, verdict: refusal(plan) }))),
+      : keys.map((key): Lookup => ({ set: 'no-endpoint-services', key, value: refusal(plan) }))),
     ...(usable.length > 0
       ? []
-      : onNode.map((key): Lookup => ({ map: 'no-endpoint-nodeports', key, verdict: refusal(plan) }))),
-    ...guarded.map((key): Lookup => ({ map: 'firewall-ips', key, verdict: firewall })),
+      : onNode.map((key): Lookup => ({ set: 'no-endpoint-nodeports', key, value: refusal(plan) }))),
+    ...guarded.map((key): Lookup => ({ set: 'firewall-ips', key, value: firewall })),
   ];
 }
 

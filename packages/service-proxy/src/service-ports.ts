@@ -26,20 +26,17 @@ export interface ServicePortPlan {
 const proxyNameLabel = 'service.kubernetes.io/service-proxy-name';
 const defaultAffinitySeconds = 10_800;
 
-/** The ports of all Services that this proxy handles, sorted by Service. */
+/** The ports of a Service; empty if this proxy does not handle it. */
 export function servicePorts(
-  services: Iterable<Service>,
+  service: Service,
   endpointSlices: Iterable<EndpointSlice>,
   place: Place,
   family: Family,
 ): readonly ServicePortPlan[] {
-  const slices = groupSlices(endpointSlices, family === 'ip' ? 'IPv4' : 'IPv6');
-  return [...services].sort(byName).flatMap((service) => {
-    const clusterIp = clusterIpOf(service, family);
-    if (!clusterIp) return [];
-    const own = slices.get(objectKey(service)) ?? [];
-    return (service.spec?.ports ?? []).map((port) => planOf(service, port, clusterIp, own, place, family));
-  });
+  const clusterIp = clusterIpOf(service, family);
+  if (!clusterIp) return [];
+  const own = groupSlices(endpointSlices, family === 'ip' ? 'IPv4' : 'IPv6').get(objectKey(service)) ?? [];
+  return (service.spec?.ports ?? []).map((port) => planOf(service, port, clusterIp, own, place, family));
 }
 
 /** Undefined if the Service needs no proxy, names another proxy, or has no address of this family. */
@@ -95,9 +92,4 @@ function ofFamily(addresses: readonly string[] = [], family: Family): readonly s
 
 function isOfFamily(address: string, family: Family): boolean {
   return address.includes(':') === (family === 'ip6');
-}
-
-function byName(a: Service, b: Service): number {
-  const [left, right] = [objectKey(a), objectKey(b)];
-  return left < right ? -1 : left > right ? 1 : 0;
 }

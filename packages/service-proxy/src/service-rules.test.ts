@@ -103,7 +103,7 @@ describe('serviceRules', () => {
     ],
   ])('sends to %s', (_, slices, expected) => {
     const text = added([service('web', {})], slices);
-    const targets = [...text.matchAll(/dnat to ([\d.]+):/g)].map(([, address]) => address);
+    const targets = [...text.matchAll(/ : ([\d.]+) \. 8080/g)].map(([, address]) => address);
     expect(targets.sort()).toEqual(expected);
     if (expected.length === 0)
       expect(text).toContain('no-endpoint-services { 10.96.0.20 . tcp . 80 : goto reject-chain }');
@@ -149,7 +149,7 @@ describe('serviceRules', () => {
       port: 80 + index,
       protocol: 'TCP' as const,
     }));
-    const object = service(long, { ports }, { metadata: { name: long, namespace: long } });
+    const object = service(long, { ports, sessionAffinity: 'ClientIP' }, { metadata: { name: long, namespace: long } });
     const chains = rules(
       [object],
       [

@@ -1,15 +1,21 @@
+import { objectKey } from '@trireme/api-machinery';
 import type { Service } from '@trireme/schema/types/core/v1';
 import type { EndpointSlice } from '@trireme/schema/types/discovery/v1';
-import { type BaseContext, baseChains } from './base-chains.ts';
-import { endpointText } from './endpoints.ts';
+import { baseChains } from './base-chains.ts';
+import { endpointText, groupSlices } from './endpoints.ts';
 import { lookupSets } from './lookups.ts';
-import type { Family, NftChain, RuleSet, UdpFrontend } from './rule-set.ts';
+import type { Family, RuleSet, UdpFrontend } from './rule-set.ts';
+import { createRuleTable, type RuleTable } from './rule-table.ts';
 import { servicePortChains } from './service-chains.ts';
 import { type ServicePortPlan, servicePorts } from './service-ports.ts';
+import { sharedChains } from './shared-chains.ts';
 
-export interface ServiceRulesInput {
+export interface ServiceRulesInput extends NodeRulesInput {
   readonly services: Iterable<Service>;
   readonly endpointSlices: Iterable<EndpointSlice>;
+}
+
+export interface NodeRulesInput {
   readonly nodeName: string;
   /** The node's label `topology.kubernetes.io/zone`. Services that prefer endpoints in the same zone need it. */
   readonly zone?: string | undefined;
@@ -41,23 +47,46 @@ export interface ServiceRulesOptions {
 
 /** The complete table for a node. */
 export function serviceRules(input: ServiceRulesInput): RuleSet {
-  const { family = 'ip', table = 'trireme', masqueradeAll = false } = input.options ?? {};
-  const ports = servicePorts(input.services, input.endpointSlices, input, family);
-  const context: BaseContext = { ...input, family, nodePortsOn: input.options?.nodePortsOn ?? 'node-addresses' };
-  const made = ports.map((port) => servicePortChains(port, { ...input, family, masqueradeAll }));
-  return {
-    family,
-    table,
-    sets: [
-      ...lookupSets(
-        made.flatMap(({ lookups }) => lookups),
-        family,
-      ),
-      ...made.flatMap(({ sets }) => sets),
-    ],
-    chains: sorted([...baseChains(context), ...made.flatMap(({ chains }) => chains)]),
+  const table = createServiceTable(input.options);
+  const slices = groupSlices(input.endpointSlices, input.options?.family === 'ip6' ? 'IPv6' : 'IPv4');
+  setBaseRules(table, input);
+  for (const service of input.services) setServiceRules(table, service, slices.get(objectKey(service)) ?? [], input);
+  return table.whole();
+}
+
+/** An empty table for `setBaseRules` and `setServiceRules`. */
+export function createServiceTable({ family = 'ip', table = 'trireme' }: ServiceRulesOptions = {}): RuleTable {
+  return createRuleTable({ family, table });
+}
+
+/** Sets the part that does not depend on Services. */
+export function setBaseRules(table: RuleTable, node: NodeRulesInput): void {
+  const { family = 'ip', nodePortsOn = 'node-addresses' } = node.options ?? {};
+  table.set('', {
+    chains: baseChains({ ...node, family, nodePortsOn }),
+    sets: lookupSets(family),
+    elements: [],
+    udp: [],
+  });
+}
+
+/** Sets the part of a Service. Its owner is 'namespace/name'. */
+export function setServiceRules(
+  table: RuleTable,
+  service: Service,
+  slices: readonly EndpointSlice[],
+  node: NodeRulesInput,
+): void {
+  const { family = 'ip', masqueradeAll = false } = node.options ?? {};
+  const context = { ...node, family, masqueradeAll };
+  const ports = servicePorts(service, slices, node, family);
+  const made = ports.map((port) => sharedChains(port, context) ?? servicePortChains(port, context));
+  table.set(objectKey(service), {
+    chains: made.flatMap(({ chains }) => chains),
+    sets: made.flatMap(({ sets }) => sets),
+    elements: made.flatMap(({ elements }) => elements),
     udp: ports.filter(({ protocol }) => protocol === 'udp').flatMap(udpFrontends),
-  };
+  });
 }
 
 function udpFrontends({
@@ -73,10 +102,4 @@ function udpFrontends({
   const addresses = [clusterIp, ...externalIps, ...loadBalancerIps];
   const frontends = addresses.map((address): UdpFrontend => ({ address, port, endpoints }));
   return nodePort === undefined ? frontends : [...frontends, { port: nodePort, endpoints }];
-}
-
-function sorted(chains: readonly NftChain[]): readonly NftChain[] {
-  // Several chains of a Service can return the chain of the same endpoint.
-  const byName = new Map(chains.map((chain) => [chain.name, chain]));
-  return [...byName.values()].sort((a, b) => (a.name < b.name ? -1 : 1));
 }

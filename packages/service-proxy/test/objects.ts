@@ -1,9 +1,18 @@
 import type { Service, ServiceSpec } from '@trireme/schema/types/core/v1';
 import type { Endpoint, EndpointSlice } from '@trireme/schema/types/discovery/v1';
-import { type RuleSet, type ServiceRulesOptions, serviceRules } from '../src/index.ts';
+import { type NodeRulesInput, type RuleSet, type ServiceRulesOptions, serviceRules } from '../src/index.ts';
 
 export const http = { name: 'http', port: 80, protocol: 'TCP' } as const;
 export const dns = { name: 'dns', port: 53, protocol: 'UDP' } as const;
+
+export const node: NodeRulesInput = {
+  nodeName: 'n1',
+  zone: 'a',
+  nodeAddresses: ['10.0.0.2'],
+  podCidr: '10.244.0.0/24',
+  clusterCidr: '10.244.0.0/16',
+  serviceCidr: '10.96.0.0/12',
+};
 
 export function service(name: string, spec: ServiceSpec, more: Partial<Service> = {}): Service {
   const clusterIP = '10.96.0.20';
@@ -40,15 +49,5 @@ export function rules(
   endpointSlices: readonly EndpointSlice[],
   options?: ServiceRulesOptions,
 ): RuleSet {
-  return serviceRules({
-    services,
-    endpointSlices,
-    nodeName: 'n1',
-    zone: 'a',
-    nodeAddresses: ['10.0.0.2'],
-    podCidr: '10.244.0.0/24',
-    clusterCidr: '10.244.0.0/16',
-    serviceCidr: '10.96.0.0/12',
-    options,
-  });
+  return serviceRules({ ...node, services, endpointSlices, options });
 }

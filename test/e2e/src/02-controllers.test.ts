@@ -3,7 +3,8 @@ import type { Pod, Service } from '@trireme/schema/types/core/v1';
 import { describe, expect } from 'vitest';
 import { nodeAddresses } from './cluster-state.ts';
 import { claim, idle, workload } from './manifests.ts';
-import { kubectl } from './run.ts';
+import { requestPage } from './page-requests.ts';
+import { eventually, kubectl } from './run.ts';
 import { it, type Space } from './space.ts';
 import { startSteadyRequests } from './steady-requests.ts';
 
@@ -20,7 +21,9 @@ describe.skipIf(process.env.E2E_SKIP).concurrent('controllers', () => {
     await space.kubectl('rollout status deployment/shop-canary');
     const [port] = (await space.getJson<Service>('service shop')).spec.ports ?? [];
     const [host] = (await nodeAddresses()).values();
-    const requests = startSteadyRequests({ host, port: port?.nodePort }, 10);
+    const target = { host, port: port?.nodePort };
+    await eventually('the first page', 60_000, () => requestPage(target));
+    const requests = startSteadyRequests(target, 10);
     try {
       await Promise.all([requests.seen('version 1'), requests.seen('version 2')]);
       await space.kubectl('set env deployment/shop VERSION=2');

@@ -3,10 +3,10 @@ import { httpBackend, mergeRoutings, type RoutingSource, type RoutingView } from
 import type { Time, Timer } from '@trireme/ports';
 import type { ApiObject, ResourceRef } from '@trireme/schema';
 import { endpointslices, secrets, services } from '@trireme/schema/resources';
+import { followServiceSlices } from '../service-slices.ts';
 import { createSyncLoop } from '../sync-loop.ts';
 import { createCertificateSecrets } from './certificate-secrets.ts';
 import { createDataPathKeeper, type DataPathKeeperDeps } from './data-path-keeper.ts';
-import { followServiceSlices } from './service-slices.ts';
 import { whenServed } from './when-served.ts';
 
 export interface HttpHostDeps extends DataPathKeeperDeps {
