@@ -26,9 +26,9 @@ it('a node has the addresses that are assigned to it, and extends them', async (
   const started = host.start();
   await world.time.advance(1000);
   await started;
-  expect(calls.splice(0)).toEqual(['hold 10.1.0.1 30']);
-  await world.time.advance(10_000);
-  expect(calls.splice(0)).toEqual(['hold 10.1.0.1 30']);
+  expect(calls.splice(0)).toEqual(['hold 10.1.0.1 15']);
+  await world.time.advance(5000);
+  expect(calls.splice(0)).toEqual(['hold 10.1.0.1 15']);
   await api.update({ ...taken, metadata: { ...taken.metadata, annotations: { 'trireme.dev/announced-by': 'n2' } } });
   await world.time.advance(1000);
   expect(calls.splice(0)).toEqual(['release 10.1.0.1']);

@@ -24,11 +24,11 @@ export interface AddressHost {
 }
 
 /**
- * The kernel removes an address after this time without an extension: before the controller sees that the node is lost, and gives
- * the address to another one.
+ * The kernel removes an address after this time without an extension. The controller needs about as long to see that the node is
+ * lost, and to give the address to another one.
  */
-const holdSeconds = 30;
-const extendMs = 10_000;
+const holdSeconds = 15;
+const extendMs = 5000;
 
 export function createAddressHost(deps: AddressHostDeps, { nodeName }: AddressHostOptions): AddressHost {
   const informer = deps.informers.informer(services);

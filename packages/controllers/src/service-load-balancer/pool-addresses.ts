@@ -5,6 +5,7 @@ import type { Service } from '@trireme/schema/types/core/v1';
 import type { View } from '../controller.ts';
 import { announcingNodes } from './announcing-nodes.ts';
 import { type Assignment, type Assignments, byAge, ingressOf, isOfFamily, refused } from './balanced-service.ts';
+import type { Pulses } from './node-pulses.ts';
 
 const extendPool = 'Add addresses with --load-balancer';
 
@@ -16,6 +17,7 @@ export function assignPoolAddresses(
   wanting: readonly Service[],
   view: View,
   pool: readonly AddressRange[],
+  pulses: Pulses,
 ): Assignments {
   const owners = new Map<string, string>();
   for (const { metadata, status } of view.list(nodes)) {
@@ -50,7 +52,7 @@ export function assignPoolAddresses(
       if (next) take(service, next);
     }
   }
-  const announcers = announcingNodes(sorted, view);
+  const announcers = announcingNodes(sorted, view, pulses);
   const assignmentOf = (service: Service): Assignment => {
     const problem = problems.get(service);
     if (problem !== undefined) return refused(problem);

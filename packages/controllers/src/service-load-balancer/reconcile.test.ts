@@ -255,6 +255,29 @@ describe('the address of a pool is announced by', () => {
     expect(chosen).toEqual(expected);
   });
 
+  const always = [0, 10, 20, 30, 40, 50, 60];
+  it.each<[string, readonly number[], readonly number[], number | undefined]>([
+    ['the same node while it renews its Lease', always, always, undefined],
+    ['another node after one missed renewal', [0, 10], always, 24],
+    ['the same node if another one returns first from an outage of the API', [0, 40, 50], [0, 30, 40, 50], undefined],
+    ['another node if only that returns from an outage', [0], [0, 30, 40, 50], 44],
+  ])('%s', (_, ofHolder, ofOther, expectedSecond) => {
+    const controller = createServiceLoadBalancerController(pool);
+    const movesAt = (second: number): boolean => {
+      const lease = (name: string, renewals: readonly number[]) => ({
+        apiVersion: 'coordination.k8s.io/v1',
+        kind: 'Lease',
+        metadata: { name, namespace: 'kube-node-lease' },
+        spec: { renewTime: String(renewals.findLast((each) => each <= second)) },
+      });
+      const view = createView([n1, n2, has('a', 'n1'), lease('n1', ofHolder), lease('n2', ofOther)]);
+      const { actions, requeueAfterMs } = controller.reconcile('all', view, second * 1000);
+      expect(requeueAfterMs).toBe(2000);
+      return actions.length > 0;
+    };
+    expect(Array.from({ length: 30 }, (_, step) => step * 2).find(movesAt)).toBe(expectedSecond);
+  });
+
   it('no node if Services share the addresses of the nodes', () => {
     const [, patch] = describePlan(plan([n1, has('a', 'n1')])).toReversed();
     expect(patch).toContain('"annotations":{"trireme.dev/announced-by":null}');

@@ -1,13 +1,14 @@
 import { hasFinalizer } from '@trireme/api-machinery';
 import { parseAddressRange } from '@trireme/base';
 import { hostPortsOf } from '@trireme/pod';
-import { endpointslices, nodes, pods, services } from '@trireme/schema/resources';
+import { endpointslices, leases, nodes, pods, services } from '@trireme/schema/resources';
 import type { Node, Service } from '@trireme/schema/types/core/v1';
 import { eventAction } from '../actions.ts';
 import { type Action, type Controller, type Plan, type View, watchFacts, watchOf } from '../controller.ts';
 import { isAvailable } from './available-nodes.ts';
 import { type Assignments, cleanupFinalizer, isMarkedBy, needsCleanup, wantsAddresses } from './balanced-service.ts';
 import { assignNodeAddresses } from './node-addresses.ts';
+import { createPulseReader, pulseCheckMs } from './node-pulses.ts';
 import { assignPoolAddresses } from './pool-addresses.ts';
 import { assignActions, cleanUpActions } from './service-actions.ts';
 
@@ -29,7 +30,7 @@ export function createServiceLoadBalancerController(addresses: LoadBalancerAddre
   let reported: Reports = new Map();
   return {
     name,
-    reads: [services, nodes, endpointslices, pods],
+    reads: [services, nodes, endpointslices, pods, leases],
     watches: [
       watchOf(services, (service, _, old) => (concerns(service) || (old && concerns(old)) ? [everyService] : [])),
       watchFacts(nodes, factsOf, () => [everyService]),
@@ -40,12 +41,12 @@ export function createServiceLoadBalancerController(addresses: LoadBalancerAddre
         return service?.spec.externalTrafficPolicy === 'Local' && wantsAddresses(service) ? [everyService] : [];
       }),
     ],
-    reconcile(_, view, nowMs) {
+    reconcile(_, view, nowMs, monotonicMs = nowMs) {
       const all = view.list(services);
       const leaving = all.filter(
         addresses === 'off' ? (service) => isMarkedBy(service, `${name}-controller`) : needsCleanup,
       );
-      const assignments = assign(all.filter(wantsAddresses), view);
+      const assignments = assign(all.filter(wantsAddresses), view, monotonicMs);
       const { reports, events } = reportPending(assignments, reported, nowMs);
       reported = reports;
       const steps = [
@@ -53,16 +54,21 @@ export function createServiceLoadBalancerController(addresses: LoadBalancerAddre
         ...[...assignments].map(([service, assignment]) => assignActions(service, assignment)),
         events,
       ];
-      return { ...inSteps(steps), requeueAfterMs: reports.size > 0 ? reportAgainMs : undefined };
+      const usesPool = typeof addresses !== 'string' && assignments.size > 0;
+      const reportMs = reports.size > 0 ? reportAgainMs : undefined;
+      return { ...inSteps(steps), requeueAfterMs: usesPool ? pulseCheckMs : reportMs };
     },
   };
 }
 
-function assignerFor(addresses: LoadBalancerAddresses): (wanting: readonly Service[], view: View) => Assignments {
+function assignerFor(
+  addresses: LoadBalancerAddresses,
+): (wanting: readonly Service[], view: View, monotonicMs: number) => Assignments {
   if (addresses === 'off') return () => new Map();
   if (addresses === 'nodes') return assignNodeAddresses;
   const pool = addresses.map(parseAddressRange);
-  return (wanting, view) => assignPoolAddresses(wanting, view, pool);
+  const readPulses = createPulseReader();
+  return (wanting, view, monotonicMs) => assignPoolAddresses(wanting, view, pool, readPulses(view, monotonicMs));
 }
 
 /** If the server refuses a change of one Service, the others still get theirs. */
