@@ -1,5 +1,5 @@
 import { createMetrics } from '@trireme/base/metrics';
-import { endpointslices, nodes } from '@trireme/schema/resources';
+import { endpointslices, nodes, services } from '@trireme/schema/resources';
 import { describe, expect, it } from 'vitest';
 import { createWorld, proxyOptions, type World } from '../test/world.ts';
 import { createProxyHost, type ProxyHost } from './index.ts';
@@ -237,6 +237,23 @@ describe('createProxyHost', () => {
       { cidr: '10.244.1.0/24', via: '10.0.0.2' },
       { cidr: 'fd00:244:0:1::/64', via: 'fd00::2' },
     ]);
+    await proxy.stop();
+  });
+
+  it("serves a load balancer on the node's own address if it has the node's external one", async () => {
+    const world = createWorld();
+    const [node, service] = [
+      await world.addNode('n1', '10.244.0.0/24', '10.0.0.1'),
+      await world.addService('web', { type: 'LoadBalancer' }),
+    ];
+    const loadBalancer = { ingress: [{ ip: '192.0.2.1' }] };
+    await world.api.resource(services).update({ ...service, status: { loadBalancer } }, { subresource: 'status' });
+    const proxy = await started(world);
+    expect(world.kernel.scripts.join()).not.toContain('10.0.0.1 . tcp . 80');
+    const addresses = [{ type: 'ExternalIP', address: '192.0.2.1' }];
+    await world.api.resource(nodes).update({ ...node, status: { addresses } }, { subresource: 'status' });
+    await world.time.advance(1000);
+    expect(world.kernel.scripts.join()).toContain('10.0.0.1 . tcp . 80');
     await proxy.stop();
   });
 

@@ -85,6 +85,7 @@ export function createProxyHost(deps: ProxyHostDeps, options: ProxyHostOptions):
     serviceCidr: rangeOfFamily(options.serviceCidr, family),
     podCidr: rangeOfFamily(options.podCidr ?? rangesOf(node()) ?? '', family),
     zone: zoneOf(node()),
+    externalAddresses: externalAddressesOf(node()),
     clusterAddresses:
       options.egress === 'off'
         ? clusterAddresses(nodeInformer.lister.list(), wanted.slicesOf('default/kubernetes'))
@@ -142,6 +143,10 @@ export function createProxyHost(deps: ProxyHostDeps, options: ProxyHostOptions):
 
 function zoneOf(node: Node | undefined): string | undefined {
   return node?.metadata.labels?.['topology.kubernetes.io/zone'];
+}
+
+function externalAddressesOf(node: Node | undefined): readonly string[] | undefined {
+  return node?.status?.addresses?.filter(({ type }) => type === 'ExternalIP').map(({ address }) => address);
 }
 
 function rangesOf(node: Node | undefined): string | undefined {

@@ -38,7 +38,7 @@ export function followServiceTables(
   let lastPlace: unknown;
   return {
     update(tables) {
-      const place = tables.map(({ node }) => [node.zone ?? '', node.podCidr ?? '']);
+      const place = tables.map(({ node }) => [node.zone ?? '', node.podCidr ?? '', node.externalAddresses ?? []]);
       if (!equalJson(place, lastPlace)) services.lister.list().forEach(touch);
       lastPlace = place;
       for (const { table, node } of tables) setBaseRules(table, node);

@@ -84,7 +84,7 @@ function loadBalancerIps({ spec, status }: Service): readonly string[] {
   return (status?.loadBalancer?.ingress ?? []).flatMap(({ ip, ipMode }) => (ip && ipMode !== 'Proxy' ? [ip] : []));
 }
 
-function ofFamily(addresses: readonly string[] = [], family: Family): readonly string[] {
+export function ofFamily(addresses: readonly string[] = [], family: Family): readonly string[] {
   return [...new Set(addresses.map((address) => address.trim()))]
     .filter((address) => isOfFamily(address, family))
     .sort();

@@ -7,7 +7,7 @@ import { lookupSets } from './lookups.ts';
 import type { Family, RuleSet, UdpFrontend } from './rule-set.ts';
 import { createRuleTable, type RuleTable } from './rule-table.ts';
 import { servicePortChains } from './service-chains.ts';
-import { type ServicePortPlan, servicePorts } from './service-ports.ts';
+import { ofFamily, type ServicePortPlan, servicePorts } from './service-ports.ts';
 import { sharedChains } from './shared-chains.ts';
 
 export interface ServiceRulesInput extends NodeRulesInput {
@@ -20,6 +20,8 @@ export interface NodeRulesInput {
   /** The node's label `topology.kubernetes.io/zone`. Services that prefer endpoints in the same zone need it. */
   readonly zone?: string | undefined;
   readonly nodeAddresses: readonly string[];
+  /** The addresses at which clients outside reach the node. A router may translate them to `nodeAddresses`. */
+  readonly externalAddresses?: readonly string[] | undefined;
   /** The range of this node's pods. Undefined until the node has one. */
   readonly podCidr?: string | undefined;
   /** The range of all pods. Traffic is masqueraded from outside this range to Services, and from pods to addresses outside it. */
@@ -79,7 +81,7 @@ export function setServiceRules(
 ): void {
   const { family = 'ip', masqueradeAll = false } = node.options ?? {};
   const context = { ...node, family, masqueradeAll };
-  const ports = servicePorts(service, slices, node, family);
+  const ports = servicePorts(service, slices, node, family).map((port) => withTranslated(port, node, family));
   const made = ports.map((port) => sharedChains(port, context) ?? servicePortChains(port, context));
   table.set(objectKey(service), {
     chains: made.flatMap(({ chains }) => chains),
@@ -87,6 +89,12 @@ export function setServiceRules(
     elements: made.flatMap(({ elements }) => elements),
     udp: ports.filter(({ protocol }) => protocol === 'udp').flatMap(udpFrontends),
   });
+}
+
+/** Packets for the node's external address can arrive with its own one as their destination. */
+function withTranslated(port: ServicePortPlan, node: NodeRulesInput, family: Family): ServicePortPlan {
+  if (!port.loadBalancerIps.some((address) => node.externalAddresses?.includes(address))) return port;
+  return { ...port, loadBalancerIps: ofFamily([...port.loadBalancerIps, ...node.nodeAddresses], family) };
 }
 
 function udpFrontends({

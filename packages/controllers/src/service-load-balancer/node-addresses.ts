@@ -17,6 +17,7 @@ import {
 /** Ports that each node needs itself. Traffic to a Service is translated first, so these would become unreachable. */
 const portsOfNodes: ReadonlyMap<string, string> = new Map([
   ['22/TCP', 'SSH'],
+  ['4789/UDP', 'the tunnel between nodes'],
   ['6380/TCP', "the cluster's store"],
   ['6443/TCP', 'the API server'],
   ['10053/TCP', 'the cluster DNS'],
@@ -105,10 +106,12 @@ function addressesFor(service: Service, view: View): Assignment {
   return { type: 'assigned', ingress: addresses.map((ip) => ({ ip, ipMode: 'VIP', ports })) };
 }
 
+/** In each family the external addresses of the nodes, or the internal ones if no node has an external one. */
 function addressesOf(from: readonly Node[], { spec }: Service): readonly string[] {
-  const all = from.flatMap(({ status }) => status?.addresses ?? []).filter(({ type }) => type === 'InternalIP');
-  const families = spec.ipFamilies ?? ['IPv4'];
-  return families.flatMap((family) => [
-    ...new Set(all.map(({ address }) => address).filter((address) => isOfFamily(address, family))),
-  ]);
+  const all = from.flatMap(({ status }) => status?.addresses ?? []);
+  return (spec.ipFamilies ?? ['IPv4']).flatMap((family) => {
+    const ofFamily = all.filter(({ address }) => isOfFamily(address, family));
+    const { ExternalIP, InternalIP = [] } = Object.groupBy(ofFamily, ({ type }) => type);
+    return [...new Set((ExternalIP ?? InternalIP).map(({ address }) => address))];
+  });
 }

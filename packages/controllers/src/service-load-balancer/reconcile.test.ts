@@ -104,6 +104,14 @@ describe('with the addresses of the nodes', () => {
     expect(outcome([n1, n2, balanced('web', ['10.0.0.1', '10.0.0.2'])])).toEqual([]);
   });
 
+  it('external addresses replace the internal ones of their family', () => {
+    const addresses = [...(n2.status?.addresses ?? []), { type: 'ExternalIP', address: '192.0.2.2' }];
+    const exposed: Node = { ...n2, status: { ...n2.status, addresses } };
+    expect(outcome([n1, exposed, service('web', { ipFamilies: ['IPv4', 'IPv6'] })])).toEqual([
+      'web: 192.0.2.2 fd00::1 fd00::2',
+    ]);
+  });
+
   const excluded = {
     metadata: { name: 'n2', labels: { 'node.kubernetes.io/exclude-from-external-load-balancers': '' } },
   };

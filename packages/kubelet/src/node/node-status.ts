@@ -32,6 +32,8 @@ export interface NodeFacts {
   readonly info: Omit<NodeSystemInfo, 'containerRuntimeVersion' | 'kubeletVersion' | 'kubeProxyVersion'>;
   /** The first one is the address that other nodes use. */
   readonly internalIps: readonly string[];
+  /** The addresses at which clients outside reach the node. Default none. */
+  readonly externalIps?: readonly string[] | undefined;
 }
 
 export interface NodeSettings {
@@ -138,6 +140,7 @@ function nodeAddresses(
   if (cloud && present.length > 0) return present;
   return [
     ...facts.internalIps.map((address) => ({ type: 'InternalIP', address })),
+    ...(facts.externalIps ?? []).map((address) => ({ type: 'ExternalIP', address })),
     { type: 'Hostname', address: nodeName },
   ];
 }

@@ -1,8 +1,10 @@
 import type { RouteMode } from '@trireme/service-proxy';
 import { type Command, Option } from 'commander';
-import { integerIn } from '../options/index.ts';
+import { integerIn, ipAddresses } from '../options/index.ts';
 
 export interface NetworkOptions {
+  /** One address, or one of each IP family with a comma between them. */
+  readonly nodeExternalIp?: string;
   /** Absent: auto. */
   readonly nodeRoutes?: RouteMode;
   readonly networkMtu?: number;
@@ -10,6 +12,14 @@ export interface NetworkOptions {
 
 export function withNetwork(command: Command): Command {
   return command
+    .addOption(
+      new Option(
+        '--node-external-ip <address>',
+        'the address at which clients outside reach the node, or one of each IP family; Services get it (default: none)',
+      )
+        .argParser(ipAddresses)
+        .conflicts(['cloudProvider', 'providerId']),
+    )
     .addOption(
       new Option(
         '--node-routes <mode>',

@@ -86,6 +86,7 @@ export async function runAgent(options: AgentOptions): Promise<void> {
     podCidr,
     annotations: network?.annotations,
     cloud: cloudNodeOf(options),
+    externalIps: options.nodeExternalIp?.split(','),
     logDir: options.logDir,
     staticPodPath: options.podManifestPath,
     reserved: options.systemReserved,
@@ -132,6 +133,7 @@ interface KubeletPlace {
   readonly podCidr: string;
   readonly annotations: Readonly<Record<string, string>> | undefined;
   readonly cloud: CloudNode | undefined;
+  readonly externalIps: readonly string[] | undefined;
   readonly logDir: string;
   readonly staticPodPath: string | undefined;
   readonly reserved: ReservedResources | undefined;
@@ -148,7 +150,7 @@ async function startKubelet(
   runtime: NodeRuntime,
   place: KubeletPlace,
 ): Promise<Pick<NodeAgent, 'stop' | 'shutDown'>> {
-  const { held, paths, addresses, port, podCidr, reserved } = place;
+  const { held, paths, addresses, port, podCidr, reserved, externalIps } = place;
   const { root } = paths;
   const { nodeName, network } = held.current();
   // The node's status needs the port, so the server has to listen before the kubelet exists.
@@ -164,7 +166,7 @@ async function startKubelet(
   const ports = { ...world, ...runtime, client, metrics };
   const agent = createNodeAgent(ports, {
     nodeName,
-    facts: { ...(await readMachineFacts(root)), maxPods, reserved, internalIps: addresses },
+    facts: { ...(await readMachineFacts(root)), maxPods, reserved, internalIps: addresses, externalIps },
     annotations: place.annotations,
     cloud: place.cloud,
     rootDirectory: join(root, 'kubelet'),
