@@ -421,3 +421,34 @@ it('the proxy of a node reads only Secrets that an Ingress uses for TLS', async 
   expect(await status(`${core}/secrets/mine`)).toBe(403);
   expect(await status(`${core}/secrets`)).toBe(403);
 });
+
+describe('the Secret of a persistent volume', () => {
+  const csi = { driver: 'disk.example.com', volumeHandle: 'h' };
+  const iscsi = { targetPortal: '10.0.0.1', iqn: 'iqn.2026-01.com.example:disk', lun: 0, chapAuthSession: true };
+  const ref = (name: string) => ({ name, namespace: 'default' });
+
+  it.each([
+    ['staging', { csi: { ...csi, nodeStageSecretRef: ref('staging') } }, 'n1', 200],
+    ['attaching', { csi: { ...csi, controllerPublishSecretRef: ref('attaching') } }, 'n1', 403],
+    ['chap', { iscsi: { ...iscsi, secretRef: { name: 'chap' } } }, 'n1', 200],
+    ['chap-of-n2', { iscsi: { ...iscsi, secretRef: ref('chap-of-n2') } }, 'n2', 403],
+  ])('for %s is readable only if the node needs it for a mount', async (name, source, nodeName, status) => {
+    const make = async (path: string, fields: object) => {
+      const answer = await test.ask('POST', path, { metadata: { name }, ...fields });
+      expect(answer.status).toBe(201);
+      return answer.json.metadata?.uid;
+    };
+    const [accessModes, capacity] = [['ReadWriteOncePod'], { storage: '1Gi' }];
+    await make(`${core}/secrets`, {});
+    const uid = await make(`${core}/persistentvolumeclaims`, {
+      spec: { accessModes, resources: { requests: capacity }, volumeName: name },
+    });
+    await make('/api/v1/persistentvolumes', {
+      spec: { accessModes, capacity, claimRef: { ...ref(name), uid }, ...source },
+    });
+    const volumes = [{ name: 'v', persistentVolumeClaim: { claimName: name } }];
+    await make(pods, { spec: { nodeName, containers: [{ name: 'c', image: 'i' }], volumes } });
+    await test.time.settle();
+    expect((await test.ask('GET', `${core}/secrets/${name}`, undefined, { user: n1 })).status).toBe(status);
+  });
+});
