@@ -1,3 +1,5 @@
+import { hash } from 'node:crypto';
+import { statSync } from 'node:fs';
 import { join } from 'node:path';
 import { programRoot } from '../program-root.ts';
 
@@ -11,6 +13,11 @@ export interface ProgramCommand {
 export function serverArgs({ args }: ProgramCommand): readonly string[] {
   const young = '--max-semi-space-size=';
   return [...args.map((arg) => (arg.startsWith(young) ? `${young}16` : arg)), 'server'];
+}
+
+/** Changes with the options, and with each build or installation of the program. */
+export function revisionOf({ args }: ProgramCommand, options: readonly string[]): string {
+  return hash('sha256', [...options, statSync(args.at(-1) ?? '').ctimeMs].join(' ')).slice(0, 16);
 }
 
 /** Starts the same bundle on the same Node.js, with the memory limits of this process. */

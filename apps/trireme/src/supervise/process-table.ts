@@ -15,6 +15,8 @@ export interface ProcessSpec {
    * process takes over. A later supervisor does not adopt it.
    */
   readonly lifeline?: boolean;
+  /** A running process of another revision is restarted instead of adopted. Absent: any process of this name is adopted. */
+  readonly revision?: string;
   /** An open file that the process gets as descriptor 3. */
   readonly descriptor?: number;
 }
@@ -27,6 +29,7 @@ export interface ProcessState extends Life {
   /** Identifies the process together with the pid, since pids are reused. */
   readonly startMark?: string;
   readonly startedAtMs?: number;
+  readonly revision?: string | undefined;
   /** 'exit 1', 'SIGKILL', or 'gone' if its end was not observed. */
   readonly lastEnd?: string;
   readonly logFile: string;

@@ -70,6 +70,17 @@ it('adopts a running process of an earlier supervisor, and notices its end', asy
   await expect.poll(() => after.state()).toMatchObject({ state: 'running', restarts: 1 });
 });
 
+it('restarts the process of an earlier supervisor if its revision differs', async () => {
+  const before = raise();
+  before.supervisor.keep({ ...before.spec, revision: 'old' });
+  const { pid = 0, startMark = '' } = before.state() ?? {};
+  before.supervisor.release();
+  const after = raise(before.folder);
+  after.supervisor.keep({ ...after.spec, revision: 'new' });
+  await expect.poll(() => after.state()).toMatchObject({ state: 'running', revision: 'new' });
+  expect(isAlive(pid, startMark)).toBe(false);
+});
+
 it('ends its processes, and kills one that ignores SIGTERM', async () => {
   const { supervisor, spec, state } = raise();
   supervisor.keep({ ...spec, command: 'sh', args: ['-c', 'trap "" TERM; echo deaf; while :; do sleep 0.1; done'] });

@@ -41,6 +41,7 @@ export interface SupervisorOptions {
 }
 
 const adoptedPollMs = 250;
+const defaultGraceMs = 10_000;
 
 export function createSupervisor(deps: SupervisorDeps, options: SupervisorOptions): Supervisor {
   const ownMark = startMarkOf(process.pid);
@@ -92,7 +93,7 @@ export function createSupervisor(deps: SupervisorDeps, options: SupervisorOption
     const startMark = pid && startMarkOf(pid);
     if (!pid || !startMark) return;
     const running = { name: spec.name, pid, startMark, startedAtMs: deps.time.now(), logFile: spec.logFile } as const;
-    record(spec.name, { ...state, ...running, state: 'running' });
+    record(spec.name, { ...state, ...running, revision: spec.revision, state: 'running' });
   };
 
   const onDeath = (spec: ProcessSpec, lastEnd: string, livedMs: number): void => {
@@ -144,9 +145,12 @@ export function createSupervisor(deps: SupervisorDeps, options: SupervisorOption
         deps.logger.log('info', 'adopted running process', { process: name, pid: known.pid });
         record(name, known);
         void watchAdopted(spec, known.pid, known.startMark);
+        if (spec.revision === undefined || spec.revision === known.revision) return;
+        deps.logger.log('info', 'restarting process, because its program or options have changed', { process: name });
+        void endProcess(deps.time, known.pid, known.startMark, defaultGraceMs);
       } else start(spec, fresh);
     },
-    async drop(name, graceMs = 10_000) {
+    async drop(name, graceMs = defaultGraceMs) {
       const state = kept.get(name)?.state ?? before.find((each) => each.name === name);
       if (!state) return;
       kept.delete(name);
@@ -157,7 +161,7 @@ export function createSupervisor(deps: SupervisorDeps, options: SupervisorOption
       writeTable();
     },
     states: () => [...kept.values()].map((entry) => entry.state),
-    async stop(graceMs = 10_000) {
+    async stop(graceMs = defaultGraceMs) {
       ending.abort();
       const running = [...kept.values()].map((entry) => entry.state).filter(isRunning);
       await Promise.all(running.map(({ pid, startMark }) => endProcess(deps.time, pid, startMark, graceMs)));

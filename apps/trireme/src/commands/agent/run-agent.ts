@@ -11,7 +11,7 @@ import { createNodeAgent, type NodeAgent } from '@trireme/cluster';
 import { durationText, type EvictionPolicy, type ImageDiskLimits } from '@trireme/kubelet';
 import type { CloudNode } from '@trireme/pod';
 import type { HttpHandler } from '@trireme/ports';
-import { thisProgram } from '../../installation/this-program.ts';
+import { revisionOf, thisProgram } from '../../installation/this-program.ts';
 import { authorityAnnotation, nodeKeyAnnotation, nodeKeyOf } from '../../join/node-key.ts';
 import { hideToken } from '../../join/read-token.ts';
 import { authorityMark } from '../../member/secrets.ts';
@@ -216,6 +216,7 @@ function keepProxy(supervisor: Supervisor, root: string, flags: readonly string[
     name: 'proxy',
     command: self.node,
     args: [...self.args, 'proxy', '--directory', root, ...flags],
+    revision: revisionOf(self, flags),
     logFile: join(root, 'logs', 'proxy.log'),
   });
 }

@@ -1,8 +1,6 @@
-import { hash } from 'node:crypto';
-import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { DataPathProcess } from '@trireme/proxy-host';
-import type { ProgramCommand } from '../../installation/this-program.ts';
+import { type ProgramCommand, revisionOf } from '../../installation/this-program.ts';
 import { createSupervisor } from '../../supervise/supervisor.ts';
 import type { World } from '../../world.ts';
 import type { HttpProxyOptions } from '../http-proxy/command-options.ts';
@@ -20,8 +18,7 @@ export function createDataPathProcess(
   { directory, nodeIp, socket }: Omit<HttpProxyOptions, 'revision'>,
 ): DataPathProcess {
   const supervisor = createSupervisor(world, { tableFile: join(directory, 'run', 'proxy.json') });
-  // The first file of the bundle names the others by hashes of their content, so it differs between versions.
-  const revision = hash('sha256', `${nodeIp} ${readFileSync(program.args.at(-1) ?? '', 'utf8')}`).slice(0, 16);
+  const revision = revisionOf(program, [nodeIp]);
   const flags = ['--directory', directory, '--node-ip', nodeIp, '--socket', socket, '--revision', revision];
   const args = [...program.args, name, ...flags];
   return {
