@@ -20,5 +20,5 @@ export const fullNetworkSize = {
   seconds: 4,
   rounds: 3,
 };
-/** Without 10,000 Services, because kube-proxy can take minutes to start with them. */
+/** Without 10,000 Services, because measuring kube-proxy with them takes minutes. */
 export const quickNetworkSize = { only: networkWorks, services: [10, 1000], clients: [100], seconds: 2, rounds: 1 };
