@@ -33,6 +33,38 @@ const untilFails = (what: string, ask: () => Promise<unknown>): Promise<true> =>
   );
 
 describe.skipIf(process.env.E2E_SKIP).concurrent('tutorials', () => {
+  // The first two mostly wait, so they start before the others.
+  it('running automated tasks with a CronJob', async ({ space }) => {
+    await space.kubectl([
+      ...['create', 'cronjob', 'hello', '--image=busybox:1.36', '--schedule=* * * * *'],
+      ...['--', 'echo', 'Hello from the cluster'],
+    ]);
+    await space.until('jsonpath={.status.lastSuccessfulTime}', 'cronjob/hello');
+    const [pod = ''] = (await space.kubectl('get pods -o name')).split('\n');
+    expect(await space.kubectl(`logs ${pod}`)).toBe('Hello from the cluster\n');
+    await space.kubectl('delete cronjob hello --cascade=foreground');
+    expect(await space.kubectl('get jobs,pods -o name')).toBe('');
+  });
+
+  it('HorizontalPodAutoscaler walkthrough', async ({ space }) => {
+    const resources = { requests: { cpu: '20m' }, limits: { cpu: '100m' } };
+    const busy = shell('(until [ -e /tmp/rest ]; do :; done; exec sleep 3600)', { resources });
+    await space.apply(workload('Deployment', 'busy', { containers: [busy] }));
+    await space.kubectl('autoscale deployment busy --min=1 --max=2');
+    // The default waits five minutes before it removes a pod.
+    const behavior = { scaleDown: { stabilizationWindowSeconds: 0 } };
+    await space.kubectl(['patch', 'hpa', 'busy', '-p', JSON.stringify({ spec: { behavior } })]);
+    const scaledTo = (count: number) =>
+      eventually(`${count} replicas`, 400_000, () =>
+        space.until(`jsonpath={.status.readyReplicas}=${count}`, 'deployment/busy'),
+      );
+    await scaledTo(2);
+    expect(await space.kubectl('top pod --containers --sort-by=cpu')).toMatch(/^busy-\S+ +c +[1-9]\d*m +/m);
+    for (const { metadata } of await podsOf(space, 'busy'))
+      await space.kubectl(`exec ${metadata.name} -- touch /tmp/rest`);
+    await scaledTo(1);
+  });
+
   it('learn Kubernetes basics', async ({ space, onTestFinished }) => {
     const app = webServer('echo "Hello from $(hostname)" | tee /www/index.html');
     await space.apply(workload('Deployment', 'bootcamp', { containers: [app] }));
@@ -458,25 +490,6 @@ describe.skipIf(process.env.E2E_SKIP).concurrent('tutorials', () => {
     expect(await eventually('the value', 60_000, read)).toBe('world\n');
   });
 
-  it('HorizontalPodAutoscaler walkthrough', async ({ space }) => {
-    const resources = { requests: { cpu: '20m' }, limits: { cpu: '100m' } };
-    const busy = shell('(until [ -e /tmp/rest ]; do :; done; exec sleep 3600)', { resources });
-    await space.apply(workload('Deployment', 'busy', { containers: [busy] }));
-    await space.kubectl('autoscale deployment busy --min=1 --max=2');
-    // The default waits five minutes before it removes a pod.
-    const behavior = { scaleDown: { stabilizationWindowSeconds: 0 } };
-    await space.kubectl(['patch', 'hpa', 'busy', '-p', JSON.stringify({ spec: { behavior } })]);
-    const scaledTo = (count: number) =>
-      eventually(`${count} replicas`, 400_000, () =>
-        space.until(`jsonpath={.status.readyReplicas}=${count}`, 'deployment/busy'),
-      );
-    await scaledTo(2);
-    expect(await space.kubectl('top pod --containers --sort-by=cpu')).toMatch(/^busy-\S+ +c +[1-9]\d*m +/m);
-    for (const { metadata } of await podsOf(space, 'busy'))
-      await space.kubectl(`exec ${metadata.name} -- touch /tmp/rest`);
-    await scaledTo(1);
-  });
-
   it('set up Ingress', async ({ space }) => {
     const page = (path: string, text: string) =>
       webServer(`mkdir -p /www${path}; echo "${text}" > /www${path}/index.html`);
@@ -523,18 +536,6 @@ describe.skipIf(process.env.E2E_SKIP).concurrent('tutorials', () => {
     expect(await page('/')).toBe('Hello from shop\n');
     expect(await page('/cart')).toBe('Hello from cart\n');
     await space.kubectl('delete gateway web');
-  });
-
-  it('running automated tasks with a CronJob', async ({ space }) => {
-    await space.kubectl([
-      ...['create', 'cronjob', 'hello', '--image=busybox:1.36', '--schedule=* * * * *'],
-      ...['--', 'echo', 'Hello from the cluster'],
-    ]);
-    await space.until('jsonpath={.status.lastSuccessfulTime}', 'cronjob/hello');
-    const [pod = ''] = (await space.kubectl('get pods -o name')).split('\n');
-    expect(await space.kubectl(`logs ${pod}`)).toBe('Hello from the cluster\n');
-    await space.kubectl('delete cronjob hello --cascade=foreground');
-    expect(await space.kubectl('get jobs,pods -o name')).toBe('');
   });
 
   it('declare network policy', async ({ space }) => {
