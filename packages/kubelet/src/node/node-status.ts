@@ -1,4 +1,4 @@
-import { timeText } from '@trireme/api-machinery';
+import { canonicalQuantity, timeText } from '@trireme/api-machinery';
 import { type CloudNode, cloudNodeSpec } from '@trireme/pod';
 import type { ImageInfo, RuntimeCondition, RuntimeFeatures } from '@trireme/ports';
 import type {
@@ -231,10 +231,14 @@ function nodeConditions({
   ];
 }
 
-/** The status without heartbeat times, for comparisons. */
+/** The status without heartbeat times and with quantities as the API returns them, for comparisons. */
 export function comparableNodeStatus(status: NodeStatus): NodeStatus {
+  const canonical = (amounts: NodeStatus['capacity'] = {}) =>
+    Object.fromEntries(Object.entries(amounts).map(([name, text]) => [name, canonicalQuantity(text)]));
   return {
     ...status,
+    capacity: canonical(status.capacity),
+    allocatable: canonical(status.allocatable),
     conditions: (status.conditions ?? []).map(({ lastHeartbeatTime: _beat, ...rest }) => rest),
   };
 }

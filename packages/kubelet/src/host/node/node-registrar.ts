@@ -1,5 +1,5 @@
-import { isStatus, parseTime, withAnnotations, withLabels } from '@trireme/api-machinery';
-import { createDeferred, equalJson, messageOf } from '@trireme/base';
+import { isStatus, parseTime, semanticEqual, withAnnotations, withLabels } from '@trireme/api-machinery';
+import { createDeferred, messageOf } from '@trireme/base';
 import type { ApiClient, EventRecorder } from '@trireme/client';
 import { type ContainerRuntime, type Logger, sleep, type Time } from '@trireme/ports';
 import { nodes } from '@trireme/schema/resources';
@@ -120,7 +120,8 @@ export function createNodeRegistrar(
     const current = await withOwnMetadata(await read());
     node = current;
     const status = await observe();
-    const same = equalJson(ownPart(current.status), ownPart(merged(current, status).status));
+    // The API server leaves out empty lists.
+    const same = semanticEqual(ownPart(current.status), ownPart(merged(current, status).status));
     if (!same || time.now() - lastHeartbeatMs(current) >= reportMs || !hasReported) {
       node = await withDeadline(time, 'report the node', (signal) =>
         resource.update(merged(current, status), { subresource: 'status', signal }),
