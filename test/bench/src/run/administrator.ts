@@ -78,6 +78,8 @@ function transportOf(kubeconfigFile: string, server: string | undefined) {
   return createHttpsTransport({
     endpoints: [server ?? cluster.server ?? ''],
     http2: true,
+    // A cluster in one process can be busy for seconds.
+    ...{ connectTimeoutMs: 60_000, pingMs: 60_000 },
     tls: {
       ca: decode(cluster['certificate-authority-data']),
       cert: decode(user['client-certificate-data']),
