@@ -97,6 +97,8 @@ export interface ImageBehaviour {
    * change it at any time.
    */
   readonly usage?: ((container: ContainerView) => SimulatedUsage) | undefined;
+  /** Its containers report no resource usage. */
+  readonly unmeasured?: boolean | undefined;
   readonly sizeBytes?: number | undefined;
   /** The user of the image. Default 65532, so that pods with `runAsNonRoot` start. */
   readonly uid?: number | undefined;

@@ -1,7 +1,7 @@
 import { type ContainerConfig, type ContainerStatus, type ContainerSummary, RuntimeError } from '@trireme/ports';
 import { exitAfter, type LogStream, type Program } from './behaviour.ts';
 import { createFileTree } from './files/file-tree.ts';
-import { behaviourOf, imageInfo } from './images.ts';
+import { behaviourOfContainer, imageInfo } from './images.ts';
 import { commandProgram } from './process/command-program.ts';
 import { runProgram } from './process/run-program.ts';
 import { measure } from './stats.ts';
@@ -13,10 +13,19 @@ export function createContainer(world: World, sandbox: Sandbox, config: Containe
   if (!imageInfo(world, config.image)) {
     throw new RuntimeError('image-not-found', `create container ${config.name}: image "${config.image}" not found`);
   }
-  const refusal = behaviourOf(world, config.image)?.createError;
+  const refusal = behaviourOfContainer(world, { sandbox, config })?.createError;
   if (refusal !== undefined) throw new RuntimeError('failed', refusal);
+  return addContainer(world, sandbox, config);
+}
+
+export function addContainer(
+  world: World,
+  sandbox: Sandbox,
+  config: ContainerConfig,
+  id = newId(world.random),
+): Container {
   const container: Container = {
-    id: newId(world.random),
+    id,
     sandbox,
     config,
     createdAtMs: world.time.now(),
@@ -44,8 +53,10 @@ export function startContainer(world: World, container: Container): void {
   if (container.state !== 'created') {
     throw new RuntimeError('failed', `start container ${container.id}: it is ${container.state}, not created`);
   }
-  const { sandbox, config } = container;
-  const refusal = sandbox.ready ? behaviourOf(world, config.image)?.startError : `sandbox ${sandbox.id} is not running`;
+  const { sandbox } = container;
+  const refusal = sandbox.ready
+    ? behaviourOfContainer(world, container)?.startError
+    : `sandbox ${sandbox.id} is not running`;
   if (refusal !== undefined) {
     endContainer(world, container, 128, 'StartError', refusal);
     throw new RuntimeError('failed', refusal);
@@ -61,7 +72,7 @@ export function startContainer(world: World, container: Container): void {
 }
 
 function programOf(world: World, container: Container): Program {
-  const behaviour = behaviourOf(world, container.config.image);
+  const behaviour = behaviourOfContainer(world, container);
   const view = viewOf(world, container);
   const ends = container.config.runsToCompletion ?? false;
   const told = behaviour?.ignoreCommand
@@ -110,7 +121,7 @@ export function stopContainer(world: World, container: Container, timeoutSeconds
     if (container.state === 'created') endContainer(world, container, 137, 'Error');
     return Promise.resolve();
   }
-  const behaviour = behaviourOf(world, container.config.image);
+  const behaviour = behaviourOfContainer(world, container);
   const termMs = behaviour?.ignoresTerm ? Number.POSITIVE_INFINITY : world.delays.termMs;
   const killMs = Math.max(0, timeoutSeconds) * 1000;
   const obeys = termMs < killMs;

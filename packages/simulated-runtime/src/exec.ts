@@ -1,7 +1,7 @@
 import { type Bytes, concatBytes, createDeferred, utf8 } from '@trireme/base';
 import { type ExecResult, RuntimeError, type Time } from '@trireme/ports';
 import type { ContainerView, ExecHandler, ExecSession } from './behaviour.ts';
-import { behaviourOf } from './images.ts';
+import { behaviourOfContainer } from './images.ts';
 import { killedCode, nothing, type Runner, runForClient, runForProbe } from './process/exec-runners.ts';
 import { type Container, steeredOutcome, viewOf, type World } from './world.ts';
 
@@ -18,7 +18,7 @@ export async function runExec(
   const abandoned = Promise.race([session.abandoned, ended.promise]);
   const whole: ExecSession = { ...session, container: viewOf(world, container), abandoned };
   try {
-    const running = behaviourOf(world, container.config.image)?.exec?.(whole) ?? runOther(world.time, container, whole);
+    const running = behaviourOfContainer(world, container)?.exec?.(whole) ?? runOther(world.time, container, whole);
     return await Promise.race([running, abandoned.then(() => killedCode)]);
   } finally {
     container.onExit.delete(onExit);

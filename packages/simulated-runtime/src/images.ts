@@ -1,6 +1,6 @@
 import { type ImageInfo, RuntimeError, type RuntimeErrorCode, sleep } from '@trireme/ports';
 import type { ImageBehaviour } from './behaviour.ts';
-import { fakeDigest, type World } from './world.ts';
+import { type Container, fakeDigest, type World } from './world.ts';
 
 const megabyte = 1024 * 1024;
 
@@ -22,6 +22,13 @@ export function behaviourOf(world: World, image: string): ImageBehaviour | undef
   const full = nameOf(world, image) ?? fullImageName(image);
   const untagged = full.replace(/(@[^/]*|:[^/:]*)$/, '');
   return world.behaviours.get(full) ?? world.behaviours.get(untagged);
+}
+
+export function behaviourOfContainer(
+  world: World,
+  { sandbox, config }: Pick<Container, 'sandbox' | 'config'>,
+): ImageBehaviour | undefined {
+  return behaviourOf(world, config.image) ?? world.defaultBehaviour?.(sandbox.config, config);
 }
 
 export function nameOf(world: World, image: string): string | undefined {

@@ -7,6 +7,7 @@ import { cidrAddressAt, invariant, parseCidr, splitRanges } from '@trireme/base'
 export interface IpPool {
   /** Undefined if no address is free. */
   allocate(): readonly string[] | undefined;
+  reserve(addresses: readonly string[]): void;
   release(addresses: readonly string[]): void;
 }
 
@@ -37,6 +38,7 @@ export function createIpPool(cidrs: string): IpPool {
       }
       return undefined;
     },
+    reserve: ([first = '']) => void taken.add(first),
     release: ([first = '']) => void taken.delete(first),
   };
 }

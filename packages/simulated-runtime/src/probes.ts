@@ -1,5 +1,5 @@
 import type { SimulatedAnswer, SimulatedRequest } from './behaviour.ts';
-import { behaviourOf } from './images.ts';
+import { behaviourOfContainer } from './images.ts';
 import { type Container, type ProbeOutcome, type ProbeSelector, steeredOutcome, viewOf, type World } from './world.ts';
 
 /**
@@ -27,7 +27,7 @@ export function answerOfContainer(
   if (outcome === 'success') return { status: 200, body: 'ok' };
   if (outcome === 'failure') return { status: 500, body: 'steered to fail' };
   if (outcome === 'timeout') return undefined;
-  const serve = behaviourOf(world, container.config.image)?.serve;
+  const serve = behaviourOfContainer(world, container)?.serve;
   return serve ? serve(port, path, viewOf(world, container), request) : { status: 200, body: 'ok' };
 }
 

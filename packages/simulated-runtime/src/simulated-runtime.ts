@@ -9,6 +9,7 @@ import { behaviourKey } from './images.ts';
 import { createIpPool } from './ip-pool.ts';
 import { createSimulatedLogs, type SimulatedLogs } from './logs.ts';
 import { answerOf, steerProbes } from './probes.ts';
+import { type RuntimeState, restore } from './restore.ts';
 import { stopSandbox } from './sandboxes.ts';
 import { type MachineStats, machineStatsOf } from './stats.ts';
 import { createWatchdog } from './watchdog.ts';
@@ -53,6 +54,8 @@ export interface SimulatedRuntime extends ContainerRuntime {
   machineStats(): MachineStats;
   /** With false, all calls fail with the code `unavailable`, while containers keep running. */
   setAvailable(available: boolean): void;
+  /** Continues the pods of another runtime, with their ids, addresses and start times. */
+  restore(state: RuntimeState): void;
   /** The watchdog of the node. It also works while the runtime is unavailable. */
   readonly watchdog: PodWatchdog;
 }
@@ -107,6 +110,7 @@ function switches(world: World): Omit<SimulatedRuntime, keyof ContainerRuntime> 
     runningContainers: () =>
       [...world.containers.values()].filter(({ state }) => state === 'running').map((one) => viewOf(world, one)),
     machineStats: () => machineStatsOf(world),
+    restore: (state) => restore(world, state),
     watchdog: createWatchdog(world),
     killAll() {
       for (const sandbox of world.sandboxes.values()) stopSandbox(world, sandbox);

@@ -1,6 +1,6 @@
 import type { ContainerStats } from '@trireme/ports';
 import type { SimulatedUsage } from './behaviour.ts';
-import { behaviourOf } from './images.ts';
+import { behaviourOfContainer } from './images.ts';
 import { type Container, viewOf, type World } from './world.ts';
 
 /** The usage of a simulated node since its start. */
@@ -41,7 +41,7 @@ export function machineStatsOf(world: World): MachineStats {
 
 /** Adds the CPU time since the last measurement of a running container. Returns its present usage. */
 export function measure(world: World, container: Container): SimulatedUsage {
-  const usage = behaviourOf(world, container.config.image)?.usage?.(viewOf(world, container)) ?? {};
+  const usage = behaviourOfContainer(world, container)?.usage?.(viewOf(world, container)) ?? {};
   const nowMs = world.time.now();
   const added = cpuNanoSeconds(usage.cpuCores ?? defaultCpuCores, Math.max(0, nowMs - container.measuredAtMs));
   container.cpuCoreNanoSeconds += added;

@@ -76,6 +76,8 @@ export interface World {
   readonly sandboxes: Map<string, Sandbox>;
   readonly containers: Map<string, Container>;
   readonly behaviours: Map<string, ImageBehaviour>;
+  /** For containers whose image has no behaviour. */
+  defaultBehaviour?: (pod: PodSandboxConfig, container: ContainerConfig) => ImageBehaviour;
   /** The names of pulled images. */
   readonly images: Set<string>;
   readonly missingImages: 'pull' | 'fail';

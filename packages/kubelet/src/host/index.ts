@@ -16,5 +16,7 @@
  * await kubelet.start();
  * serveHttps(kubelet.handler);
  */
+
+export type { Imitation } from './imitation.ts';
 export { createKubelet, type Kubelet } from './kubelet.ts';
 export type { KubeletDeps, KubeletOptions } from './kubelet-options.ts';

@@ -12,7 +12,7 @@ import type {
   StorageDrivers,
   Time,
 } from '@trireme/ports';
-import type { Taint } from '@trireme/schema/types/core/v1';
+import type { Node, Taint } from '@trireme/schema/types/core/v1';
 import type { EvictionPolicy } from '../node/eviction-policy.ts';
 import type { ImageDiskLimits } from '../node/image-garbage.ts';
 import type { IsolationPolicy } from '../node/isolation-admission.ts';
@@ -20,6 +20,7 @@ import type { NodeFacts, NodeSettings } from '../node/node-status.ts';
 import { persistentVolumesDirectory } from '../pod-paths.ts';
 import type { DnsSettings } from '../sandbox/pod-network-files.ts';
 import type { PodSettings } from '../sandbox/sandbox-config.ts';
+import type { Imitation } from './imitation.ts';
 import type { AllowedClients } from './server/client-access.ts';
 
 export interface KubeletDeps {
@@ -28,6 +29,8 @@ export interface KubeletDeps {
   readonly runtime: ContainerRuntime;
   readonly files: NodeFiles;
   readonly prober: Prober;
+  /** Only for the nodes of a copy of a cluster. */
+  readonly imitation?: Imitation | undefined;
   /** Absent: the node does not fence, so its pods do not fail over. */
   readonly watchdog?: PodWatchdog | undefined;
   /** Absent: the node has no storage drivers. */
@@ -47,6 +50,8 @@ export interface KubeletDeps {
 export interface KubeletOptions {
   readonly nodeName: string;
   readonly facts: NodeFacts;
+  /** For a simulated node: the node whose size, system and troubles it reports as its own. */
+  readonly model?: Node | undefined;
   /** Default /var/lib/kubelet. */
   readonly rootDirectory?: string | undefined;
   /** Default /var/log/pods. The folder `containers` beside it has links to the logs, for log collectors. */
@@ -113,7 +118,11 @@ const defaultRoot = '/var/lib/kubelet';
 /** Enough for large databases and Java servers, and few enough that a fork bomb leaves the node usable. */
 export const defaultPodPidsLimit = 4096;
 
-export function podSettings({ facts, ...options }: KubeletOptions): PodSettings {
+type PodOptions = Omit<KubeletOptions, 'nodeName' | 'facts'> & {
+  readonly facts: Pick<NodeFacts, 'memoryBytes' | 'cgroupVersion'>;
+};
+
+export function podSettings({ facts, ...options }: PodOptions): PodSettings {
   const { rootDirectory = defaultRoot, podPidsLimit = defaultPodPidsLimit } = options;
   return {
     rootDirectory,
@@ -135,6 +144,7 @@ export function nodeSettings(options: KubeletOptions): NodeSettings {
   return {
     nodeName: options.nodeName,
     facts: options.facts,
+    model: options.model,
     kubeletVersion: options.version ?? 'v1.36.0',
     kubeletPort: options.port ?? 10_250,
     labels: options.labels ?? {},

@@ -11,6 +11,7 @@ import { runChores } from './chores/run-chores.ts';
 import { createDiskReclaimer } from './eviction/disk-reclaimer.ts';
 import { createEmptyDirLimit } from './eviction/empty-dir-limit.ts';
 import { createPressureEviction } from './eviction/pressure-eviction.ts';
+import { imitateVolumes } from './imitation.ts';
 import { kubeletConfiguration } from './kubelet-configuration.ts';
 import { registerKubeletMetrics } from './kubelet-metrics.ts';
 import {
@@ -119,22 +120,26 @@ export function createKubelet(deps: KubeletDeps, options: KubeletOptions): Kubel
     fencing,
     settings,
     prober: deps.prober,
+    imitation: deps.imitation,
     services: serviceInformer.lister,
     metrics: registerKubeletMetrics(registry, nodeName, view),
     images: createImagePuller(runtime, time),
-    volumes: createVolumeManager(
-      files,
-      settings,
-      createVolumePlugins({
-        ...deps,
-        paths: settings,
-        objects,
-        tokens,
-        drivers,
-        growth,
-        features,
-        currentNode: node.current,
-      }),
+    volumes: imitateVolumes(
+      createVolumeManager(
+        files,
+        settings,
+        createVolumePlugins({
+          ...deps,
+          paths: settings,
+          objects,
+          tokens,
+          drivers,
+          growth,
+          features,
+          currentNode: node.current,
+        }),
+      ),
+      deps.imitation,
     ),
     storage,
     cgroups: createCgroupKeeper({ files, logger, pods: nodePods.list }, settings, facts),

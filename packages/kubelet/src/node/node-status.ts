@@ -39,6 +39,8 @@ export interface NodeFacts {
 export interface NodeSettings {
   readonly nodeName: string;
   readonly facts: NodeFacts;
+  /** For a simulated node: the node whose size, system and troubles it reports as its own. */
+  readonly model?: Node | undefined;
   readonly kubeletVersion: string;
   readonly kubeletPort: number;
   readonly labels: Readonly<Record<string, string>>;
@@ -53,7 +55,8 @@ export interface NodeSettings {
 }
 
 /** Labels that the kubelet owns and corrects. */
-export function nodeLabels({ nodeName, facts, labels }: NodeSettings): Readonly<Record<string, string>> {
+export function nodeLabels({ nodeName, facts, labels, model }: NodeSettings): Readonly<Record<string, string>> {
+  if (model) return labels;
   const { architecture, operatingSystem } = facts.info;
   return {
     ...labels,

@@ -1,5 +1,6 @@
 import { createAsyncQueue } from '@trireme/base';
 import { execSync } from '../exec.ts';
+import { behaviourOfContainer } from '../images.ts';
 import { statsOf } from '../stats.ts';
 import { serveStream } from '../streaming/serve-stream.ts';
 import { containerOf, type World } from '../world.ts';
@@ -28,7 +29,9 @@ export function runningCalls(
     },
     async containerStats() {
       await enter(world, 'ask for container stats');
-      return [...world.containers.values()].filter(({ state }) => state === 'running').map((c) => statsOf(world, c));
+      return [...world.containers.values()]
+        .filter((c) => c.state === 'running' && !behaviourOfContainer(world, c)?.unmeasured)
+        .map((c) => statsOf(world, c));
     },
     events(signal) {
       const queue = createAsyncQueue<{ readonly containerId: string; readonly sandboxId: string }>(() => {

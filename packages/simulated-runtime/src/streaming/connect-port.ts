@@ -1,6 +1,6 @@
 import { createDeferred } from '@trireme/base';
 import type { ByteStream } from '@trireme/ports';
-import { behaviourOf } from '../images.ts';
+import { behaviourOfContainer } from '../images.ts';
 import { answerOfContainer } from '../probes.ts';
 import type { Sandbox, World } from '../world.ts';
 import { serveHttp } from './serve-http.ts';
@@ -9,7 +9,7 @@ import { serveHttp } from './serve-http.ts';
 export async function connectPort(world: World, sandbox: Sandbox, port: number, stream: ByteStream): Promise<void> {
   for (const container of world.containers.values()) {
     if (container.sandbox !== sandbox || container.state !== 'running') continue;
-    const { connect } = behaviourOf(world, container.config.image) ?? {};
+    const { connect } = behaviourOfContainer(world, container) ?? {};
     if (connect) return await untilEnded(stream, (watched) => connect(port, watched));
     if (!answerOfContainer(world, container, port, '/')) continue;
     return await serveHttp(stream, (path, request) => answerOfContainer(world, container, port, path, request));

@@ -4,6 +4,7 @@ import type { ApiClient, EventRecorder } from '@trireme/client';
 import { type ContainerRuntime, type Logger, sleep, type Time } from '@trireme/ports';
 import { nodes } from '@trireme/schema/resources';
 import type { Node, NodeCondition, NodeStatus } from '@trireme/schema/types/core/v1';
+import { modelledStatus } from '../../node/modelled-status.ts';
 import { conditionEvent, nodeReference } from '../../node/node-events.ts';
 import { comparableNodeStatus, type NodeSettings, newNode, nodeLabels, nodeStatus } from '../../node/node-status.ts';
 import { runtimeFeatures } from '../runtime/runtime-features.ts';
@@ -75,7 +76,8 @@ export function createNodeRegistrar(
       pressure,
       isShuttingDown,
     };
-    return nodeStatus(settings, { ...seen, previous: node?.status });
+    const status = nodeStatus(settings, { ...seen, previous: node?.status });
+    return settings.model ? modelledStatus(status, settings.model) : status;
   };
 
   const read = async (): Promise<Node> => {

@@ -18,6 +18,7 @@ import {
   probeTimeoutMs,
   recordOutcome,
 } from '../../sync/probe-state.ts';
+import type { Imitation } from '../imitation.ts';
 import type { ProbeMetrics, ProbeSubject } from './probe-metrics.ts';
 import { httpProbeOf, portNumber } from './probe-target.ts';
 
@@ -31,6 +32,7 @@ export interface ProbeRunner {
 export interface ProbeDeps {
   readonly runtime: ContainerRuntime;
   readonly prober: Prober;
+  readonly imitation?: Imitation | undefined;
   readonly time: Time;
   readonly recorder: EventRecorder;
   readonly probeMetrics: Omit<ProbeMetrics, 'text'>;
@@ -76,7 +78,7 @@ export function createProbeRunner(deps: ProbeDeps, { verdictsOf, onVerdict }: Pr
     // Liveness and readiness probes begin after the startup probe has succeeded.
     if (kind === 'startup' || hasStarted(subject.container, verdictsOf(subject.observed.id))) {
       const startedMs = time.monotonic();
-      const outcome = await runProbe(deps, subject, probe);
+      const outcome = await runProbe(deps, entry);
       if (entry.isStopped) return;
       const measured = { ...subjectOf(subject), type: kindNames[kind] };
       counted.set(`${measured.container}/${kind}`, measured);
@@ -176,8 +178,12 @@ function report({ recorder }: ProbeDeps, { pod, container }: Subject, kind: Prob
   recorder.event(containerReference(pod, container.name), 'Warning', 'Unhealthy', message);
 }
 
-async function runProbe({ runtime, prober }: ProbeDeps, subject: Subject, probe: Probe): Promise<Outcome> {
+async function runProbe(
+  { runtime, prober, imitation }: ProbeDeps,
+  { subject, probe, kind }: RunningProbe,
+): Promise<Outcome> {
   const { container, podIp } = subject;
+  if (imitation) return imitation.probe(subject.pod, container, kind);
   const timeoutMs = probeTimeoutMs(probe);
   if (probe.exec) return runExec(runtime, subject, probe.exec.command ?? [], timeoutMs);
   if (probe.httpGet) {

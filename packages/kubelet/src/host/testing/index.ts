@@ -12,6 +12,7 @@
 export { type Answer, createAnsweringProber } from './answering-prober.ts';
 export { createMemoryNodeFiles, type MemoryNodeFiles } from './memory-node-files.ts';
 export { type SimulatedMachine, withProcFiles } from './proc-files.ts';
+export { reportedSandbox } from './reported-sandbox.ts';
 export {
   createSimulatedDrivers,
   type SimulatedDriver,
