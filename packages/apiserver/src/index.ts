@@ -48,6 +48,7 @@ export {
   authorizationSchema,
 } from './authz/webhook/authorization-configuration.ts';
 export { authorizerTypes, validateAuthorization } from './authz/webhook/validate-authorization.ts';
+export { importObjects } from './bootstrap/import-objects.ts';
 export { livingMembers, type MemberAddress } from './bootstrap/member-endpoints.ts';
 export type { ApiCatalogue, CatalogueEntry } from './catalogue/api-catalogue.ts';
 export { parseRuntimeConfig, type RuntimeConfig } from './catalogue/runtime-config.ts';

@@ -4,7 +4,7 @@ import type { Cloud, LoadBalancerAddresses } from '@trireme/controllers';
 import type { CertificateIssuer, ConnectRemoteServer, ContainerRuntime, HttpHandler } from '@trireme/ports';
 import type { Member, MemberOptions, MemberPeer } from '@trireme/store';
 import type { AddressPlan } from './address-plan.ts';
-import type { MemberAccess } from './composition/start-member.ts';
+import type { MemberAccess, MemberSettings } from './composition/start-member.ts';
 import type { Server } from './failover.ts';
 import { createLifetime, type Lifetime } from './lifetime.ts';
 import { type MemberProcess, startMemberProcess } from './member-process.ts';
@@ -41,6 +41,7 @@ export interface ClusterMemberOptions {
   readonly loadBalancerAddresses?: LoadBalancerAddresses | undefined;
   readonly gatewayApi?: 'on' | 'off' | undefined;
   readonly store: Partial<MemberOptions>;
+  readonly prepareStore?: MemberSettings['prepareStore'];
 }
 
 /** The servers that the apiserver of a member calls. */

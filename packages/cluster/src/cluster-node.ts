@@ -2,6 +2,7 @@ import { createDirectTransport } from '@trireme/apiserver';
 import { CodedError } from '@trireme/base';
 import { createApiClient } from '@trireme/client';
 import type { ContainerRuntime, HttpHandler, HttpTransport } from '@trireme/ports';
+import type { Node } from '@trireme/schema/types/core/v1';
 import type { AddressPlan } from './address-plan.ts';
 import { createNodeAgent, type NodeAgent } from './composition/create-node-agent.ts';
 import { peerOf, subjects } from './composition/subjects.ts';
@@ -44,11 +45,14 @@ export function createClusterNode<R extends ContainerRuntime>(
     readonly capacity: NodeCapacity;
     readonly addresses: AddressPlan;
     readonly isInCloud?: boolean;
+    /** The Node that this one stands for. */
+    readonly model?: Node | undefined;
   },
 ): InnerNode<R> {
-  const { name, position, addresses } = options;
-  const hostIps = addresses.nodeIps(position);
-  const podCidrs = addresses.nodePodCidrs(position);
+  const { name, position, addresses, model } = options;
+  const modelIps = model?.status?.addresses?.flatMap(({ type, address }) => (type === 'InternalIP' ? address : []));
+  const hostIps = modelIps?.length ? modelIps : addresses.nodeIps(position);
+  const podCidrs = model?.spec?.podCIDRs ?? addresses.nodePodCidrs(position);
   const place = world.runtime({
     name,
     hostIps,
@@ -71,6 +75,7 @@ export function createClusterNode<R extends ContainerRuntime>(
       { ...place, runtime, client, time, random: world.random(`${name}/${starts}`), logger },
       {
         nodeName: name,
+        model,
         facts: factsOf(name, hostIps, options.capacity),
         clusterDns: [addresses.dnsAddress],
         clusterDomain: addresses.clusterDomain,

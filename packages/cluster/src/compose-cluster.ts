@@ -1,4 +1,4 @@
-import { type Audit, createDirectTransport, type FrontProxy, type NodeDialer } from '@trireme/apiserver';
+import { type Audit, createDirectTransport, type FrontProxy, importObjects, type NodeDialer } from '@trireme/apiserver';
 import { type Bytes, CodedError, hostPort } from '@trireme/base';
 import { type ApiClient, createApiClient } from '@trireme/client';
 import type { Cloud, LoadBalancerAddresses } from '@trireme/controllers';
@@ -8,18 +8,22 @@ import {
   type ContainerRuntime,
   type HttpHandler,
   type HttpTransport,
+  type Kv,
   type Random,
   sleep,
   type Time,
 } from '@trireme/ports';
 import type { ApiObject } from '@trireme/schema';
+import { nodes as nodeResource } from '@trireme/schema/resources';
 import type { MemberOptions } from '@trireme/store';
+import { type ClusterSnapshot, objectsOf } from '@trireme/what-if';
+import { takeSnapshot } from '@trireme/what-if/host';
 import type { Explanation } from '@trireme/why';
 import { askWhy, parseSubject } from '@trireme/why/host';
 import { type AddressPlan, checkSize } from './address-plan.ts';
 import { applyManifest } from './apply-manifest.ts';
 import { type ClusterMember, createClusterMember, memberName } from './cluster-member.ts';
-import { type ClusterNode, createClusterNode, type InnerNode } from './cluster-node.ts';
+import type { ClusterNode, InnerNode } from './cluster-node.ts';
 import { type CodeServers, createCodeServers } from './code-servers.ts';
 import type { MemberAccess } from './composition/start-member.ts';
 import { peerOf, subjects } from './composition/subjects.ts';
@@ -27,6 +31,8 @@ import { createDrivenClient } from './driven-client.ts';
 import { createFailover } from './failover.ts';
 import { isClusterReady } from './is-cluster-ready.ts';
 import { createLifetime } from './lifetime.ts';
+import { createNodePool, type NodePool } from './node-pool.ts';
+import { removeAddedStorageClass } from './remove-added-storage-class.ts';
 import { createWaitFor, type WaitFor } from './wait-for.ts';
 import type { ClusterWorld, NodeCapacity } from './world.ts';
 
@@ -50,6 +56,8 @@ export interface ClusterOptions {
   /** Whether the cluster has the Gateway API. Default 'off'. */
   readonly gatewayApi?: 'on' | 'off' | undefined;
   readonly store: Partial<MemberOptions>;
+  /** The objects and nodes to begin with. `nodes` counts the further ones. */
+  readonly from?: ClusterSnapshot | undefined;
 }
 
 /** A cluster in this process. */
@@ -73,8 +81,10 @@ export interface Cluster<R extends ContainerRuntime = ContainerRuntime> extends 
    * handler)`. The Service need not exist. Returns a function that ends it.
    */
   readonly serve: CodeServers['serve'];
-  /** Adds a node at the end of `nodes`; resolves when it is registered. */
-  addNode(): Promise<ClusterNode<R>>;
+  /** Adds a node at the end of `nodes`; resolves when it is registered. It has the size, labels and taints of the node `like`. */
+  addNode(options?: { readonly like?: string }): Promise<ClusterNode<R>>;
+  /** The objects of the cluster now, for `createCluster({ from })` and `whatIf`. */
+  snapshot(): Promise<ClusterSnapshot>;
   /** Server-side applies every object of a YAML text or file, and returns them as stored. */
   apply(manifest: string | Bytes): Promise<readonly ApiObject[]>;
   /**
@@ -98,30 +108,20 @@ export async function composeCluster<R extends ContainerRuntime>(
   options: ClusterOptions,
 ): Promise<Cluster<R>> {
   checkSize(options.members, options.nodes);
-  const nodes: InnerNode<R>[] = [];
+  const pool: NodePool<R> = createNodePool(world, (position) => createFailover(members, position), options);
+  const { nodes } = pool;
   const servers = createCodeServers(world.connectRemote);
   const kubeletOf = (name: string): HttpTransport | undefined => nodes.find((node) => node.name === name)?.kubelet;
   const members = createMembers(world, options, kubeletOf, servers.connect);
-  const addNode = async (): Promise<ClusterNode<R>> => {
-    const position = nodes.length;
-    const api = createFailover(members, position);
-    const { capacity, addresses } = options;
-    const isInCloud = options.cloud?.describeMachine !== undefined;
-    const node = createClusterNode(world, api, {
-      name: `node-${position + 1}`,
-      position,
-      capacity,
-      addresses,
-      isInCloud,
-    });
-    nodes.push(node);
-    await node.start();
-    return node;
-  };
+  const addNode: Cluster<R>['addNode'] = (wish) => pool.add(cluster.client, wish?.like);
   const cluster = assembleCluster(world, members, nodes, { addNode, serve: servers.serve });
   try {
     await Promise.all(members.map((member) => member.restart()));
-    await Promise.all(Array.from({ length: options.nodes }, addNode));
+    if (options.from) {
+      await removeAddedStorageClass(cluster.client, options.from);
+      await Promise.all(objectsOf(options.from, nodeResource).map(pool.adopt));
+    }
+    await Promise.all(Array.from({ length: options.nodes }, () => addNode()));
     await cluster.waitFor('a cluster that is ready', () => isClusterReady(cluster.client, options.nodes), {
       timeoutMs: 60_000,
     });
@@ -148,8 +148,12 @@ function createMembers<R extends ContainerRuntime>(
     url: `https://${hostPort(options.addresses.memberIp(position), 2380)}`,
     name: memberName(position),
   }));
+  let imported: Promise<void> | undefined;
+  // One member imports, once. All wait for it, because their controllers must not see a part of the objects.
+  const { from } = options;
+  const prepareStore = from && ((kv: Kv) => (imported ??= importObjects(kv, from.resources)));
   return peers.map((_, position) =>
-    createClusterMember(world, { dialNode, connectRemote }, { ...options, position, peers }),
+    createClusterMember(world, { dialNode, connectRemote }, { ...options, position, peers, prepareStore }),
   );
 }
 
@@ -180,6 +184,7 @@ function assembleCluster<R extends ContainerRuntime>(
     random: world.random('code under test'),
     leader: () => members.find((member) => member.isLeader()),
     ...calls,
+    snapshot: () => drive(takeSnapshot({ transport, time })),
     apply: (manifest) => applyManifest(client, manifest),
     waitFor: createWaitFor(time, pass),
     why: async (object, namespace = 'default') =>

@@ -14,6 +14,7 @@
  */
 
 export { type Cloud, cloudHookGroups } from '@trireme/controllers';
+export { readManifest } from './apply-manifest.ts';
 export type { ClusterMember } from './cluster-member.ts';
 export type { ClusterNode } from './cluster-node.ts';
 export { type Cluster, type ClusterOptions, composeCluster } from './compose-cluster.ts';

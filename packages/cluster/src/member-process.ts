@@ -22,7 +22,7 @@ import {
 } from '@trireme/ports';
 import type { Member, MemberOptions, MemberPeer, StateLevel } from '@trireme/store';
 import type { AddressPlan } from './address-plan.ts';
-import { type MemberAccess, startMember } from './composition/start-member.ts';
+import { type MemberAccess, type MemberSettings, startMember } from './composition/start-member.ts';
 import { peerOf, subjects } from './composition/subjects.ts';
 import { type ControlLoop, type ControlLoops, createControlLoops } from './control-loops.ts';
 import { handlerWithLifetime, type Lifetime } from './lifetime.ts';
@@ -59,6 +59,7 @@ export interface MemberProcessOptions {
   readonly loadBalancerAddresses?: LoadBalancerAddresses | undefined;
   readonly gatewayApi?: 'on' | 'off' | undefined;
   readonly store: Partial<MemberOptions>;
+  readonly prepareStore?: MemberSettings['prepareStore'];
 }
 
 const pollMs = 10;
@@ -101,6 +102,7 @@ export async function startMemberProcess(
       id: BigInt(options.position + 1),
       peers: options.peers,
       store: options.store,
+      prepareStore: options.prepareStore,
       serviceCidr,
       access: options.access,
       advertise: { ip: memberIp(options.position), port: memberPort },

@@ -66,7 +66,7 @@ export {
   type WatchFrame,
   type WatchFrameReader,
 } from './protobuf/watch-frame.ts';
-export { apiVersionOf, type ResourceRef } from './resource-ref.ts';
+export { apiVersionOf, isKind, type ResourceRef } from './resource-ref.ts';
 export { builtinResources, type ServedResource, type ServedSubresource } from './served.ts';
 export { shareParts, shareSpec } from './share-parts.ts';
 export type {

@@ -1,3 +1,5 @@
+import type { ApiObject } from './object.ts';
+
 /**
  * Names a served resource. `Object_` is the type of its objects, which clients and controllers infer from the
  * reference. It has no value at run time.
@@ -16,4 +18,8 @@ export interface ResourceRef<Object_ = unknown> {
 /** 'v1' or 'apps/v1'. */
 export function apiVersionOf(ref: Pick<ResourceRef, 'group' | 'version'>): string {
   return ref.group === '' ? ref.version : `${ref.group}/${ref.version}`;
+}
+
+export function isKind<T extends ApiObject>(object: ApiObject, ref: ResourceRef<T>): object is T {
+  return object.kind === ref.kind && object.apiVersion === apiVersionOf(ref);
 }

@@ -27,6 +27,7 @@ import { registerUp } from './up/command.ts';
 import { registerUser } from './user/command.ts';
 import { registerVersion } from './version/command.ts';
 import { registerWatchdog } from './watchdog/command.ts';
+import { registerWhatIf } from './what-if/command.ts';
 import { registerWhy } from './why/command.ts';
 
 /** All subcommands, in the order of the help text. */
@@ -35,6 +36,7 @@ export const commands: readonly ((program: Command) => void)[] = [
   registerDown,
   registerStatus,
   registerWhy,
+  registerWhatIf,
   registerLogs,
   registerCheck,
   registerKubectl,

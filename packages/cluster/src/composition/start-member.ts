@@ -21,7 +21,7 @@ import {
 } from '@trireme/apiserver';
 import type { Metrics } from '@trireme/base/metrics';
 import { type ApiClient, createApiClient } from '@trireme/client';
-import type { CertificateIssuer, ConnectRemoteServer, Logger, Random, Time, VerifySignature } from '@trireme/ports';
+import type { CertificateIssuer, ConnectRemoteServer, Kv, Logger, Random, Time, VerifySignature } from '@trireme/ports';
 import { builtinTypes, type Describe } from '@trireme/schema';
 import { createMember, type Member, type MemberDeps, type MemberOptions, type MemberPeer } from '@trireme/store';
 import { askWhy } from '@trireme/why/host';
@@ -75,6 +75,8 @@ export interface MemberSettings {
   readonly id: bigint;
   readonly peers: readonly MemberPeer[];
   readonly store: Partial<MemberOptions>;
+  /** Runs before the API server reads the store. */
+  readonly prepareStore?: ((kv: Kv) => Promise<void>) | undefined;
   readonly serviceCidr: string;
   /** The versions of the built-in API, as kube-apiserver's `--runtime-config`. Absent: the stable ones. */
   readonly runtimeConfig?: string | undefined;
@@ -106,6 +108,7 @@ export async function startMember(ports: MemberPorts, settings: MemberSettings):
   const { id, peers, serviceCidr, advertise, access = {} } = settings;
   const runtimeConfig = parseRuntimeConfig(settings.runtimeConfig ?? '', builtinKinds);
   const store = await createMember({ ...ports.store, time, random, logger, id, peers, options: settings.store });
+  await settings.prepareStore?.(store.kv);
   const own = createDirectTransport((request, peer) => api.handler(request, peer), peerOf(subjects.apiserver));
   const client = createApiClient(own, { time });
   const api = createApiServer({

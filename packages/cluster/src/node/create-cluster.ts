@@ -5,10 +5,13 @@ import { type Logger, silentLogger } from '@trireme/ports';
 import type { ImageBehaviour, SimulatedDelays, SimulatedRuntime } from '@trireme/simulated-runtime';
 import type { MemberOptions } from '@trireme/store';
 import { createVirtualTime, type PeerNetwork, type VirtualTime } from '@trireme/testkit';
+import type { ClusterSnapshot } from '@trireme/what-if';
 import { createAddressPlan } from '../address-plan.ts';
 import { type Cluster, composeCluster } from '../compose-cluster.ts';
 import type { MemberAccess } from '../composition/start-member.ts';
 import type { NodeCapacity } from '../world.ts';
+import { copyOptions } from './copy/copy-options.ts';
+import { copyWorld } from './copy/copy-world.ts';
 import { createDrive } from './drive.ts';
 import type { HttpsEndpoint } from './https-endpoint.ts';
 import { createRealWorld, createVirtualWorld, type SimulatedWorld } from './worlds.ts';
@@ -16,8 +19,13 @@ import { createRealWorld, createVirtualWorld, type SimulatedWorld } from './worl
 export interface CreateClusterOptions {
   /** Members of the control plane. Default 1. With 3, the cluster survives the loss of one. */
   readonly members?: number;
-  /** Default 1. */
+  /** Default 1. With `from`: nodes beside those of the snapshot, default 0. */
   readonly nodes?: number;
+  /**
+   * Makes a copy of another cluster, with its objects and nodes. Running pods go on, and failing ones keep failing. The copy has
+   * no webhooks and opens no connections. A virtual clock starts at the time of the snapshot.
+   */
+  readonly from?: ClusterSnapshot;
   /** The container runtime. Simulated containers start, log and exit, and a test can make them crash. */
   readonly runtime?: 'simulated';
   /**
@@ -88,7 +96,9 @@ export async function createCluster(options: CreateClusterOptions = {}): Promise
   const { https = false, time = 'real' } = options;
   if (https && time !== 'real')
     throw new CodedError('bad-options', 'create a cluster: sockets need the real clock. Leave out https or time.');
-  return await startCluster(createWorld(options), options);
+  if (!options.from) return await startCluster(createWorld(options), options);
+  const { from, ...defaults } = copyOptions(options.from);
+  return await startCluster(copyWorld(createWorld(options), from), { ...defaults, ...options, from });
 }
 
 /** Starts a cluster in a world of the caller. The world ends with the cluster. */
@@ -106,6 +116,7 @@ export async function startCluster(world: SimulatedWorld, options: CreateCluster
       addresses: createAddressPlan(options),
       rootCa: authority?.certificatePem ?? '# This cluster has no sockets, so there is nothing to verify.\n',
       frontProxy,
+      from: options.from,
       access: options.access,
       cloud: options.cloud,
       loadBalancerAddresses: options.loadBalancerAddresses,
@@ -139,10 +150,11 @@ function createWorld({
   logger = silentLogger,
   images = {},
   delays,
+  from,
 }: CreateClusterOptions): SimulatedWorld {
   const options = { seed, logger, images, delays };
   if (time === 'real') return createRealWorld(options);
-  const clock = time === 'virtual' ? createVirtualTime() : time;
+  const clock = time === 'virtual' ? createVirtualTime(from?.takenAtMs) : time;
   return createVirtualWorld(options, clock, createDrive(clock));
 }
 

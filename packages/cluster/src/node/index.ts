@@ -23,6 +23,8 @@ export type { AuditEvent } from '@trireme/apiserver';
 export type { Cloud, CloudMachine, CloudRoute } from '@trireme/controllers';
 export { execTable, exitAfter, type ImageBehaviour, logLines, type SimulatedRuntime } from '@trireme/simulated-runtime';
 export { createVirtualTime, type PeerNetwork, type VirtualTime } from '@trireme/testkit';
+export { type Change, type ClusterSnapshot, type Difference, differenceOf, type Outcome } from '@trireme/what-if';
+export { takeSnapshot } from '@trireme/what-if/host';
 export { type Explanation, type Finding, firstCauses, formatExplanation } from '@trireme/why';
 export type { ClusterMember } from '../cluster-member.ts';
 export type { ClusterNode } from '../cluster-node.ts';
@@ -30,6 +32,7 @@ export type { FetchHandler, ServedAddress } from '../code-servers.ts';
 export type { Cluster } from '../compose-cluster.ts';
 export type { MemberAccess } from '../composition/start-member.ts';
 export type { Condition, WaitFor, WaitOptions } from '../wait-for.ts';
+export { whatIf } from './copy/what-if.ts';
 export {
   type CreateClusterOptions,
   createCluster,

@@ -18,17 +18,21 @@ export interface NodePorts {
   release(service: Service, writes: GuardedWrites): void;
 }
 
+/** Each port in use has a key here, whose value names its Service. */
+export const nodePortsRef = { group: 'ranges', resource: 'nodeports' };
+export const nodePortRecord = (owner: string): string => JSON.stringify({ owner });
+
 export function createNodePorts(
   { feed, random }: { readonly feed: ObjectFeed; readonly random: Random },
   range: PortRange,
 ): NodePorts {
   const size = range.to - range.from + 1;
   const pool = createNumberPool(feed, random, {
-    ref: { group: 'ranges', resource: 'nodeports' },
+    ref: nodePortsRef,
     size,
     staticBand: Math.min(Math.max(16, Math.floor(size / 32)), 128, size),
     label: (offset) => String(range.from + offset),
-    record: (_, owner) => JSON.stringify({ owner }),
+    record: (_, owner) => nodePortRecord(owner),
   });
   return {
     allocate(service, old, allocation) {
@@ -49,7 +53,7 @@ export function createNodePorts(
 }
 
 /** Every node port of a service, including that of its health check, once each. */
-function nodePortsOf(service: Service | undefined): readonly number[] {
+export function nodePortsOf(service: Service | undefined): readonly number[] {
   const { ports = [], healthCheckNodePort } = service?.spec ?? {};
   const all = [...ports.map(({ nodePort }) => nodePort), healthCheckNodePort];
   return [...new Set(all.flatMap((port) => port || []))];

@@ -1,0 +1,11 @@
+import type { AnyClusterChoice } from '../../kubeconfig/connect-cluster.ts';
+
+export interface WhatIfOptions extends AnyClusterChoice {
+  readonly filename: readonly string[];
+  readonly namespace?: string;
+  readonly nodes?: number;
+  readonly like?: string;
+  readonly kill: readonly string[];
+  readonly save?: string;
+  readonly output: 'text' | 'json';
+}

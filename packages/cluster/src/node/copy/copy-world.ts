@@ -1,0 +1,69 @@
+import type { Imitation } from '@trireme/kubelet/host';
+import { reportedSandbox } from '@trireme/kubelet/testing';
+import { isPodTerminal } from '@trireme/pod';
+import { nodes, pods } from '@trireme/schema/resources';
+import type { ImageBehaviour } from '@trireme/simulated-runtime';
+import {
+  type ClusterSnapshot,
+  type ContainerFailure,
+  type KnownFailures,
+  knownFailures,
+  objectsOf,
+} from '@trireme/what-if';
+import type { SimulatedWorld } from '../worlds.ts';
+
+/** A world whose nodes already have the containers of the snapshot, and which reaches no server outside of this process. */
+export function copyWorld(
+  { connectRemote: _sockets, ...world }: SimulatedWorld,
+  snapshot: ClusterSnapshot,
+): SimulatedWorld {
+  const failures = knownFailures(snapshot);
+  const podsByNode = Map.groupBy(
+    objectsOf(snapshot, pods).filter((pod) => !isPodTerminal(pod)),
+    ({ spec }) => spec.nodeName,
+  );
+  const imagesByNode = new Map(
+    objectsOf(snapshot, nodes).map(({ metadata, status }) => [metadata.name, status?.images]),
+  );
+  return {
+    ...world,
+    encryption: undefined,
+    runtime(place) {
+      const node = world.runtime(place);
+      const sandboxes = (podsByNode.get(place.name) ?? []).flatMap(
+        (pod) => reportedSandbox(pod, place.capacity.memoryBytes) ?? [],
+      );
+      const listed = imagesByNode.get(place.name)?.flatMap(({ names }) => names ?? []) ?? [];
+      const used = sandboxes.flatMap(({ containers }) => containers.map(({ config }) => config.userImage));
+      node.runtime.restore({
+        sandboxes,
+        images: [...listed, ...used].filter((image) => !failures.pullErrors.has(image)),
+        pullErrors: failures.pullErrors,
+        behaviourOf: (pod, { name, userImage }) => behaviourOf(failures.of(pod, { name, image: userImage })),
+      });
+      return { ...node, imitation: imitationOf(failures) };
+    },
+  };
+}
+
+/** It has no metrics, because autoscalers would act on invented numbers. */
+const working: ImageBehaviour = { ignoreCommand: true, unmeasured: true, exec: async () => 0 };
+
+function behaviourOf(failure: ContainerFailure | undefined): ImageBehaviour {
+  if (!failure) return working;
+  if (failure.type === 'unready') return { ...working, program: [] };
+  if (failure.type === 'exit')
+    return { ...working, program: [{ do: 'exit', code: failure.code, reason: failure.reason }] };
+  return { ...working, createError: failure.message };
+}
+
+function imitationOf(failures: KnownFailures): Imitation {
+  return {
+    probe: (pod, container, kind) =>
+      kind === 'readiness' && failures.of(pod.metadata, container)
+        ? { result: 'failure', output: 'the container is not ready in the real cluster' }
+        : { result: 'success', output: '' },
+    mountProblem: ({ metadata }) =>
+      failures.stuck.has(metadata.uid) ? 'the pod waits for its volumes or its network in the real cluster' : undefined,
+  };
+}

@@ -1,0 +1,48 @@
+import { createInformerFactory, type InformerFactoryDeps } from '@trireme/client';
+import { sleep } from '@trireme/ports';
+import { persistentvolumeclaims } from '@trireme/schema/resources';
+import { comparedResources } from '../difference/difference.ts';
+import { motionOf } from '../rest.ts';
+import type { ClusterSnapshot } from '../snapshot.ts';
+
+export interface CopyObserver {
+  /** The objects that an outcome is made of, as they are now. */
+  snapshot(): ClusterSnapshot;
+  /** Waits until nothing moves, and calls `push` every few seconds meanwhile. Resolves to false if it gives up, after an hour. */
+  untilRest(push?: () => Promise<void>): Promise<boolean>;
+  stop(): void;
+}
+
+const stepMs = 2500;
+const limitMs = 3_600_000;
+
+export async function observeCopy(deps: InformerFactoryDeps): Promise<CopyObserver> {
+  const { time } = deps;
+  const informers = createInformerFactory(deps);
+  const followed = [...comparedResources, persistentvolumeclaims].map((ref) => ({
+    ref,
+    informer: informers.informer(ref),
+  }));
+  await Promise.all(followed.map(({ informer }) => informer.whenSynced()));
+  const snapshot = (): ClusterSnapshot => ({
+    takenAtMs: time.now(),
+    resources: followed.map(({ ref, informer }) => ({ ref, objects: [...informer.lister.list()] })),
+    unread: [],
+  });
+  return {
+    snapshot,
+    async untilRest(push) {
+      const startMs = time.monotonic();
+      let last = { sign: motionOf(snapshot()).sign, atMs: startMs };
+      while (time.monotonic() - startMs < limitMs) {
+        await push?.();
+        await sleep(time, stepMs);
+        const { sign, quietMs } = motionOf(snapshot());
+        if (sign !== last.sign) last = { sign, atMs: time.monotonic() };
+        else if (time.monotonic() - last.atMs >= quietMs) return true;
+      }
+      return false;
+    },
+    stop: () => informers.stop(),
+  };
+}
