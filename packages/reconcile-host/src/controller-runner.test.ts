@@ -82,7 +82,7 @@ describe('controller runner', () => {
     expect(runner.metrics().expiredWaits).toBe(0);
   });
 
-  it('ends the wait for its own writes after a limit', async () => {
+  it('reports a long wait for its own writes, and does not repeat them', async () => {
     const { time, runner, client } = await setup(
       (_, view) => ({ actions: view.list(pods).length === 0 ? [pod('p')] : [], requeueAfterMs: 10 }),
       { lagMs: 60_000, maxWaitMs: 100 },
@@ -90,6 +90,7 @@ describe('controller runner', () => {
     await client.create(map('a'));
     await time.advance(200_000);
     expect(runner.metrics().expiredWaits).toBeGreaterThan(0);
+    expect(runner.metrics()).toMatchObject({ writes: 1, failures: 0 });
   });
 
   it('retries a key with backoff after a refusal, and resets the backoff after a success', async () => {

@@ -56,7 +56,7 @@ export interface ControllerRunnerDeps {
 export interface ControllerRunnerOptions {
   /** Keys that are worked on at the same time. */
   readonly concurrency: number;
-  /** How long a key waits until the view shows its own writes. After that it is reconciled all the same. */
+  /** A key that has waited this long for the view to show its own writes is reported, and checked again. */
   readonly maxWaitMs: number;
   readonly backoff?: WorkQueueOptions | undefined;
 }
@@ -94,7 +94,7 @@ export function createControllerRunner(
     void shown.then((inTime) => {
       if (!inTime) {
         series.expiredWaits.add(1);
-        logger.log('warn', 'reconciling although the view does not show the last writes yet', { key });
+        logger.log('warn', 'a watch is behind; the key waits until it shows the last writes', { key });
       }
       parked.delete(key);
       requeue(key);

@@ -16,7 +16,7 @@ export type OwnWrite =
 
 /**
  * Delays a key until the view shows the writes of its last plan. Otherwise a controller that has just created three pods would
- * see none and create three more.
+ * see none and create three more. A watch that hangs is replaced in the end, so the delay needs no limit.
  */
 export interface OwnWrites {
   record(key: string, writes: readonly OwnWrite[]): void;
@@ -52,7 +52,9 @@ export function createOwnWrites(view: InformerView, time: Time, maxWaitMs: numbe
     const informer = view.informerOf(write.ref);
     // The controller does not read this resource, so it need not wait for it.
     if (!informer) return true;
-    if (write.type === 'version') return informer.resourceVersion >= write.resourceVersion;
+    // The versions of an aggregated API server need not be numbers.
+    if (write.type === 'version')
+      return Number.isNaN(write.resourceVersion) || informer.resourceVersion >= write.resourceVersion;
     const object = informer.lister.get(write.name, write.namespace);
     return object?.metadata.uid !== write.uid || object.metadata.deletionTimestamp !== undefined;
   };
@@ -80,10 +82,7 @@ export function createOwnWrites(view: InformerView, time: Time, maxWaitMs: numbe
       }
       const cancelWait = new AbortController();
       const shown = Promise.all(unseen.map(whenOneShown)).then(() => true);
-      const timedOut = sleep(time, maxWaitMs, cancelWait.signal).then(() => {
-        if (!cancelWait.signal.aborted) pending.delete(key);
-        return false;
-      });
+      const timedOut = sleep(time, maxWaitMs, cancelWait.signal).then(() => false);
       return Promise.race([shown, timedOut]).finally(() => cancelWait.abort());
     },
     stop() {
