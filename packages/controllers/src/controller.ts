@@ -126,6 +126,7 @@ export type Action =
       readonly subresource?: string | undefined;
       readonly onlyIfGone?: readonly Gone[];
       readonly onlyIfLive?: Live;
+      readonly onlyWithoutDependents?: Dependents | undefined;
     }
   | {
       readonly type: 'delete';
@@ -206,6 +207,12 @@ export type ApiAnswer =
       /** The server's message. */
       readonly message: string;
     };
+
+/** Objects in the target's namespace. If the server has one that the target owns, the action fails as a conflict. */
+export interface Dependents {
+  readonly ref: ResourceRef<ApiObject>;
+  readonly labelSelector: string;
+}
 
 export interface ActionTarget {
   readonly name: string;

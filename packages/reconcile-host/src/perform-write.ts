@@ -26,6 +26,7 @@ export async function performWrite(
     await Promise.all(action.onlyIfGone.map((gone) => assertGone(client, gone)));
   }
   if (action.type === 'patch' && action.onlyIfLive) await assertLive(client, action.onlyIfLive);
+  if (action.type === 'patch') await assertNoDependents(client, action);
   switch (action.type) {
     case 'create':
       if (action.applyAs) return createByApply(client, action, action.applyAs);
@@ -75,6 +76,16 @@ async function assertLive(client: ApiClient, { ref, name, namespace, uid }: Live
 async function assertNone(client: ApiClient, ref: ResourceRef<ApiObject>, namespace: string): Promise<void> {
   const [found] = (await client.resource(ref).list({ namespace, limit: 1 })).items;
   if (found) throw statusErrors.conflict(ref, found.metadata.name, 'it must be deleted first; reconcile again');
+}
+
+/** Asks the server. Throws a conflict if the target still owns one of the objects. */
+async function assertNoDependents(client: ApiClient, action: Extract<Action, { type: 'patch' }>): Promise<void> {
+  if (!action.onlyWithoutDependents) return;
+  const { ref, labelSelector } = action.onlyWithoutDependents;
+  const { namespace, uid } = action.target;
+  const { items } = await client.resource(ref).listAll({ namespace, labelSelector });
+  const found = items.find(({ metadata }) => metadata.ownerReferences?.some((owner) => owner.uid === uid));
+  if (found) throw statusErrors.conflict(ref, found.metadata.name, 'it still has its owner; reconcile again');
 }
 
 /** Throws an ordinary error and no conflict, so that the namespace's status reports it. */

@@ -41,6 +41,18 @@ function setup() {
 }
 
 describe('plan executor', () => {
+  it('patches an owner only once the server has none of its dependents', async () => {
+    const { perform, stored, client } = setup();
+    const { metadata: target } = await stored('owner');
+    const ownerReferences = [{ apiVersion: 'v1', kind: 'Pod', name: 'owner', uid: target.uid ?? '' }];
+    const { metadata } = await client.create({ ...pod('p'), metadata: { ...pod('p').metadata, ownerReferences } });
+    const onlyWithoutDependents = { ref: pods, labelSelector: '' };
+    const release: Action = { type: 'patch', ref: pods, target, patch: {}, onlyWithoutDependents };
+    expect(await perform(release)).toMatchObject({ conflict: true, performed: 0 });
+    await client.patch(metadata, { type: 'merge', body: { metadata: { ownerReferences: null } } });
+    expect(await perform(release)).toMatchObject({ conflict: false, performed: 1 });
+  });
+
   it('performs actions in order, and returns the writes', async () => {
     const { names, perform, stored } = setup();
     const old = await stored('old');

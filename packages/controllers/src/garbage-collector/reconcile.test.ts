@@ -108,6 +108,16 @@ describe('garbage collector', () => {
     ]);
   });
 
+  it('releases an orphaning workload only if the server confirms that it owns nothing', () => {
+    const owner = {
+      ...set({ ...deleting, finalizers: ['orphan'] }),
+      spec: { selector: { matchLabels: { app: 'a' } } },
+    };
+    expect(judge(setKey, owner).actions).toMatchObject([
+      { onlyWithoutDependents: { ref: pods, labelSelector: 'app=a' } },
+    ]);
+  });
+
   it('deletes dependents in the foreground if they have dependents themselves', () => {
     const deployment = object('Deployment', 'd', { ...deleting, finalizers: ['foregroundDeletion'] });
     const middle = set({ ownerReferences: [own('Deployment', 'd')] });

@@ -14,6 +14,7 @@ import {
   isOrphaning,
   nodeKey,
 } from './graph.ts';
+import { ownDependents } from './own-dependents.ts';
 
 /**
  * Deletes objects whose owners are all gone, and carries out foreground and orphaning deletion.
@@ -74,7 +75,9 @@ function collect(graph: Graph, node: Dependent, view: View): readonly Action[] {
 /** Removes the references to this owner from its dependents, then lets the owner be deleted. */
 function orphanDependents(graph: Graph, { ref, object }: Dependent, view: View): readonly Action[] {
   const dependents = graph.dependentsOf(object.metadata.uid, view);
-  if (dependents.length === 0) return [dropFinalizer(ref, object, 'orphan')];
+  // The view may not show a new dependent yet, which would be collected once its owner is gone.
+  if (dependents.length === 0)
+    return [{ ...dropFinalizer(ref, object, 'orphan'), onlyWithoutDependents: ownDependents(ref, object) }];
   return dependents.map((dependent) => {
     const owners = (dependent.object.metadata.ownerReferences ?? []).filter(({ uid }) => uid !== object.metadata.uid);
     return patchOwners(dependent.ref, dependent.object, owners);
@@ -116,7 +119,7 @@ function policyOf(object: ApiObject): 'Orphan' | 'Foreground' | 'Background' {
   return hasFinalizer(object, 'foregroundDeletion') ? 'Foreground' : 'Background';
 }
 
-function dropFinalizer(ref: ResourceRef<ApiObject>, object: ApiObject, finalizer: string): Action {
+function dropFinalizer(ref: ResourceRef<ApiObject>, object: ApiObject, finalizer: string): Action & { type: 'patch' } {
   const finalizers = withoutFinalizer(object, finalizer).metadata.finalizers ?? null;
   const patch: JsonObject = { metadata: { finalizers } };
   return { type: 'patch', ref, target: unchangedTargetOf(object), patch };
