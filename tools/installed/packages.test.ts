@@ -35,6 +35,7 @@ describe('what is packed for people outside this repository', () => {
     const guide = codeOf(read('docs/guides/cluster-from-code.md')).filter(standsAlone);
     const examples = {
       ...Object.fromEntries(guide.map((code, index) => [`guide-${index}`, code])),
+      'operator-simulation': read('examples/operator-simulation.ts'),
       'cluster-readme': codeOf(installed('cluster/README.md'))[0],
       'store-header': headerOf(installed('store/types/packages/store/src/index.d.ts')),
       'store-readme': codeOf(installed('store/README.md'))[0],
@@ -50,6 +51,7 @@ describe('what is packed for people outside this repository', () => {
   it.each([
     ['guide-0', /^ready after \d+ ms, member-\d leads\nweb runs on node-\d at 10\.128\.\d\.\d\n$/],
     ['guide-1', /pass 1\n.*fail 0\n/s],
+    ['operator-simulation', /violates "one Job for each Backup".*pass 2\n.*fail 0\n/s],
     ['cluster-readme', /^web runs on node-\d\n$/],
     ['store-header', /^$/],
     ['store-readme', /^revision 2: hello\n$/],

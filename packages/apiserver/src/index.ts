@@ -64,4 +64,6 @@ export type { FlowControlOptions } from './flow-control/flow-control.ts';
 export type { Endpoint } from './handlers/endpoint.ts';
 export type { NodeDialer, StartTls } from './node-dialer.ts';
 export { answerCheck, type CheckElsewhere } from './registry/check-object.ts';
+export { parseRequestInfo } from './request/request-info.ts';
+export { registryPrefix } from './store/keys.ts';
 export type { WebhookServer } from './webhook/webhook-client.ts';

@@ -11,6 +11,7 @@
  * const informers = createInformerFactory({ client, time, random, logger: silentLogger });
  * informers.informer(configmaps).subscribe({ added: ({ metadata }) => console.log('saw', metadata.name) });
  */
+export { isStatus } from '@trireme/api-machinery';
 export {
   type ApiClient,
   createApiClient,

@@ -25,4 +25,5 @@ export { type NodeFilesCase, nodeFilesSuite } from './node-files-suite.ts';
 export { createPeerNetwork, type PeerNetwork, type PeerNetworkOptions } from './peer-network.ts';
 export { containerConfig, sandboxConfig } from './runtime-configs.ts';
 export { createSeededRandom, type SeededRandom } from './seeded-random.ts';
+export { createTraceLogger } from './trace-logger.ts';
 export { createVirtualTime, type VirtualTime } from './virtual-time.ts';

@@ -31,6 +31,12 @@ export type { ClusterNode } from '../cluster-node.ts';
 export type { FetchHandler, ServedAddress } from '../code-servers.ts';
 export type { Cluster } from '../compose-cluster.ts';
 export type { MemberAccess } from '../composition/start-member.ts';
+export type { ApiAnswer } from '../simulation/api-links.ts';
+export type { ClusterState, ObjectChange, RunningContainer } from '../simulation/cluster-state.ts';
+export { type FaultName, faultNames } from '../simulation/faults/inflict-faults.ts';
+export { type SimulateOptions, simulate } from '../simulation/simulate.ts';
+export { type SeedOptions, type SeedReport, simulateSeed } from '../simulation/simulate-seed.ts';
+export type { Check, Operator, OperatorPorts, Simulation } from '../simulation/simulation.ts';
 export type { Condition, WaitFor, WaitOptions } from '../wait-for.ts';
 export { whatIf } from './copy/what-if.ts';
 export {

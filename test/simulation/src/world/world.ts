@@ -5,6 +5,7 @@ import {
   createEventLoop,
   createPeerNetwork,
   createSeededRandom,
+  createTraceLogger,
   type Digest,
   type EventLoop,
   type PeerNetwork,
@@ -14,7 +15,6 @@ import { choosePlan, type PlanOptions } from './choose-plan.ts';
 import { createHarms, type Harms } from './harms.ts';
 import { createMachine, type Machine } from './machine.ts';
 import type { NetworkPlan, Plan } from './plan.ts';
-import { createTraceLogger } from './trace-logger.ts';
 
 export interface Violation {
   readonly checker: string;

@@ -1,0 +1,163 @@
+import { messageOf } from '@trireme/base';
+import { createApiClient } from '@trireme/client';
+import { createDigest, createEventLoop } from '@trireme/testkit';
+import { applyManifest } from '../apply-manifest.ts';
+import { type CreateClusterOptions, type SimulatedCluster, startCluster } from '../node/create-cluster.ts';
+import { seededFor } from '../node/worlds.ts';
+import { type ApiLinks, createApiLinks } from './api-links.ts';
+import { checkHotLoops } from './checks/hot-loops.ts';
+import { checkOwners } from './checks/owners.ts';
+import { describeChange } from './describe-change.ts';
+import { type FaultName, faultNames, inflictFaults } from './faults/inflict-faults.ts';
+import { createFaultyWorld, type FaultyWorld } from './faulty-world.ts';
+import { createJournal, type Journal, type Violation } from './journal.ts';
+import { createObserver, type Observer } from './observer.ts';
+import { createOperatorProcess } from './operator-process.ts';
+import { createPatientTransport } from './patient-transport.ts';
+import type { Operator, Simulation } from './simulation.ts';
+
+export interface SeedOptions {
+  /** Runs before the operator and the faults start, for example to apply CustomResourceDefinitions. */
+  readonly setup?: ((simulation: Simulation) => unknown) | undefined;
+  /** Runs while faults happen: what the users do, and what must hold. */
+  readonly scenario?: ((simulation: Simulation) => unknown) | undefined;
+  /** The faults that may happen. Default: all. */
+  readonly faults?: readonly FaultName[] | undefined;
+  /** Faults begin within this time from the start of the scenario. Default 10 000. */
+  readonly faultsMs?: number | undefined;
+  /** The cluster is at rest when no object has changed for this time. Default 3000. */
+  readonly quietMs?: number | undefined;
+  /** After the last fault, the scenario must end and the cluster must come to rest within this time. Default 600 000. */
+  readonly settleMs?: number | undefined;
+  /** As for `createCluster`. Default: two nodes; three members in a quarter of the seeds, otherwise one. */
+  readonly cluster?: Pick<CreateClusterOptions, ClusterOptionName> | undefined;
+  /** Gets a line for each fault, change, request of the operator and log message. */
+  readonly trace?: ((line: string) => void) | undefined;
+}
+
+type ClusterOptionName = 'members' | 'nodes' | 'images' | 'delays' | 'capacity' | 'gatewayApi' | 'store';
+
+export interface SeedReport {
+  readonly seed: number;
+  /** A hash of the times of all events and of all stored objects. Equal for equal runs. */
+  readonly digest: string;
+  readonly events: number;
+  readonly virtualMs: number;
+  /** Between the store's members. */
+  readonly messages: number;
+  /** The number of faults by name, and of requests, changes and container starts. */
+  readonly counts: Readonly<Record<string, number>>;
+  /** The first violation. */
+  readonly violation: Violation | undefined;
+}
+
+interface Run {
+  readonly seed: number;
+  readonly cluster: SimulatedCluster;
+  readonly world: FaultyWorld;
+  readonly links: ApiLinks;
+  readonly observer: Observer;
+  readonly journal: Journal;
+}
+
+/** Heartbeats of the store would otherwise be most of the events. */
+const calmStore = { heartbeatMs: 400, electionTimeoutMs: 2000 };
+const pollMs = 500;
+const defaults = { faultsMs: 10_000, quietMs: 3000, settleMs: 600_000 };
+
+/** Runs one seed to its end, or to the first violation, which it reports and does not throw. */
+export async function simulateSeed(seed: number, options: SeedOptions, operator?: Operator): Promise<SeedReport> {
+  let cluster: SimulatedCluster | undefined;
+  let isOver = false;
+  const digest = createDigest();
+  const loop = createEventLoop({ event: digest.mix, settled: () => observer.followMembers() });
+  const journal = createJournal(loop, options.trace);
+  const observer = createObserver({ clock: loop, journal, digest, cluster: () => cluster });
+  const links = createApiLinks({ time: loop, random: seededFor(seed, 'links'), onAnswer: observer.onAnswer });
+  const { images = {}, delays, store } = options.cluster ?? {};
+  const world = createFaultyWorld(
+    { time: loop, linkToApi: links.link, onContainerStart: observer.onContainerStart },
+    { seed, logger: journal.logger, images, delays },
+  );
+  const live = async (): Promise<void> => {
+    const size = { members: seed % 4 === 0 ? 3 : 1, nodes: 2 };
+    cluster = await startCluster(world, {
+      ...size,
+      ...options.cluster,
+      time: 'virtual',
+      store: { ...calmStore, ...store },
+    });
+    await play({ seed, cluster, world, links, observer, journal }, options, operator);
+    isOver = true;
+  };
+  process.on('unhandledRejection', journal.crash);
+  live().catch(journal.crash);
+  // The cluster has no resource outside of this loop, so it ends with the loop.
+  await loop.run(() => isOver || journal.violation !== undefined, Number.POSITIVE_INFINITY).catch(journal.crash);
+  process.off('unhandledRejection', journal.crash);
+  const { counts, violation } = journal;
+  const messages = world.network.delivered;
+  return { seed, digest: digest.value, events: loop.events, virtualMs: loop.monotonic(), messages, counts, violation };
+}
+
+async function play(run: Run, options: SeedOptions, start: Operator | undefined): Promise<void> {
+  const { seed, cluster, world, links, journal } = run;
+  const { faultsMs = defaults.faultsMs, settleMs = defaults.settleMs, quietMs = defaults.quietMs } = options;
+  const simulation = simulationOf(run);
+  const perform = async (step: 'setup' | 'scenario', calm: Promise<void>): Promise<void> => {
+    const late = calm
+      .then(() => cluster.sleep(settleMs))
+      .then(() => {
+        throw new Error(`it has not ended after ${settleMs / 1000} s without faults`);
+      });
+    try {
+      await Promise.race([options[step]?.(simulation), late]);
+    } catch (error) {
+      journal.fail(step, messageOf(error));
+    }
+    await calm;
+  };
+  checkHotLoops(simulation);
+  await perform('setup', Promise.resolve());
+  // Lets all members serve the definitions of the setup.
+  await cluster.sleep(pollMs);
+  journal.trace('test', () => 'the scenario begins');
+  const operator = start && createOperatorProcess({ cluster, link: links.link, journal }, start);
+  operator?.restart();
+  const targets = { cluster, operator, disks: world.disks, interferences: links.interferences };
+  const random = seededFor(seed, 'faults');
+  await perform('scenario', inflictFaults({ targets, random, journal }, options.faults ?? faultNames, faultsMs));
+  journal.trace('test', () => 'the scenario and all faults have ended');
+  // Last, because the test's own checks say more about a failure.
+  checkOwners(simulation);
+  await comeToRest(run, quietMs, settleMs);
+}
+
+function simulationOf({ seed, cluster, observer }: Run): Simulation {
+  const { time, serve } = cluster;
+  const client = createApiClient(createPatientTransport(cluster), { time, maxRetries: 0 });
+  const apply: Simulation['apply'] = (manifest) => applyManifest(client, manifest);
+  const random = seededFor(seed, 'scenario');
+  return { ...observer.checks, seed, random, time, serve, client, apply, sleep: cluster.sleep };
+}
+
+/** Waits until the control plane works, the checks of `eventually` hold, and no object changes any more. */
+async function comeToRest({ cluster, observer, journal }: Run, quietMs: number, settleMs: number): Promise<void> {
+  const { time, members } = cluster;
+  const startMs = time.monotonic();
+  let workingSinceMs = startMs;
+  const obstacle = (): Violation | undefined => {
+    const isLed = members.some(({ leads }) => leads.controllers) && members.some(({ leads }) => leads.scheduler);
+    if (!isLed || !members.every(({ ready }) => ready)) workingSinceMs = time.monotonic();
+    if (time.monotonic() - workingSinceMs <= quietMs)
+      return { checker: 'recovery', what: 'a member is not ready, or the controllers or the scheduler have no leader' };
+    const last = observer.lastChange();
+    if (!last || time.monotonic() - last.atMs >= quietMs) return observer.unmet();
+    return { checker: 'no-hot-loop', what: `objects still change: ${describeChange(last.change)}` };
+  };
+  for (let found = obstacle(); found; found = obstacle()) {
+    if (time.monotonic() - startMs > settleMs + quietMs)
+      return journal.fail(found.checker, `${settleMs / 1000} s after the last fault: ${found.what}`);
+    await cluster.sleep(pollMs);
+  }
+}
