@@ -3,7 +3,6 @@ import { describe, expect, it } from 'vitest';
 import { createCluster, createVirtualTime } from '../src/node/index.ts';
 import { type Life, liveThrough } from './life-of-a-cluster.ts';
 import { webManifest } from './manifests.ts';
-import { playRandomFaults } from './random-faults.ts';
 import { rolledOut, scale } from './watching.ts';
 
 describe('a cluster on a virtual clock', () => {
@@ -25,11 +24,6 @@ describe('a cluster on a virtual clock', () => {
     expect(again.history.lines).toEqual(one.history.lines);
     expect(again.hash).toBe(one.hash);
     expect(other.hash).not.toBe(one.hash);
-  });
-
-  // More seeds: SEEDS=1-200 npx vitest run ...
-  it.each(seeds(process.env.SEEDS ?? '1-2'))('recovers from random faults (seed %i)', async (seed) => {
-    expect(await playRandomFaults(seed)).toHaveLength(64);
   });
 
   it('is ready and rolls out a Deployment within seconds', async () => {
@@ -96,9 +90,3 @@ describe('a cluster on a virtual clock', () => {
     );
   });
 });
-
-/** '5' or '1-200'. */
-function seeds(range: string): readonly number[] {
-  const [first = 1, last = first] = range.split('-').map(Number);
-  return Array.from({ length: last - first + 1 }, (_, i) => first + i);
-}

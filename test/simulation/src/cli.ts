@@ -1,19 +1,28 @@
-import { writeFile } from 'node:fs/promises';
+import { readFile, writeFile } from 'node:fs/promises';
 import { constants } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
+import { calibrateControlPlane } from './control-plane/calibrate.ts';
+import { controlPlaneBugs } from './control-plane/planted-bugs.ts';
 import { plantedBugs } from './planted/index.ts';
-import { calibrate, describeCalibration } from './run/calibrate.ts';
+import { calibrate, describeCalibration, type Found } from './run/calibrate.ts';
 import { runSeeds } from './run/run-seeds.ts';
+import { loadSubject, type SubjectName } from './run/subjects.ts';
 import { describeSummary, summarize, type Tally } from './run/summary.ts';
-import { simulate } from './simulate.ts';
 
 const root = join(import.meta.dirname, '../../..');
+const calibrationPages = {
+  store: 'docs/simulation-calibration.md',
+  'control-plane': 'docs/simulation-control-plane.md',
+};
 const help = `Runs simulated clusters under faults, one for each seed, and checks their guarantees.
 
-Usage: npm run simulate -- [options]
+Usage: npm run simulate -- [store | control-plane] [options]
 
-  --seeds N      the number of seeds (2000)
+  store          the store alone (the default)
+  control-plane  store, API servers, controllers, scheduler and kubelets
+
+  --seeds N      the number of seeds (2000; with --minutes, no limit)
   --from S       the first seed (1)
   --seed S       only this seed; it runs the same each time, event by event
   --trace        print the events (with --seed)
@@ -21,15 +30,19 @@ Usage: npm run simulate -- [options]
   --minutes M    start no seed after this time
   --workers N    processes (one per core)
   --calibrate    plant every known bug, one after another, run up to --seeds (2000) seeds
-                 until it is found, and write docs/simulation-calibration.md
+                 until it is found, and write the table in docs/
   --bug NAME     with --calibrate: only this bug; writes no file
+  --aimed        with control-plane --calibrate: one bug for each checker, with only the
+                 workload and the faults that it needs; writes no file
   -o json        print the summary as JSON
 
 Examples:
   npm run simulate -- --seeds 2000
-  npm run simulate -- --seed 1234 --trace`;
+  npm run simulate -- --seed 1234 --trace
+  npm run simulate -- control-plane --minutes 240`;
 
-const { values } = parseArgs({
+const { values, positionals } = parseArgs({
+  allowPositionals: true,
   options: {
     seeds: { type: 'string' },
     from: { type: 'string', default: '1' },
@@ -38,6 +51,7 @@ const { values } = parseArgs({
     members: { type: 'string' },
     minutes: { type: 'string' },
     calibrate: { type: 'boolean', default: false },
+    aimed: { type: 'boolean', default: false },
     bug: { type: 'string' },
     workers: { type: 'string' },
     output: { type: 'string', short: 'o', default: 'text' },
@@ -54,6 +68,13 @@ function readNumber(name: 'seeds' | 'from' | 'seed' | 'members' | 'minutes' | 'w
   process.exit(2);
 }
 
+function readSubject(): SubjectName {
+  const name = positionals.join(' ') || 'store';
+  if (name === 'store' || name === 'control-plane') return name;
+  console.error(`there is no simulation '${name}'. Choose store or control-plane.`);
+  process.exit(2);
+}
+
 /** A signal also ends the processes that this one has started. */
 const stopping = new AbortController();
 const { signal } = stopping;
@@ -63,11 +84,13 @@ for (const name of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const)
     process.exit(128 + constants.signals[name]);
   });
 
+const subject = readSubject();
 const members = readNumber('members');
 const again = (seed: number): string =>
-  `npm run simulate -- --seed ${seed}${members === undefined ? '' : ` --members ${members}`} --trace`;
+  `npm run simulate -- ${subject} --seed ${seed}${members === undefined ? '' : ` --members ${members}`} --trace`;
 
 async function runOne(seed: number): Promise<boolean> {
+  const { simulate } = await loadSubject(subject);
   const report = await simulate(seed, { members, trace: values.trace ? (line) => console.log(line) : undefined });
   const { violation } = report;
   if (values.output === 'json') console.log(JSON.stringify(report));
@@ -83,19 +106,20 @@ async function runOne(seed: number): Promise<boolean> {
 async function runMany(): Promise<boolean> {
   const startedMs = performance.now();
   const seconds = (): number => (performance.now() - startedMs) / 1000;
-  const seeds = readNumber('seeds') ?? 2000;
+  const seeds = readNumber('seeds') ?? (values.minutes ? Number.POSITIVE_INFINITY : 2000);
   let told = 0;
   const progress = ({ seeds: done, events, virtualMs, failures }: Tally): void => {
     if (values.output === 'json') return;
     // Print failures at once, so that they can be examined while a long run continues.
     for (const { seed } of failures.slice(told)) console.error(`seed ${seed} failed; again: ${again(seed)}`);
     told = failures.length;
-    const line = `${done}/${seeds} seeds, ${events} events, ${(virtualMs / 3_600_000).toFixed(2)} virtual hours, ${failures.length} failed`;
+    const line = `${done}${Number.isFinite(seeds) ? `/${seeds}` : ''} seeds, ${events} events, ${(virtualMs / 3_600_000).toFixed(2)} virtual hours, ${failures.length} failed`;
     if (process.stderr.isTTY) process.stderr.write(`\r${line}`);
     else if (done % 500 < 25) console.error(line);
   };
   const from = readNumber('from') ?? 1;
   const options = {
+    subject,
     from,
     seeds,
     minutes: readNumber('minutes'),
@@ -103,7 +127,7 @@ async function runMany(): Promise<boolean> {
     plan: { members },
     signal,
   };
-  const summary = summarize(await runSeeds({ ...options, progress }));
+  const summary = summarize(await runSeeds({ ...options, progress }), (await loadSubject(subject)).faultNames);
   if (process.stderr.isTTY) process.stderr.write('\n');
   if (values.output === 'json') console.log(JSON.stringify({ ...summary, seconds: seconds() }));
   else console.log(describeSummary(summary, seconds(), again));
@@ -113,18 +137,26 @@ async function runMany(): Promise<boolean> {
 async function runCalibration(): Promise<boolean> {
   const seeds = readNumber('seeds') ?? 2000;
   const { bug } = values;
-  const bugs = bug === undefined ? plantedBugs : plantedBugs.filter(({ name }) => name === bug);
-  const found = await calibrate({
-    seeds,
-    bugs,
-    signal,
-    progress: ({ bug: { name }, seeds: needed, checker, what }) => {
-      console.log(`${name}: ${needed === undefined ? `NOT FOUND in ${seeds} seeds` : `${needed} seeds, ${checker}`}`);
-      if (bug !== undefined) console.log(what);
-    },
-  });
-  if (bug === undefined)
-    await writeFile(join(root, 'docs/simulation-calibration.md'), describeCalibration(found, seeds));
+  const isChosen = ({ name }: Found['bug']): boolean => bug === undefined || name === bug;
+  const progress = ({ bug: { name }, seeds: needed, checker, what }: Found): void => {
+    console.log(`${name}: ${needed === undefined ? `NOT FOUND in ${seeds} seeds` : `${needed} seeds, ${checker}`}`);
+    if (bug !== undefined) console.log(what);
+  };
+  const found =
+    subject === 'store'
+      ? await calibrate({ seeds, bugs: plantedBugs.filter(isChosen), signal, progress })
+      : await calibrateControlPlane({
+          seeds,
+          bugs: controlPlaneBugs.filter(isChosen),
+          isAimed: values.aimed,
+          progress,
+        });
+  const page = calibrationPages[subject];
+  if (found.length === 0) console.error(`there is no planted bug '${bug}'. ${page} lists them.`);
+  if (bug === undefined && !values.aimed) {
+    const [head] = (await readFile(join(root, page), 'utf8')).split(/^\d+ of \d+ bugs were found/m);
+    await writeFile(join(root, page), head + describeCalibration(found, seeds));
+  }
   return found.length > 0 && found.every((one) => one.seeds !== undefined);
 }
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { runSeeds } from './run/run-seeds.ts';
 import { describeSummary, summarize } from './run/summary.ts';
-import { simulate } from './simulate.ts';
+import { faultNames, simulate } from './simulate.ts';
 
 /** These find 67 of the 70 planted bugs. `npm run simulate` runs more. */
 const seeds = Number(process.env.TRIREME_SEEDS ?? 240);
@@ -14,7 +14,7 @@ describe('a simulated cluster under faults', () => {
       const startedMs = performance.now();
       const tally = await runSeeds({ from: 1, seeds, signal });
       const again = (seed: number): string => `npm run simulate -- --seed ${seed} --trace`;
-      const text = describeSummary(summarize(tally), (performance.now() - startedMs) / 1000, again);
+      const text = describeSummary(summarize(tally, faultNames), (performance.now() - startedMs) / 1000, again);
       console.log(text);
       expect(
         tally.failures.map(({ seed }) => seed),

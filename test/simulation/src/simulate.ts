@@ -7,6 +7,7 @@ import { runAdministrator } from './clients/administrator.ts';
 import { runClient } from './clients/client.ts';
 import { runOperator } from './clients/operator.ts';
 import { runWatcher } from './clients/watcher.ts';
+import { diverge, faultKinds, rot } from './faults/index.ts';
 import { inflictFaults } from './faults/inflict.ts';
 import type { PlanOptions } from './world/choose-plan.ts';
 import { createWorld, type Violation, type World } from './world/world.ts';
@@ -23,10 +24,12 @@ export interface SimulationReport {
   readonly virtualMs: number;
   readonly messages: number;
   /** The first violation. */
-  readonly violation: Violation | undefined;
+  readonly violation: Pick<Violation, 'checker' | 'what'> | undefined;
   /** The number of faults, operations and errors by kind. */
   readonly counts: Readonly<Record<string, number>>;
 }
+
+export const faultNames: readonly string[] = [...faultKinds, diverge, rot].map(({ name }) => name);
 
 /** Clients end when their last calls have timed out, even if their members were suspended. */
 const clientsEndWithinMs = 15_000;

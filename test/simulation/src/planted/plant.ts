@@ -1,21 +1,28 @@
 import { registerHooks } from 'node:module';
 
 /**
- * A bug that is planted by changing a source file of the store as it is loaded. Production code has no switch for it.
+ * A bug that is planted by changing a source file as it is loaded. Production code has no switch for it.
  */
 export interface PlantedBug {
   readonly name: string;
   /** Its effect in a few words. */
   readonly breaks: string;
+  /** The folder of its files. Default: the sources of the store. */
+  readonly folder?: string;
   readonly edits: readonly Edit[];
 }
 
 export interface Edit {
-  /** Relative to packages/store/src. */
+  /** Relative to the folder of the bug. */
   readonly file: string;
   /** Must occur exactly once. */
   readonly find: string;
   readonly replace: string;
+}
+
+/** Relative to the workspace. */
+export function pathOf({ folder = 'packages/store/src' }: PlantedBug, file: string): string {
+  return `${folder}/${file}`;
 }
 
 /**
@@ -34,13 +41,13 @@ export function applyEdits(bug: PlantedBug, file: string, source: string): strin
   return text;
 }
 
-/** Plants the bug into all modules of the store that are loaded from now on. */
+/** Plants the bug into all modules that are loaded from now on. */
 export function plant(bug: PlantedBug): { requireLoaded(): void } {
   const loadedFiles = new Set<string>();
   registerHooks({
     load(url, context, nextLoad) {
       const loaded = nextLoad(url, context);
-      const edit = bug.edits.find(({ file }) => url.endsWith(`/packages/store/src/${file}`));
+      const edit = bug.edits.find(({ file }) => url.endsWith(`/${pathOf(bug, file)}`));
       if (!edit || loaded.source === undefined || loaded.source === null) return loaded;
       const source = typeof loaded.source === 'string' ? loaded.source : new TextDecoder().decode(loaded.source);
       loadedFiles.add(edit.file);

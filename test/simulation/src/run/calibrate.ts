@@ -2,12 +2,12 @@ import { readFile } from 'node:fs/promises';
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { plantedBugs } from '../planted/index.ts';
-import { applyEdits, type PlantedBug } from '../planted/plant.ts';
+import { applyEdits, type PlantedBug, pathOf } from '../planted/plant.ts';
 import { runSeeds } from './run-seeds.ts';
 
 /** The result for a planted bug. */
 export interface Found {
-  readonly bug: PlantedBug;
+  readonly bug: Pick<PlantedBug, 'name' | 'breaks'>;
   /** The number of seeds until one failed; undefined if none did. */
   readonly seeds: number | undefined;
   readonly checker: string;
@@ -22,7 +22,7 @@ export interface CalibrateOptions {
   readonly signal?: AbortSignal | undefined;
 }
 
-const storeSource = join(import.meta.dirname, '../../../../packages/store/src');
+const root = join(import.meta.dirname, '../../../..');
 
 /** Runs seeds with each bug until one fails. Each bug has its own process, and several run at once. */
 export async function calibrate(options: CalibrateOptions): Promise<readonly Found[]> {
@@ -70,23 +70,17 @@ function passesWithout(seed: number, signal: AbortSignal | undefined): Promise<b
 /** Throws if a bug's edits do not match the present source. */
 export async function checkApplies(bug: PlantedBug): Promise<void> {
   for (const file of new Set(bug.edits.map((edit) => edit.file)))
-    applyEdits(bug, file, await readFile(join(storeSource, file), 'utf8'));
+    applyEdits(bug, file, await readFile(join(root, pathOf(bug, file)), 'utf8'));
 }
 
-/** The text of docs/simulation-calibration.md. */
+/** The results as the end of a page in docs/. */
 export function describeCalibration(found: readonly Found[], seeds: number): string {
   const missed = found.filter((one) => one.seeds === undefined);
   const rows = found.map(
     ({ bug, seeds: needed, checker }) =>
       `| \`${bug.name}\` | ${bug.breaks} | ${needed ?? `not within ${seeds}`} | ${checker && `\`${checker}\``} |`,
   );
-  return `# Calibration of the simulation
-
-Calibration shows which bugs the simulation finds. Each bug below is planted into the store by changing its source as it is loaded (\`test/simulation/src/planted\`;
-production code has no switch for it). The simulation then runs from seed 1 until a [checker](simulation.md#what-is-checked) reports a violation.
-\`npm run simulate -- --calibrate\` writes this page.
-
-${found.length - missed.length} of ${found.length} bugs were found within ${seeds} seeds each.
+  return `${found.length - missed.length} of ${found.length} bugs were found within ${seeds} seeds each.
 
 | planted bug | effect | seeds until found | found by |
 |---|---|---|---|

@@ -2,10 +2,13 @@ import { fork } from 'node:child_process';
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import type { PlanOptions } from '../world/choose-plan.ts';
+import type { SubjectName } from './subjects.ts';
 import { addTally, createTally, type Tally } from './summary.ts';
 import type { Chunk } from './worker.ts';
 
 export interface RunOptions {
+  /** Default 'store'. */
+  readonly subject?: SubjectName;
   readonly from: number;
   readonly seeds: number;
   /** No seed starts after this many minutes. */
@@ -23,14 +26,20 @@ export interface RunOptions {
 const seedsPerChunk = 25;
 /**
  * Each seed limits its own virtual time. These limits catch a seed that blocks or uses too much memory, and count as
- * its failure. A seed takes about a quarter of a second of CPU.
+ * its failure. A seed takes less than a second of CPU.
  */
 const seedLimitMs = 600_000;
 const memoryMb = 1_024;
 
+/** Options of Node. Most objects of a control plane live as long as their seed, so a large young generation saves copying. */
+export const simulationFlags: Readonly<Record<SubjectName, readonly string[]>> = {
+  store: [],
+  'control-plane': ['--single-threaded-gc', '--min-semi-space-size=64', '--max-semi-space-size=64'],
+};
+
 /** Runs seeds in one process per core. */
 export async function runSeeds(options: RunOptions): Promise<Tally> {
-  const { bug, signal } = options;
+  const { subject = 'store', bug, signal } = options;
   const workers = Math.min(options.workers ?? availableParallelism(), Math.ceil(options.seeds / seedsPerChunk));
   const deadlineMs = performance.now() + (options.minutes ?? Number.POSITIVE_INFINITY) * 60_000;
   const tally = createTally();
@@ -51,9 +60,9 @@ export async function runSeeds(options: RunOptions): Promise<Tally> {
   const work = async (): Promise<void> => {
     for (let chunk = takeChunk(); chunk; chunk = takeChunk()) {
       // If a process dies, another one runs the rest of its chunk.
-      const rest = await runWorker({ bug, signal, takeChunk, done }, chunk);
+      const rest = await runWorker({ subject, bug, signal, takeChunk, done }, chunk);
       if (rest && !(options.untilFailure && tally.failures.length > 0))
-        await runWorker({ bug, signal, takeChunk: () => undefined, done }, rest);
+        await runWorker({ subject, bug, signal, takeChunk: () => undefined, done }, rest);
     }
   };
   await Promise.all(Array.from({ length: workers }, work));
@@ -61,6 +70,7 @@ export async function runSeeds(options: RunOptions): Promise<Tally> {
 }
 
 interface WorkerJob {
+  readonly subject: SubjectName;
   readonly bug: string | undefined;
   readonly signal: AbortSignal | undefined;
   readonly takeChunk: () => Chunk | undefined;
@@ -68,11 +78,12 @@ interface WorkerJob {
 }
 
 /** Runs chunks until there are none. If the process dies, resolves with the rest of its chunk. */
-async function runWorker({ bug, signal, takeChunk, done }: WorkerJob, first: Chunk): Promise<Chunk | undefined> {
+async function runWorker(job: WorkerJob, first: Chunk): Promise<Chunk | undefined> {
+  const { subject, bug, signal, takeChunk, done } = job;
   signal?.throwIfAborted();
-  const child = fork(join(import.meta.dirname, 'worker.ts'), bug === undefined ? [] : [bug], {
+  const child = fork(join(import.meta.dirname, 'worker.ts'), bug === undefined ? [subject] : [subject, bug], {
     stdio: ['ignore', 'inherit', 'inherit', 'ipc'],
-    execArgv: [`--max-old-space-size=${memoryMb}`],
+    execArgv: [`--max-old-space-size=${memoryMb}`, ...simulationFlags[subject]],
   });
   const stop = (): void => void child.kill('SIGKILL');
   signal?.addEventListener('abort', stop);

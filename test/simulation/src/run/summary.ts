@@ -1,4 +1,3 @@
-import { diverge, faultKinds, rot } from '../faults/index.ts';
 import type { SimulationReport } from '../simulate.ts';
 
 /** The combined results of many seeds. */
@@ -57,8 +56,8 @@ function addCounts(to: Record<string, number>, from: Readonly<Record<string, num
   for (const [name, count] of Object.entries(from)) to[name] = (to[name] ?? 0) + count;
 }
 
-export function summarize(tally: Tally): Summary {
-  const names = new Set([...faultKinds, diverge, rot].map(({ name }) => name));
+export function summarize(tally: Tally, faultNames: readonly string[]): Summary {
+  const names = new Set(faultNames);
   const entries = Object.entries(tally.counts).sort(([a], [b]) => (a < b ? -1 : 1));
   return {
     seeds: tally.seeds,

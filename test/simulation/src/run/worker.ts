@@ -2,7 +2,8 @@ import { Worker } from 'node:worker_threads';
 import { plantedBugs } from '../planted/index.ts';
 import { type PlantedBug, plant } from '../planted/plant.ts';
 import type { PlanOptions } from '../world/choose-plan.ts';
-import type { Tally } from './summary.ts';
+import { loadSubject, type SubjectName } from './subjects.ts';
+import { addReport, createTally, type Tally } from './summary.ts';
 
 /** The next work for a worker. */
 export interface Chunk {
@@ -14,13 +15,12 @@ export interface Chunk {
 }
 
 /** The planted bug that this process runs with. It comes from the command line, because modules are loaded once. */
-const name = process.argv[2];
+const name = process.argv[3];
 const bug: PlantedBug | undefined = plantedBugs.find((planted) => planted.name === name);
 if (name && !bug) throw new Error(`there is no planted bug '${name}'`);
 const planting = bug && plant(bug);
-// Load the store only now, so that it contains the bug.
-const { simulate } = await import('../simulate.ts');
-const { addReport, createTally } = await import('./summary.ts');
+// Load the subject only now, so that it contains the bug.
+const { simulate } = await loadSubject(process.argv[2] as SubjectName);
 planting?.requireLoaded();
 
 async function runChunk({ from, count, options, untilFailure }: Chunk): Promise<Tally> {

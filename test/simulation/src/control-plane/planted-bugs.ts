@@ -1,0 +1,159 @@
+import type { Edit, PlantedBug } from '../planted/plant.ts';
+import type { Aim } from './simulate.ts';
+
+export interface ControlPlaneBug extends Pick<PlantedBug, 'name' | 'breaks'> {
+  /** The checker that must find it. */
+  readonly checker: string;
+  /** Replaces a whole expression in a file below packages/. */
+  readonly edit: Edit;
+  /** Finds it within few seeds. Absent: it needs too many for the tests. */
+  readonly aim?: Aim;
+}
+
+export const controlPlaneBugs: readonly ControlPlaneBug[] = [
+  {
+    name: 'binding-overwrites',
+    breaks: 'the API server binds a pod that has a node',
+    checker: 'bound-once',
+    edit: { file: 'apiserver/src/handlers/subresources/pod-binding.ts', find: '(pod.spec.nodeName)', replace: 'false' },
+    aim: { workload: 'bindings', faults: [] },
+  },
+  {
+    name: 'eviction-by-force',
+    breaks: 'pods of an unreachable node are deleted without waiting for its kubelet',
+    checker: 'one-per-ordinal',
+    edit: {
+      file: 'controllers/src/taint-eviction/reconcile.ts',
+      find: "{ type: 'delete', ref: pods, target: targetOf(pod) }",
+      replace: "{ type: 'delete', ref: pods, target: targetOf(pod), gracePeriodSeconds: 0 }",
+    },
+  },
+  {
+    name: 'failover-too-early',
+    breaks: 'a pod fails over when the lease of its node expires, before the watchdog has killed it',
+    checker: 'one-per-ordinal',
+    edit: {
+      file: 'controllers/src/failover/reconcile.ts',
+      find: 'silenceMs(key, lease, monotonicMs)',
+      replace: 'silenceMs(key, lease, monotonicMs) + 15_000',
+    },
+    aim: { workload: 'failover', faults: ['kubelet-crash'] },
+  },
+  {
+    name: 'revocation-ignored',
+    breaks: 'a node that returns starts a pod again that has failed over',
+    checker: 'one-per-ordinal',
+    edit: { file: 'kubelet/src/node/fence.ts', find: 'stored.revoked.map(({ uid }) => uid)', replace: '[]' },
+  },
+  {
+    name: 'surge-without-new-set',
+    breaks: 'a rollout does not count the pods of its new ReplicaSet',
+    checker: 'within-surge',
+    edit: {
+      file: 'controllers/src/deployment/rollout.ts',
+      find: 'totalReplicas([...oldSets, newSet])',
+      replace: 'totalReplicas(oldSets)',
+    },
+    aim: { workload: 'rollout', faults: [] },
+  },
+  {
+    name: 'own-writes-forgotten',
+    breaks: 'controllers decide again before their caches show their last writes',
+    checker: 'within-surge',
+    edit: { file: 'reconcile-host/src/controller-runner.ts', find: 'ownWrites.whenShown(key)', replace: 'undefined' },
+  },
+  {
+    name: 'success-listed-again',
+    breaks: 'a Job lists a finished pod again after a failed write',
+    checker: 'counted-once',
+    edit: {
+      file: 'controllers/src/job/job-status.ts',
+      find: 'new Set([...succeeded, ...counted.filter(isSucceeded).map(uidOf)])',
+      replace: '[...succeeded, ...counted.filter(isSucceeded).map(uidOf)]',
+    },
+    aim: { workload: 'job', faults: ['conflicts', 'lost-answers'] },
+  },
+  {
+    name: 'disruption-not-spent',
+    breaks: 'an eviction leaves the count of its budget to the controller',
+    checker: 'budgets-kept',
+    edit: {
+      file: 'apiserver/src/handlers/subresources/disruption-budgets.ts',
+      find: 'disruptionsAllowed - 1',
+      replace: 'disruptionsAllowed',
+    },
+    aim: { workload: 'evictions', faults: [] },
+  },
+  {
+    name: 'dependents-not-queued',
+    breaks: 'the garbage collector overlooks the dependents of a deleted owner',
+    checker: 'gone-with-owner',
+    edit: { file: 'controllers/src/garbage-collector/reconcile.ts', find: 'gone || special', replace: 'special' },
+    aim: { workload: 'deletion', faults: [] },
+  },
+  {
+    name: 'wrong-finalizer-removed',
+    breaks: 'an owner that was deleted in the foreground keeps its finalizer',
+    checker: 'deletions-end',
+    edit: {
+      file: 'controllers/src/garbage-collector/reconcile.ts',
+      find: 'withoutFinalizer(object, finalizer)',
+      replace: "withoutFinalizer(object, 'orphan')",
+    },
+    aim: { workload: 'deletion', faults: [] },
+  },
+  {
+    name: 'orphans-not-released',
+    breaks: 'the policy Orphan lets the owner go at once',
+    checker: 'orphans-kept',
+    edit: {
+      file: 'controllers/src/garbage-collector/reconcile.ts',
+      find: 'orphanDependents(graph, node, view)',
+      replace: "[dropFinalizer(node.ref, node.object, 'orphan')]",
+    },
+    aim: { workload: 'deletion', faults: [] },
+  },
+  {
+    name: 'retry-without-backoff',
+    breaks: 'controllers repeat a failed plan at once',
+    checker: 'no-hot-loop',
+    edit: {
+      file: 'reconcile-host/src/controller-runner.ts',
+      find: 'queue.addRateLimited(key, nowMs)',
+      replace: 'queue.add(key)',
+    },
+  },
+  {
+    name: 'lease-always-news',
+    breaks: 'a kubelet compares two lists by identity, and so renews its lease without pause',
+    checker: 'no-hot-loop',
+    edit: {
+      file: 'kubelet/src/host/node/pod-fencing.ts',
+      find: '!equalJson(wanted, written?.pods)',
+      replace: 'wanted !== written?.pods',
+    },
+    aim: { workload: 'failover', faults: [] },
+  },
+  {
+    name: 'failure-not-retried',
+    breaks: 'controllers do not repeat a plan whose request was lost',
+    checker: 'converges',
+    edit: {
+      file: 'reconcile-host/src/controller-runner.ts',
+      find: 'conflict || failures.length > 0',
+      replace: 'conflict',
+    },
+    aim: { workload: 'rollout', faults: ['lost-requests'] },
+  },
+  {
+    name: 'lease-never-expires',
+    breaks: 'no process takes over the lease of a dead leader',
+    checker: 'recovery',
+    edit: {
+      file: 'client/src/leader-election.ts',
+      find: 'time.monotonic() - observedAtMs < durationMs',
+      replace: 'true',
+    },
+    aim: { workload: 'bindings', faults: ['member-crash'] },
+  },
+];
