@@ -1,4 +1,4 @@
-import { type Bytes, createAsyncQueue, createDeferred } from '@trireme/base';
+import { type Bytes, createAsyncQueue, createDeferred, raceWith } from '@trireme/base';
 import type { ByteStream, HttpHandler, HttpTransport, Peer } from '@trireme/ports';
 
 /** Connects a client to a handler in the same process. The handler sees `peer` as its client. */
@@ -30,6 +30,7 @@ function untilCancelled(body: AsyncIterable<Bytes>, gone: AbortController): Asyn
     [Symbol.asyncIterator]: () => {
       const source = body[Symbol.asyncIterator]();
       const aborted = createDeferred<IteratorResult<Bytes>>();
+      const untilAborted = raceWith(aborted.promise);
       const stop = (): void => {
         aborted.resolve({ done: true, value: undefined });
         void source.return?.().catch(() => undefined);
@@ -37,7 +38,7 @@ function untilCancelled(body: AsyncIterable<Bytes>, gone: AbortController): Asyn
       if (gone.signal.aborted) stop();
       gone.signal.addEventListener('abort', stop);
       return {
-        next: () => Promise.race([source.next(), aborted.promise]),
+        next: () => untilAborted(source.next()),
         async return() {
           gone.abort();
           return { done: true, value: undefined };

@@ -1,4 +1,4 @@
-import { type Bytes, createDeferred } from '@trireme/base';
+import { type Bytes, createDeferred, raceWith } from '@trireme/base';
 import type { ByteStream } from '@trireme/ports';
 import { createByteInbox } from '../byte-inbox.ts';
 import type { FrameWriter } from './frame-writer.ts';
@@ -21,7 +21,7 @@ export interface SpdyStream extends ByteStream {
 export interface InnerStream {
   readonly stream: SpdyStream;
   receive(data: Bytes): void;
-  /** Resolves when the unread data is below the limit. */
+  /** Resolves when the unread data is below the limit, or the stream is closed. */
   room(): Promise<void>;
   readonly window: SendWindow;
   /** The peer has ended its side. */
@@ -51,6 +51,7 @@ export function createSpdyStream(parts: SpdyStreamParts): InnerStream {
   const { id, writer, window } = parts;
   const inbox = createByteInbox(parts.unreadLimitBytes, parts.onTaken);
   const closed = createDeferred<void>();
+  const untilClosed = raceWith(closed.promise);
   let localEnd: 'open' | 'ending' | 'ended' = 'open';
   let remoteOpen = true;
   let gone = false;
@@ -109,7 +110,7 @@ export function createSpdyStream(parts: SpdyStreamParts): InnerStream {
   return {
     stream,
     window,
-    room: inbox.room,
+    room: () => untilClosed(inbox.room()),
     receive(data) {
       parts.onReceived(data.length);
       // The copy releases the buffer of the connection, which can be much larger than the data.

@@ -1,4 +1,4 @@
-import { type Bytes, createDeferred } from '@trireme/base';
+import { type Bytes, createDeferred, raceWith } from '@trireme/base';
 import type { FrameWriter } from './frame-writer.ts';
 import type { SpdyHeaders } from './header-block.ts';
 import { createReceiveGrant } from './receive-grant.ts';
@@ -35,6 +35,7 @@ export function createStreamTable(writer: FrameWriter, options: StreamTableOptio
   const budget = createUnreadBudget(4 * options.unreadLimitBytes);
   const window = createSendWindow(initialWindowBytes);
   const over = createDeferred<void>();
+  const untilOver = raceWith(over.promise);
   const grantTo = options.grantsWindows ? grantOver(writer) : grantNothing;
   const grantConnection = grantTo(wholeConnection);
   const reserve = options.peerCountsWindows ? reserveFrom(window) : sendFreely;
@@ -76,8 +77,8 @@ export function createStreamTable(writer: FrameWriter, options: StreamTableOptio
       inner.receive(data);
       if (fin) inner.remoteEnded();
       // A closed stream or connection reads no more data, so waiting for room would never end.
-      await Promise.race([inner.room(), inner.stream.closed, over.promise]);
-      await Promise.race([budget.room(), over.promise]);
+      await untilOver(inner.room());
+      await untilOver(budget.room());
     },
     grow(id, deltaBytes) {
       const target = id === wholeConnection ? window : streams.get(id)?.window;
