@@ -1,6 +1,7 @@
 import { getCondition, hasFinalizer, isConditionTrue, parseTime, protectionFinalizer } from '@trireme/api-machinery';
 import { isPodTerminal } from '@trireme/pod';
 import type { ApiObject, ResourceRef } from '@trireme/schema';
+import { isKind } from '@trireme/schema';
 import {
   apiservices,
   jobs,
@@ -14,7 +15,6 @@ import type { Namespace, PersistentVolumeClaim, Pod } from '@trireme/schema/type
 import { lastWarning } from './events.ts';
 import { type Finding, failing, waiting } from './finding.ts';
 import { followGroups, type Inquiry } from './inquiry.ts';
-import { isKind } from './is-kind.ts';
 import { usersOf } from './kinds/claim.ts';
 import { lostNodeOf } from './kinds/node.ts';
 import { collect, list, type Reading, servedResources } from './reads.ts';

@@ -1,4 +1,5 @@
 import type { ApiObject, ResourceRef } from '@trireme/schema';
+import { isKind } from '@trireme/schema';
 import {
   cronjobs,
   daemonsets,
@@ -15,7 +16,6 @@ import {
 } from '@trireme/schema/resources';
 import type { Finding } from './finding.ts';
 import type { Inquiry } from './inquiry.ts';
-import { isKind } from './is-kind.ts';
 import { explainAutoscaler } from './kinds/autoscaler.ts';
 import { explainClaim } from './kinds/claim.ts';
 import { explainIngress } from './kinds/ingress.ts';

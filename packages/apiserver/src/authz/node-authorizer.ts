@@ -1,5 +1,5 @@
 import { parseFieldSelector } from '@trireme/api-machinery';
-import { mirrorPodAnnotation, podReferences } from '@trireme/pod';
+import { mirrorPodAnnotation, nodeLeaseNamespace, podReferences } from '@trireme/pod';
 import type { PersistentVolume, Pod } from '@trireme/schema/types/core/v1';
 import type { UserInfo } from '../auth/user-info.ts';
 import { objectKey } from '../store/keys.ts';
@@ -18,7 +18,6 @@ import { ruleAllows } from './policy-rules.ts';
 import { isVolumeSecret } from './volume-secrets.ts';
 
 const nodePrefix = 'system:node:';
-export const nodeLeaseNamespace = 'kube-node-lease';
 
 /** The node name in the credentials of a kubelet. Undefined for all other users. */
 export function nodeNameOf(user: UserInfo): string | undefined {

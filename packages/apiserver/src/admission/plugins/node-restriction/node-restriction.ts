@@ -1,9 +1,10 @@
 import { semanticEqual, statusErrors } from '@trireme/api-machinery';
+import { nodeLeaseNamespace } from '@trireme/pod';
 import type { ApiObject } from '@trireme/schema';
 import { nodes } from '@trireme/schema/resources';
 import type { Node, PersistentVolumeClaim, Pod } from '@trireme/schema/types/core/v1';
 import type { ResourceSlice } from '@trireme/schema/types/resource/v1';
-import { nodeLeaseNamespace, nodeNameOf } from '../../../authz/node-authorizer.ts';
+import { nodeNameOf } from '../../../authz/node-authorizer.ts';
 import type { ObjectStore } from '../../../store/object-store.ts';
 import type { AdmissionPlugin, AdmissionRequest } from '../../admission.ts';
 import { mirrorPodProblem } from './mirror-pod.ts';
