@@ -1,5 +1,5 @@
 import { utf8 } from '@trireme/base';
-import { silentLogger } from '@trireme/ports';
+import { DiskError, silentLogger } from '@trireme/ports';
 import {
   createFailingDisk,
   createMemoryDisk,
@@ -57,6 +57,22 @@ describe('checksum', () => {
 });
 
 describe('write-ahead log', () => {
+  it('waits for space to write a vote, on a file system that copies on write', async () => {
+    let isFull = false;
+    const before = ({ path }: { readonly path: string }): void => {
+      if (isFull && path.endsWith('hard-state')) throw new DiskError('no-space', 'the disk is full');
+    };
+    const { log, time } = await open(createMemoryDisk({ faults: { before } }));
+    isFull = true;
+    const voted = log.append({ entries: [], hardState: { term: 2, vote: 1, commit: 0 } });
+    await time.advance(2000);
+    expect(log.isFull).toBe(true);
+    isFull = false;
+    await time.advance(1000);
+    await voted;
+    expect(log.isFull).toBe(false);
+  });
+
   it('returns all appended entries, across many segments', async () => {
     const disk = createMemoryDisk();
     const { log } = await open(disk);

@@ -190,7 +190,8 @@ export class SegmentedLog implements WriteAheadLog {
   async #writeVote(): Promise<void> {
     const { term, vote } = this.#hardState ?? this.#vote;
     if (term === this.#vote.term && vote === this.#vote.vote) return;
-    await this.#votes.write({ term, vote });
+    // The file never grows, but file systems that copy on write need space to change it.
+    await this.#space.until(() => this.#votes.write({ term, vote }));
     this.#vote = { term, vote };
   }
 
