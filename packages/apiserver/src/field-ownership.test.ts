@@ -238,3 +238,11 @@ it('ignores the namespace of a cluster-wide object in all writes, as kustomize a
     [200, undefined],
   ]);
 });
+
+it('merges applies that all find their object missing', async () => {
+  const answers = await Promise.all(
+    ['a', 'b', 'c'].map((key) => apply(`${maps}/m`, configMap('m', { [key]: '1' }), key)),
+  );
+  expect(answers.map(({ status }) => status).toSorted()).toEqual([200, 200, 201]);
+  expect((await test.ask('GET', `${maps}/m`)).json.data).toEqual({ a: '1', b: '1', c: '1' });
+});

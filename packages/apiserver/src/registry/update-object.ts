@@ -4,6 +4,7 @@ import {
   fieldErrors,
   fieldPath,
   fillForUpdate,
+  isStatus,
   semanticEqual,
   statusErrors,
   timeText,
@@ -20,11 +21,24 @@ import { withOldTimes, withOwners } from './field-tracker.ts';
 import { readForm, toStored, writeTarget } from './stored-form.ts';
 import type { RegistryDeps, UpdateRequest } from './write-request.ts';
 
+type Updated = Written & { readonly created: boolean };
+
+/** Limited, because a webhook can give each new object the name of another. */
+const createAttempts = 5;
+
 /** Changes an object with `change`. Starts again from the new state if the object has changed in the meantime. */
-export async function updateObject(
-  deps: RegistryDeps,
-  request: UpdateRequest,
-): Promise<Written & { readonly created: boolean }> {
+export async function updateObject(deps: RegistryDeps, request: UpdateRequest): Promise<Updated> {
+  for (let attempt = 1; ; attempt++) {
+    try {
+      return await updateOrCreate(deps, request);
+    } catch (error) {
+      // If another request created the object first, this one changes it.
+      if (!request.createMissing || !isStatus(error, 'AlreadyExists') || attempt >= createAttempts) throw error;
+    }
+  }
+}
+
+async function updateOrCreate(deps: RegistryDeps, request: UpdateRequest): Promise<Updated> {
   const { kind, namespace, name, context } = request;
   let gone = false;
   try {
