@@ -3,7 +3,7 @@ import { runSeeds } from './run/run-seeds.ts';
 import { describeSummary, summarize } from './run/summary.ts';
 import { faultNames, simulate } from './simulate.ts';
 
-/** These find 67 of the 70 planted bugs. `npm run simulate` runs more. */
+/** These find 67 of the 72 planted bugs. `npm run simulate` runs more. */
 const seeds = Number(process.env.TRIREME_SEEDS ?? 240);
 const hangsAfterMs = 3_600_000;
 
