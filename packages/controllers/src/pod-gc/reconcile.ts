@@ -3,7 +3,16 @@ import { isPodTerminal } from '@trireme/pod';
 import { nodes, pods } from '@trireme/schema/resources';
 import type { Node, Pod } from '@trireme/schema/types/core/v1';
 import { targetOf } from '../actions.ts';
-import { type Action, type Controller, type Gone, nothing, type Plan, type View, watchOf } from '../controller.ts';
+import {
+  type Action,
+  type Controller,
+  type Gone,
+  nothing,
+  type Plan,
+  type View,
+  watchFacts,
+  watchOf,
+} from '../controller.ts';
 import { markDisrupted } from '../taint-eviction/reconcile.ts';
 
 export interface PodGarbageCollectorOptions {
@@ -29,7 +38,7 @@ export function createPodGarbageCollector(options: PodGarbageCollectorOptions = 
         const ended = isPodTerminal(pod) && !(old && isPodTerminal(old));
         return ended ? [objectKey(pod), terminatedKey] : [objectKey(pod)];
       }),
-      watchOf(nodes, ({ metadata }, view) =>
+      watchFacts(nodes, isOutOfService, ({ metadata }, view) =>
         view
           .list(pods)
           .filter(({ spec }) => spec.nodeName === metadata.name)
