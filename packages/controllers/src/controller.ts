@@ -208,7 +208,7 @@ export type ApiAnswer =
       readonly message: string;
     };
 
-/** Objects in the target's namespace. If the server has one that the target owns, the action fails as a conflict. */
+/** Objects in the target's namespace. If the target still owns any of them, the action fails as a conflict. */
 export interface Dependents {
   readonly ref: ResourceRef<ApiObject>;
   readonly labelSelector: string;

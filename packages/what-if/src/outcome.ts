@@ -39,7 +39,7 @@ export interface Difference {
   readonly nodes: readonly NodeChange[];
 }
 
-/** `before` is absent for a new thing, and `after` for one that is gone. */
+/** `before` is absent for a new object, and `after` for a deleted object. */
 interface Sides<T> {
   readonly before?: T | undefined;
   readonly after?: T | undefined;

@@ -11,7 +11,7 @@ import type { PodContainer } from './pod-container.ts';
 import { restartedLately, statusesOf } from './pod-status.ts';
 import { awaitedProbe } from './probes.ts';
 
-/** The first container that fails, or else the first one that the pod waits for. */
+/** The first failing container, or else the first container that the pod waits for. */
 export function* containerProblem(pod: Pod, inquiry: Inquiry): Reading<Finding | undefined> {
   let awaited: Finding | undefined;
   for (const container of suspectsOf(pod)) {

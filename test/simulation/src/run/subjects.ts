@@ -1,6 +1,6 @@
 import type { SimulateOptions, SimulationReport } from '../simulate.ts';
 
-/** What is simulated. */
+/** The simulated system. */
 export interface Subject {
   simulate(seed: number, options?: SimulateOptions): Promise<SimulationReport>;
   readonly faultNames: readonly string[];

@@ -27,7 +27,7 @@ import { createCluster, type SimulatedCluster } from '../create-cluster.ts';
 /** A single member needs no heartbeats, and its timers would be most of the work. */
 const calmStore = { heartbeatMs: 1000, electionTimeoutMs: 5000, requestTimeoutMs: 60_000 };
 
-/** Makes the change in a copy of the cluster, on a virtual clock, and tells what it did. The same input gives the same outcome. */
+/** Makes the change in a copy of the cluster, on a virtual clock, and returns its effects. The same input gives the same outcome. */
 export async function whatIf(real: ClusterSnapshot, change: Change = {}): Promise<Outcome> {
   checkNodeNames(real, change);
   const { namespace = 'default' } = change;

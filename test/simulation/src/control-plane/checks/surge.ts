@@ -15,7 +15,7 @@ export function checkSurge({ eachChange, eachRequest, state }: Simulation): void
     if (resource === 'replicasets' && verb !== 'list' && verb !== 'watch') unanswered.replicasets += 1;
   });
   const versions: Scaled[] = [];
-  /** A controller may still act on each version since the one that it has reported. */
+  /** A controller may still act on each version since its observed generation. */
   const mostReplicas = ({ metadata, status }: Scaled): number => {
     const since = status?.observedGeneration ?? 0;
     const seen = versions.filter(
