@@ -1,5 +1,5 @@
 // Adds language features that Node.js 20 lacks and the packed program or its libraries use. It is bundled before all
-// other code.
+// other code. `lib` in tsconfig.base.json allows only these features and those of Node.js 20.
 
 if (!('withResolvers' in Promise)) {
   Object.defineProperty(Promise, 'withResolvers', {
@@ -27,6 +27,16 @@ if (!('groupBy' in Map)) {
         else groups.set(key, [item]);
       }
       return groups;
+    },
+    configurable: true,
+    writable: true,
+  });
+}
+
+if (!Object.hasOwn(Object, 'groupBy')) {
+  Object.defineProperty(Object, 'groupBy', {
+    value: function groupBy<T>(items: Iterable<T>, keyOf: (item: T, index: number) => PropertyKey): object {
+      return Object.setPrototypeOf(Object.fromEntries(Map.groupBy(items, keyOf)), null);
     },
     configurable: true,
     writable: true,

@@ -57,7 +57,7 @@ export function createHttp2Pool(origin: string, options: Http2PoolOptions): Http
 
   return {
     open(headers, endStream) {
-      const connection = connections.values().find(hasRoom);
+      const connection = [...connections].find(hasRoom);
       if (!connection) return undefined;
       const { session } = connection;
       const stream = session.request(headers, { endStream });

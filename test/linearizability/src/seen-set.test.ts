@@ -12,7 +12,8 @@ describe('createSeenSet', () => {
         const current = new Set<number>();
         const dumb = new Set<string>();
         for (const { index, state, flip } of steps) {
-          const next = current.symmetricDifference(new Set([index]));
+          const next = new Set(current);
+          if (!next.delete(index)) next.add(index);
           const text = `${[...next].sort()} ${state}`;
           expect(seen.add(index, state)).toBe(!dumb.has(text));
           dumb.add(text);

@@ -18,7 +18,7 @@ function clientProblem(_: CertificateRequest, usages: readonly string[]): string
 }
 
 function usagesProblem(usages: readonly string[], wanted: readonly string[]): string | undefined {
-  const matches = new Set(usages).symmetricDifference(new Set(wanted)).size === 0;
+  const matches = usages.every((usage) => wanted.includes(usage)) && wanted.every((usage) => usages.includes(usage));
   return matches ? undefined : `usages did not match [${wanted.join(' ')}]`;
 }
 

@@ -59,7 +59,7 @@ export async function untilEventsWritten(client: ApiClient): Promise<number> {
   return last.atMs;
 }
 
-export const totalOf = (counts: RequestCounts): number => counts.values().reduce((sum, count) => sum + count, 0);
+export const totalOf = (counts: RequestCounts): number => [...counts.values()].reduce((sum, count) => sum + count, 0);
 
 /** The most frequent kinds, for the output during a run. */
 export function describeRequests(counts: RequestCounts): string {

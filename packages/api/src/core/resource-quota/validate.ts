@@ -38,7 +38,7 @@ export function* validateResourceQuota({ spec }: ResourceQuota): Findings {
 
 export function* validateScopesKept({ spec }: ResourceQuota, old: ResourceQuota): Findings {
   const [next, before] = [new Set(spec.scopes), new Set(old.spec.scopes)];
-  if (next.symmetricDifference(before).size === 0) return;
+  if (next.size === before.size && [...next].every((scope) => before.has(scope))) return;
   yield fieldErrors.invalid(fieldPath('spec', 'scopes'), spec.scopes ?? null, fieldImmutableMessage);
 }
 
