@@ -33,7 +33,8 @@ export async function benchNetwork(options: NetworkBenchOptions, say: (line: str
     const environment = describeEnvironment(folder);
     const logFile = join(folder, 'node.log');
     const args = [...isolation, process.execPath, join(import.meta.dirname, 'node-process.ts')];
-    const node = workshop.run({ program: 'unshare', args }, logFile, { pipe: true });
+    // kube-proxy would use the machine's HTTP proxy, which the namespace cannot reach.
+    const node = workshop.run({ program: 'unshare', args, env: { NO_PROXY: '*' } }, logFile, { pipe: true });
     node.send({ ...options, folder, trireme, kubeProxy: kubeProxy?.path } satisfies NodeJob);
     const results = await new Promise<Results>((resolve, reject) => {
       node.onMessage((received) => {
