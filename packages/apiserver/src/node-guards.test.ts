@@ -187,7 +187,7 @@ describe('a node writes pods', () => {
       'POST',
       `${pods}/foreign/eviction${dry}`,
       eviction('foreign'),
-      'pods with spec.nodeName set to itself',
+      'node n1 can only evict pods with spec.nodeName set to itself',
     ],
     [
       'no binding',

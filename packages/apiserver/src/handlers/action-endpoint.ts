@@ -1,3 +1,4 @@
+import type { Kind } from '@trireme/api';
 import { statusErrors } from '@trireme/api-machinery';
 import type { HttpResponse } from '@trireme/ports';
 import type { ApiObject, GroupVersionKind } from '@trireme/schema';
@@ -20,6 +21,8 @@ export interface Action<In> {
   readonly gvk: GroupVersionKind;
   readonly namespaced: boolean;
   readonly singular?: string;
+  /** The kind whose resource admission sees. Default: the parent of a subresource. Without one, admission is not asked. */
+  admittedAs?(): Kind | undefined;
   /** Returns the object of the answer. */
   perform(body: In, context: RequestContext, options: WriteOptions): Promise<object>;
 }
@@ -48,11 +51,11 @@ export function actionEndpoint<In>(core: Pick<ServerCore, 'types'> & Partial<Adm
         warnings: context.warnings,
       });
       // Validation of an empty spec gives a clearer error than a missing field.
-      const body = core.types.type(typeId)?.fields.has('spec') ? { spec: {}, ...decoded } : decoded;
+      const sent = core.types.type(typeId)?.fields.has('spec') ? { spec: {}, ...decoded } : decoded;
       const { catalogue, registry } = core;
-      if (subresource !== '' && catalogue && registry) {
-        await admitAction({ catalogue, registry }, context, 'CREATE', gvk, withTypeMeta(body, gvk));
-      }
+      const kind = subresource === '' ? action.admittedAs?.() : catalogue?.find(action);
+      const body =
+        kind && registry ? await admitAction({ registry }, context, kind, gvk, withTypeMeta(sent, gvk)) : sent;
       const answer = await action.perform(body as unknown as In, context, options);
       const { output, warnings } = context;
       const shown = output.as === 'partial' ? partialOf(output, { metadata: {}, ...answer } as ApiObject) : answer;

@@ -1,4 +1,6 @@
+import type { Kind } from '@trireme/api';
 import type { ApiObject, GroupVersionKind } from '@trireme/schema';
+import type { ActionRequest } from '../registry/write-request.ts';
 import type { RequestContext } from '../request/context.ts';
 import { writeOptionsOf } from '../request/write-options.ts';
 import type { ServerCore } from '../server-core.ts';
@@ -7,23 +9,46 @@ import { writeContextOf } from './write-context.ts';
 export type AdmitDeps = Pick<ServerCore, 'catalogue' | 'registry'>;
 
 /**
- * Asks admission about a request to a subresource whose body is not stored: an eviction, or the options of an exec.
- * Throws a StatusError if a webhook or policy refuses it.
+ * Asks admission about a creation whose body is not stored, such as an eviction. Returns the body as plugins, webhooks
+ * and policies leave it. Throws a StatusError if one of them refuses it.
  */
 export async function admitAction(
-  { catalogue, registry }: AdmitDeps,
+  { registry }: Pick<AdmitDeps, 'registry'>,
   context: RequestContext,
-  operation: 'CREATE' | 'CONNECT',
+  kind: Kind,
   objectKind: GroupVersionKind,
   body: object,
+): Promise<ApiObject> {
+  const request = actionRequest('CREATE', context, kind, objectKind, body);
+  const object = await registry.mutateAction(request);
+  await registry.validateAction({ ...request, object });
+  return object;
+}
+
+/** Asks admission about the options of a connection, such as those of an exec. Throws a StatusError if it refuses them. */
+export async function admitConnection(
+  { catalogue, registry }: AdmitDeps,
+  context: RequestContext,
+  objectKind: GroupVersionKind,
+  options: object,
 ): Promise<void> {
-  const { info } = context;
-  const kind = catalogue.find(info);
-  if (!kind) return;
-  const { namespace, name, subresource } = info;
-  const object = { ...body } as ApiObject;
+  const kind = catalogue.find(context.info);
+  if (kind) await registry.validateAction(actionRequest('CONNECT', context, kind, objectKind, options));
+}
+
+function actionRequest(
+  operation: ActionRequest['operation'],
+  context: RequestContext,
+  kind: Kind,
+  objectKind: GroupVersionKind,
+  body: object,
+): ActionRequest {
+  const object = body as ApiObject;
+  const { namespace, subresource } = context.info;
+  // The path of the resource `bindings` has no name.
+  const name = context.info.name || (object.metadata?.name ?? '');
   const write = writeContextOf(context, writeOptionsOf(context));
-  await registry.admit({ operation, kind, namespace, name, subresource, object, objectKind, context: write });
+  return { operation, kind, namespace, name, subresource, object, objectKind, context: write };
 }
 
 /** The options of a connection from its query, as an object such as PodExecOptions. */

@@ -27,7 +27,7 @@ export async function deleteObject(
     const writes = createWriteSet();
     const asked = { ...context, options: options as JsonObject };
     const admitted = { ...admissionRequest('DELETE', request, '', asked), object: undefined, old };
-    await deps.admission.validate(admitted, writes);
+    if (!request.skipsAdmission) await deps.admission.validate(admitted, writes);
     const decision = await decide(deps, kind, old, options);
     gone = decision.type === 'remove';
     if (gone) deps.admission.release(admitted, writes);

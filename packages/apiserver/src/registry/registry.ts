@@ -1,4 +1,6 @@
 import type { Kind } from '@trireme/api';
+import type { ApiObject } from '@trireme/schema';
+import type { ObjectRequest } from '../admission/admission.ts';
 import { createWriteSet } from '../store/guarded-writes.ts';
 import type { Written } from '../store/object-store.ts';
 import type { StoredObject } from '../store/stored-object.ts';
@@ -14,8 +16,10 @@ export interface Registry {
   update(request: UpdateRequest): Promise<Written & { readonly created: boolean }>;
   /** `gone` is false if the object was only marked for deletion: its finalizers or its kubelet must act first. */
   delete(request: DeleteRequest): Promise<Written & { readonly gone: boolean }>;
-  /** Asks admission about a request that stores no object of its own. */
-  admit(request: ActionRequest): Promise<void>;
+  /** Returns the body of a request as mutating admission leaves it. */
+  mutateAction(request: ActionRequest): Promise<ApiObject>;
+  /** Throws a StatusError if validating admission refuses the body of a request. */
+  validateAction(request: ActionRequest): Promise<void>;
 }
 
 export function createRegistry(deps: RegistryDeps): Registry {
@@ -41,9 +45,12 @@ export function createRegistry(deps: RegistryDeps): Registry {
       await takesEffect(request.kind, written.after);
       return written;
     },
-    async admit({ operation, subresource, object, objectKind, context, ...target }) {
-      const asked = admissionRequest(operation, target, subresource, context);
-      await deps.admission.validate({ ...asked, object, objectKind, old: undefined }, createWriteSet());
-    },
+    mutateAction: (request) => deps.admission.mutate(admissionRequestOf(request)),
+    validateAction: (request) => deps.admission.validate(admissionRequestOf(request), createWriteSet()),
   };
+}
+
+function admissionRequestOf(request: ActionRequest): ObjectRequest {
+  const { operation, subresource, context, object, old, objectKind } = request;
+  return { ...admissionRequest(operation, request, subresource, context), object, old, objectKind };
 }

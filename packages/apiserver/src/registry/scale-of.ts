@@ -2,6 +2,8 @@ import type { ScaleBinding } from '@trireme/api';
 import type { ApiObject } from '@trireme/schema';
 import type { Scale } from '@trireme/schema/types/autoscaling/v1';
 
+export const scaleGvk = { group: 'autoscaling', version: 'v1', kind: 'Scale' };
+
 /** The Scale of a workload, as its subresource shows it. */
 export function scaleOf(binding: ScaleBinding<ApiObject>, object: ApiObject): Scale {
   const { name = '', namespace, uid, resourceVersion, creationTimestamp } = object.metadata;

@@ -78,7 +78,7 @@ async function decide(deps: RegistryDeps, request: UpdateRequest, stored: Stored
   const owned = track(deps, request, kind.normalize?.(filled) ?? filled, old);
   if (pause) await pause();
   const sent = withOwners(filled, owned);
-  const mutated = await admission.mutate({ ...admitted, object: sent });
+  const mutated = request.skipsAdmission ? sent : await admission.mutate({ ...admitted, object: sent });
   const complete = mutated === sent ? sent : kind.defaults(mutated);
   const untimed = request.trusted ? complete : prepare(kind, complete, old, subresource);
   const prepared = kind.withTimes?.(untimed, old, timeText(deps.time.now())) ?? untimed;
@@ -91,7 +91,7 @@ async function decide(deps: RegistryDeps, request: UpdateRequest, stored: Stored
     if (pause) await pause();
   }
   context.warnings.push(...(kind.warnings?.(object, old) ?? []));
-  await admission.validate({ ...admitted, object }, writes);
+  if (request.skipsAdmission !== 'all') await admission.validate({ ...admitted, object }, writes);
   if (!isFinished(kind, object)) return { type: 'put', object: await toStored(kind, object), writes };
   const releases = createWriteSet();
   admission.release({ ...admissionRequest('DELETE', request, '', context), object: undefined, old }, releases);

@@ -57,13 +57,17 @@ export interface UpdateRequest extends Target {
   readonly trusted?: boolean | undefined;
   /** True if `change` has set metadata.managedFields itself, as server-side apply does. */
   readonly tracked?: boolean | undefined;
+  /** The steps of admission that have seen the body of the request, a Scale or a Binding, instead of the object. */
+  readonly skipsAdmission?: 'mutation' | 'all' | undefined;
 }
 
-/** A request to a subresource such as `pods/exec` or `pods/eviction`. */
+/** A request whose body is not stored, such as one to `pods/exec`, `pods/eviction` or `deployments/scale`. */
 export interface ActionRequest extends Target {
-  readonly operation: 'CREATE' | 'CONNECT';
+  readonly operation: 'CREATE' | 'UPDATE' | 'CONNECT';
   readonly subresource: string;
   readonly object: ApiObject;
+  /** The Scale before an update. */
+  readonly old?: ApiObject | undefined;
   /** The kind of `object`, which differs from that of the resource. */
   readonly objectKind: GroupVersionKind;
   readonly context: WriteContext;
@@ -71,5 +75,7 @@ export interface ActionRequest extends Target {
 
 export interface DeleteRequest extends Target {
   readonly options: DeleteOptions;
+  /** True if admission has seen an Eviction instead of the deletion. */
+  readonly skipsAdmission?: boolean | undefined;
   readonly context: WriteContext;
 }

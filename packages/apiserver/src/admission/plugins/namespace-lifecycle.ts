@@ -12,9 +12,9 @@ const reviewResources = new Set(['localsubjectaccessreviews']);
 export function namespaceLifecycle(store: ObjectStore): AdmissionPlugin {
   return {
     name: 'NamespaceLifecycle',
-    handles: ({ operation, kind }) =>
+    handles: ({ operation, kind, subresource }) =>
       operation === 'CREATE'
-        ? kind.ref.namespaced && !reviewResources.has(kind.ref.resource)
+        ? kind.ref.namespaced && subresource === '' && !reviewResources.has(kind.ref.resource)
         : operation === 'DELETE' && kind.ref.resource === 'namespaces',
     async validate({ operation, name }) {
       if (operation === 'DELETE' && protectedNamespaces.has(name)) {

@@ -81,3 +81,24 @@ it('refuses to replace atomic values', async () => {
       'may not mutate atomic arrays, maps or structs: .spec.containers[name="c"].command',
   );
 });
+
+it.each([
+  ['a configuration', apply('Object{spec: Object.spec{replicas: oldObject.spec.replicas + 1}}')],
+  ['a JSON patch', patch('[JSONPatch{op: "replace", path: "/spec/replicas", value: oldObject.spec.replicas + 1}]')],
+])('changes a Scale with %s', async (_, mutation) => {
+  const sets = '/apis/apps/v1/namespaces/default/replicasets';
+  const labels = { app: 'web' };
+  const template = { metadata: { labels }, spec: (pod('web') as { spec: object }).spec };
+  await test.ask('DELETE', sets);
+  await test.ask('POST', sets, {
+    metadata: { name: 'web' },
+    spec: { replicas: 1, selector: { matchLabels: labels }, template },
+  });
+  const rule = { apiGroups: ['apps'], apiVersions: ['v1'], operations: ['UPDATE'], resources: ['replicasets/scale'] };
+  await enforce('slowly', mutation, { matchConstraints: { resourceRules: [rule] } });
+  const { json, text } = await test.ask('PUT', `${sets}/web/scale`, {
+    metadata: { name: 'web' },
+    spec: { replicas: 9 },
+  });
+  expect(json.spec, text).toEqual({ replicas: 2 });
+});

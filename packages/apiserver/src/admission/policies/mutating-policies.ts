@@ -8,8 +8,7 @@ import type {
   MutatingAdmissionPolicyBinding,
 } from '@trireme/schema/types/admissionregistration/v1';
 import type { AdmissionPlugin, AdmissionRequest, ObjectRequest } from '../admission.ts';
-import { hasFixedObject } from '../webhooks/as-subresource.ts';
-import { convertObject } from '../webhooks/convert-object.ts';
+import { editableView } from '../webhooks/editable-view.ts';
 import { isExempt } from '../webhooks/find-calls.ts';
 import { reinvocationOf } from '../webhooks/reinvocation.ts';
 import { withAnswers } from './access-answers.ts';
@@ -37,7 +36,6 @@ export function mutatingPolicies(deps: MutatingDeps): AdmissionPlugin {
     name,
     handles: (request) => table.entriesOf(request.kind.ref.resource).length > 0 && !isExempt(request),
     async mutate(request, run) {
-      if (hasFixedObject(request)) return request.object;
       const reinvocation = reinvocationOf(name, run, request.object);
       const errors: string[] = [];
       let { object } = request;
@@ -70,12 +68,12 @@ async function mutate(
   { types }: MutatingDeps,
   { compiled }: Entry,
   { seenAs, data }: Invocation<MutatingAdmissionPolicyBinding>,
-  { kind, object }: ObjectRequest,
+  request: ObjectRequest,
 ): Promise<{ readonly object: ApiObject; readonly errors: readonly string[] }> {
-  const seen = await convertObject(object, kind, seenAs);
-  const result = await withAnswers(data, () => mutated(types, compiled, seenAs, { ...data, object: seen }));
+  const { kind, object, restore } = await editableView(types, request, seenAs);
+  const result = await withAnswers(data, () => mutated(types, compiled, kind, { ...data, object }));
   return {
-    object: result.object === seen ? object : await convertObject(result.object, seenAs, kind),
+    object: result.object === object ? request.object : await restore(result.object),
     errors: result.errors,
   };
 }

@@ -49,11 +49,7 @@ const configurationKinds: ReadonlySet<string> = new Set([
   'validatingadmissionpolicybindings',
 ]);
 
-/**
- * Webhooks and policies do not see their own configuration, so a faulty one can always be removed. They see a binding as
- * the creation of `pods/binding`, and not as the change of the pod.
- */
-export function isExempt({ kind, operation, subresource }: AdmissionRequest): boolean {
-  if (operation === 'UPDATE' && subresource === 'binding') return true;
+/** Webhooks and policies do not see their own configuration, so a faulty one can always be removed. */
+export function isExempt({ kind }: AdmissionRequest): boolean {
   return kind.ref.group === 'admissionregistration.k8s.io' && configurationKinds.has(kind.ref.resource);
 }

@@ -3,7 +3,6 @@ import type { ApiObject } from '@trireme/schema';
 import { mutatingwebhookconfigurations } from '@trireme/schema/resources';
 import type { MutatingWebhook } from '@trireme/schema/types/admissionregistration/v1';
 import type { AdmissionPlugin, AdmissionRequest, MutationRun, ObjectRequest } from '../admission.ts';
-import { asSubresource, hasFixedObject } from './as-subresource.ts';
 import { callHook, failedOpen, type HookCall } from './call-hook.ts';
 import { findCall, isExempt } from './find-calls.ts';
 import { patchObject } from './patch-object.ts';
@@ -21,7 +20,6 @@ export function mutatingWebhooks(deps: WebhookDeps): AdmissionPlugin {
     name,
     handles: (request) => hooksOf(request).length > 0 && !isExempt(request),
     async mutate(request, run) {
-      if (hasFixedObject(request)) return request.object;
       const reinvocation = reinvocationOf(name, run, request.object);
       let { object } = request;
       for (const hook of hooksOf(request)) {
@@ -36,10 +34,9 @@ export function mutatingWebhooks(deps: WebhookDeps): AdmissionPlugin {
       reinvocation.ended(object);
       return object;
     },
-    // Without an object that can change, these webhooks run with the validating plugins.
-    async validate(given) {
-      if (!hasFixedObject(given)) return;
-      const request = asSubresource(given);
+    // Deletions and connections have no object that can change, so these webhooks run with the validating plugins.
+    async validate(request) {
+      if (request.operation !== 'DELETE' && request.operation !== 'CONNECT') return;
       for (const hook of hooksOf(request)) {
         const call = await findCall(deps, 'admit', hook, request);
         const patch = call && (await callHook(deps, call, request));

@@ -4,7 +4,7 @@ import { type JsonObject, type JsonValue, messageOf } from '@trireme/base';
 import { type ApiObject, decodeObject, type TypeTable } from '@trireme/schema';
 import { withTypeMeta } from '../../request/body.ts';
 import type { ObjectRequest } from '../admission.ts';
-import { convertObject } from './convert-object.ts';
+import { editableView } from './editable-view.ts';
 
 export interface PatchDeps {
   readonly types: TypeTable;
@@ -13,13 +13,13 @@ export interface PatchDeps {
 /** Applies the JSON patch of a webhook to the object as the webhook saw it. Fills in defaults, so that the next webhook sees them. */
 export async function patchObject(
   deps: PatchDeps,
-  { object, kind }: ObjectRequest,
+  request: ObjectRequest,
   seenAs: Kind,
   patch: JsonValue,
 ): Promise<ApiObject> {
-  if (Array.isArray(patch) && patch.length === 0) return object;
-  const seen = (await convertObject(object, kind, seenAs)) as unknown as JsonObject;
-  return await convertObject(decodeChanged(deps.types, seenAs, patched(seen, patch)), seenAs, kind);
+  if (Array.isArray(patch) && patch.length === 0) return request.object;
+  const { kind, object, restore } = await editableView(deps.types, request, seenAs);
+  return await restore(decodeChanged(deps.types, kind, patched(object as unknown as JsonObject, patch)));
 }
 
 function patched(object: JsonObject, patch: JsonValue): JsonValue {

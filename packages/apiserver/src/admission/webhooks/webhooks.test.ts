@@ -5,6 +5,7 @@ import { createDirectTransport } from '../../direct-transport.ts';
 import {
   addServiceAccount,
   configMap,
+  pod,
   startTestServer,
   type TestJson,
   type TestServer,
@@ -213,4 +214,61 @@ it('confines an invalid selector to the requests that its rules match', async ()
   expect((await test.ask('POST', '/api/v1/namespaces', { metadata: { name: 'other' } })).status).toBe(201);
   const own = '/apis/admissionregistration.k8s.io/v1/validatingwebhookconfigurations/broken';
   expect((await test.ask('DELETE', own)).status).toBe(200);
+});
+
+const pods = '/api/v1/namespaces/default/pods';
+const rulesFor = (...resources: readonly string[]): object => ({ rules: [{ ...rule, resources }] });
+const asked = (): readonly string[] =>
+  reviews.map(({ request }) =>
+    [request.operation, request.resource?.resource, request.subResource, request.kind?.kind].join(' '),
+  );
+
+it('lets mutating webhooks change a Scale, and shows the result to validating ones', async () => {
+  const controllers = '/api/v1/namespaces/default/replicationcontrollers';
+  const { spec } = pod('web') as { spec: object };
+  const template = { metadata: { labels: { app: 'web' } }, spec };
+  await test.ask('POST', controllers, { metadata: { name: 'web' }, spec: { replicas: 1, template } });
+  let replicas = 3;
+  answers = { limit: () => patch({ op: 'replace', path: '/spec/replicas', value: replicas }), check: () => ({}) };
+  await register('Mutating', { path: 'limit', ...rulesFor('replicationcontrollers/*') });
+  await register('Validating', { path: 'check', ...rulesFor('replicationcontrollers/*') });
+  const scale = () => test.ask('PUT', `${controllers}/web/scale`, { metadata: { name: 'web' }, spec: { replicas: 9 } });
+  expect((await scale()).json.spec).toEqual({ replicas: 3 });
+  expect(asked()).toEqual(Array(2).fill('UPDATE replicationcontrollers scale Scale'));
+  expect(reviews.map(({ request }) => [request.oldObject?.spec, request.object?.spec])).toEqual([
+    [{ replicas: 1 }, { replicas: 9 }],
+    [{ replicas: 1 }, { replicas: 3 }],
+  ]);
+  replicas = -1;
+  expect((await scale()).status).toBe(422);
+});
+
+it.each([
+  ['first', `${pods}/first/binding`, 'CREATE pods binding Binding'],
+  ['second', '/api/v1/namespaces/default/bindings', 'CREATE bindings  Binding'],
+])('lets mutating webhooks change the binding of the %s pod at %s', async (name, path, review) => {
+  await test.ask('POST', pods, pod(name));
+  answers.hook = () =>
+    patch(
+      { op: 'replace', path: '/target/name', value: 'other' },
+      { op: 'add', path: '/metadata/labels', value: { rack: '7' } },
+    );
+  await register('Mutating', rulesFor('pods/*', 'bindings'));
+  expect((await test.ask('POST', path, { metadata: { name }, target: { name: 'node' } })).status).toBe(201);
+  const { json } = await test.ask('GET', `${pods}/${name}`);
+  expect([json.spec?.nodeName, json.metadata?.labels]).toEqual(['other', { rack: '7' }]);
+  expect(asked()).toEqual([review]);
+});
+
+it('shows webhooks an eviction but not its deletion, and lets them change it', async () => {
+  const { spec } = pod('evicted') as { spec: object };
+  await test.ask('POST', pods, { metadata: { name: 'evicted' }, spec: { ...spec, nodeName: 'node' } });
+  answers.slow = () => patch({ op: 'add', path: '/deleteOptions', value: { gracePeriodSeconds: 77 } });
+  answers.check = ({ subResource }) => (String(subResource) === 'eviction' ? {} : forbidden);
+  await register('Mutating', { path: 'slow', ...rulesFor('pods/*') });
+  await register('Validating', { path: 'check', ...rulesFor('pods/*') });
+  const eviction = { apiVersion: 'policy/v1', kind: 'Eviction', metadata: { name: 'evicted' } };
+  expect((await test.ask('POST', `${pods}/evicted/eviction`, eviction)).status).toBe(201);
+  expect(asked()).toEqual(Array(2).fill('CREATE pods eviction Eviction'));
+  expect((await test.ask('GET', `${pods}/evicted`)).json.metadata?.deletionGracePeriodSeconds).toBe(77);
 });

@@ -2,7 +2,7 @@ import { statusErrors } from '@trireme/api-machinery';
 import type { ResourceRef } from '@trireme/schema';
 import { nodes, pods, services } from '@trireme/schema/resources';
 import type { ServerCore } from '../../server-core.ts';
-import { type AdmitDeps, admitAction } from '../admit-action.ts';
+import { type AdmitDeps, admitConnection } from '../admit-action.ts';
 import type { Endpoint } from '../endpoint.ts';
 import { proxyRequest } from './proxy-request.ts';
 import {
@@ -46,13 +46,7 @@ function endpoint(
       const { info, request, query } = context;
       if (!methods.has(request.method)) throw statusErrors.methodNotSupported(ref, info.verb);
       if (query.has('dryRun')) throw statusErrors.badRequest('dryRun is not supported');
-      await admitAction(
-        core,
-        context,
-        'CONNECT',
-        { group, version, kind },
-        { kind, apiVersion: version, path: info.path },
-      );
+      await admitConnection(core, context, { group, version, kind }, { kind, apiVersion: version, path: info.path });
       return proxyRequest(core, context, await find(core, info));
     },
   };

@@ -8,7 +8,7 @@ import { attributesOf, demand } from '../../authz/authorizer.ts';
 import type { RequestContext } from '../../request/context.ts';
 import { isTrue } from '../../request/query-values.ts';
 import type { ServerCore } from '../../server-core.ts';
-import { type AdmitDeps, admitAction, connectOptionsOf } from '../admit-action.ts';
+import { type AdmitDeps, admitConnection, connectOptionsOf } from '../admit-action.ts';
 import type { Endpoint } from '../endpoint.ts';
 import { askKubelet } from '../proxy/kubelet.ts';
 import { logOptionsOf } from './log-options.ts';
@@ -28,7 +28,7 @@ export function nodeProxyEndpoints(core: NodeProxyDeps): readonly Endpoint[] {
 function connection(core: AdmitDeps, subresource: string, kind: string, handle: Endpoint['handle']): Endpoint {
   return endpoint(subresource, kind, ['create', 'get'], async (context) => {
     const gvk = { group: '', version: 'v1', kind };
-    await admitAction(core, context, 'CONNECT', gvk, connectOptionsOf(context, kind));
+    await admitConnection(core, context, gvk, connectOptionsOf(context, kind));
     return await handle(context);
   });
 }

@@ -1,5 +1,5 @@
-import { validateBindingRequest } from '@trireme/api';
-import { setCondition, statusErrors, timeText } from '@trireme/api-machinery';
+import { type Kind, validateBindingRequest } from '@trireme/api';
+import { setCondition, statusErrors, timeText, withAnnotations, withLabels } from '@trireme/api-machinery';
 import type { ApiObject } from '@trireme/schema';
 import { pods } from '@trireme/schema/resources';
 import type { Binding, Pod, PodCondition } from '@trireme/schema/types/core/v1';
@@ -22,9 +22,13 @@ const podBinding = { group: '', resource: 'pods/binding' };
 export function bindingEndpoints(core: BindingDeps): readonly Endpoint[] {
   const perform = (binding: Binding, context: RequestContext, options: WriteOptions): Promise<object> =>
     bind(core, binding, context, options);
+  const admittedAs = (): Kind | undefined => {
+    const kind = core.catalogue.find(pods);
+    return kind && { ...kind, ref: { ...kind.ref, ...gvk, resource: 'bindings' } };
+  };
   return [
     actionEndpoint<Binding>(core, { ...core1, resource: 'pods', subresource: 'binding', perform }),
-    actionEndpoint<Binding>(core, { ...core1, resource: 'bindings', perform }),
+    actionEndpoint<Binding>(core, { ...core1, resource: 'bindings', admittedAs, perform }),
   ];
 }
 
@@ -51,6 +55,7 @@ async function bind(
     trusted: true,
     // As upstream, a binding does not make the client a field manager.
     tracked: true,
+    skipsAdmission: 'all',
     change: (current) => bound(current as Pod, binding, core.time.now()) as ApiObject,
   });
   return successStatus;
@@ -79,12 +84,11 @@ function bound(pod: Pod, binding: Binding, nowMs: number): Pod {
     throw statusErrors.conflict(podBinding, podName, `pod ${podName} has non-empty .spec.schedulingGates`);
   }
   const scheduled: PodCondition = { type: 'PodScheduled', status: 'True', lastTransitionTime: timeText(nowMs) };
-  const annotations = { ...pod.metadata.annotations, ...binding.metadata?.annotations };
+  const { labels = {}, annotations = {} } = binding.metadata ?? {};
   // Upstream clears the nomination, which only reserves resources until the pod is bound.
   const { nominatedNodeName: _, ...status } = pod.status ?? {};
   return {
-    ...pod,
-    metadata: { ...pod.metadata, ...(Object.keys(annotations).length > 0 && { annotations }) },
+    ...withLabels(withAnnotations(pod, annotations), labels),
     spec: { ...pod.spec, nodeName: binding.target.name ?? '' },
     status: { ...status, conditions: setCondition(status.conditions ?? [], scheduled, timeText(nowMs)) },
   };

@@ -140,7 +140,7 @@ async function markAndDelete({ core, target, write }: Request, options: DeleteOp
   const guarded = write.dryRun
     ? options
     : { ...options, preconditions: await markDisrupted({ core, target, write }, options.preconditions) };
-  await core.registry.delete({ ...target, options: guarded, context: write });
+  await core.registry.delete({ ...target, options: guarded, context: write, skipsAdmission: true });
 }
 
 async function markDisrupted(
@@ -152,6 +152,7 @@ async function markDisrupted(
     subresource: 'status',
     context: write,
     trusted: true,
+    skipsAdmission: 'all',
     change(current) {
       const failed = failedPrecondition(preconditions, current);
       if (failed) throw statusErrors.conflict({ group: '', resource: 'Pod' }, target.name, failed);

@@ -12,7 +12,8 @@ import { type ApiObject, apiVersionOf } from '@trireme/schema';
 import type { Scale } from '@trireme/schema/types/autoscaling/v1';
 import type { ObjectMeta } from '@trireme/schema/types/meta/v1';
 import { createFieldTracker } from '../../registry/field-tracker.ts';
-import { scaleOf } from '../../registry/scale-of.ts';
+import { kindOfBody } from '../../registry/kind-of-body.ts';
+import { scaleGvk, scaleOf } from '../../registry/scale-of.ts';
 import { readForm, storageRef } from '../../registry/stored-form.ts';
 import { decodeBody } from '../../request/body.ts';
 import type { RequestContext } from '../../request/context.ts';
@@ -25,8 +26,6 @@ import { placeObject } from '../place-object.ts';
 import { writeContextOf } from '../write-context.ts';
 
 type ScaleDeps = Pick<ServerCore, 'registry' | 'store' | 'types'>;
-
-const scaleGvk = { group: 'autoscaling', version: 'v1', kind: 'Scale' };
 
 /** The subresource `scale`: the replicas of a workload in a form that all autoscalers understand. */
 export function scaleEndpoint(core: ScaleDeps, kind: Kind, binding: ScaleBinding<ApiObject>): Endpoint {
@@ -60,24 +59,30 @@ export function scaleEndpoint(core: ScaleDeps, kind: Kind, binding: ScaleBinding
       const options = writeOptionsOf(context);
       const write = writeContextOf(context, options);
       const change = await readChange(core, kind, context, options, write.fieldManager ?? '');
+      const target = { kind, namespace, name, subresource: 'scale', context: write };
       const written = await core.registry.update({
-        kind,
-        namespace,
-        name,
-        subresource: 'scale',
-        context: write,
+        ...target,
         tracked: true,
-        change(current) {
+        skipsAdmission: 'mutation',
+        async change(current) {
           const { managedFields } = current.metadata;
-          const scale = change(withManagers(scaleOf(binding, current), managersOfScale(managedFields)));
-          placeObject(kind, scale as unknown as ApiObject, namespace, name);
+          const old = withManagers(scaleOf(binding, current), managersOfScale(managedFields));
+          const sent = placeObject(kind, change(old) as ApiObject, namespace, name);
+          const action = {
+            ...target,
+            operation: 'UPDATE',
+            objectKind: scaleGvk,
+            object: sent,
+            old: old as ApiObject,
+          } as const;
+          const scale = (await core.registry.mutateAction(action)) as Scale;
           const errors = validateScale(scale);
           if (errors.length > 0) throw statusErrors.invalid({ group: 'autoscaling', kind: 'Scale' }, name, errors);
           const { resourceVersion } = scale.metadata ?? {};
           if (resourceVersion && resourceVersion !== current.metadata.resourceVersion) {
             throw statusErrors.staleObject(kind.ref, name);
           }
-          const owners = managersFromScale(managedFields, scale.metadata?.managedFields, apiVersionOf(kind.ref));
+          const owners = managersFromScale(managedFields, sent.metadata.managedFields, apiVersionOf(kind.ref));
           return withManagers(binding.withReplicas(current, scale.spec?.replicas ?? 0), owners);
         },
       });
@@ -103,9 +108,9 @@ async function readChange(
   options: WriteOptions,
   manager: string,
 ): Promise<(current: Scale) => Scale> {
-  const typeId = core.types.typeIdOf(scaleGvk) ?? '';
   // A patch applies to the Scale, not to the workload.
-  const asScale: Kind = { ...kind, ref: { ...kind.ref, ...scaleGvk }, typeId, hasStatus: false };
+  const asScale = kindOfBody(core.types, kind, scaleGvk);
+  const { typeId } = asScale;
   const nowIso = timeText(context.nowMs);
   const tracker = createFieldTracker(core.types);
   const track = (current: Scale, next: Scale): Scale => {

@@ -1,7 +1,7 @@
 import { semanticEqual, statusErrors } from '@trireme/api-machinery';
 import { nodeLeaseNamespace } from '@trireme/pod';
 import type { ApiObject } from '@trireme/schema';
-import { nodes } from '@trireme/schema/resources';
+import { nodes, pods } from '@trireme/schema/resources';
 import type { Node, PersistentVolumeClaim, Pod } from '@trireme/schema/types/core/v1';
 import type { ResourceSlice } from '@trireme/schema/types/resource/v1';
 import { nodeNameOf } from '../../../authz/node-authorizer.ts';
@@ -76,6 +76,9 @@ async function sliceProblem({ operation, object, old }: AdmissionRequest, node: 
 async function podProblem(request: AdmissionRequest, node: string, store: ObjectStore): Promise<string | undefined> {
   const { operation, subresource } = request;
   const [object, old] = [request.object as Pod | undefined, request.old as Pod | undefined];
+  if (subresource === 'eviction') return await evictionProblem(request, node, store);
+  if (subresource === 'binding')
+    return `unexpected pod subresource "binding", only 'status' and 'eviction' are allowed`;
   if (operation === 'CREATE' && object) {
     const own = store.cached(nodes, undefined, node) ?? (await store.read(nodes, undefined, node));
     return mirrorPodProblem(object, node, own?.object.metadata.uid);
@@ -93,4 +96,15 @@ async function podProblem(request: AdmissionRequest, node: string, store: Object
   }
   const claims = (pod: Pod | undefined): unknown => pod?.status?.resourceClaimStatuses ?? [];
   return semanticEqual(claims(object), claims(old)) ? undefined : `${self} cannot update resource claim statues`;
+}
+
+async function evictionProblem(
+  { namespace, name }: AdmissionRequest,
+  node: string,
+  store: ObjectStore,
+): Promise<string | undefined> {
+  const stored = await store.read(pods, namespace, name);
+  if (!stored) throw statusErrors.notFound(pods, name);
+  if ((stored.object as Pod).spec.nodeName === node) return undefined;
+  return `node ${node} can only evict pods with spec.nodeName set to itself`;
 }
