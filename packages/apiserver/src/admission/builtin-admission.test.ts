@@ -150,3 +150,8 @@ it('lets only users who may delete an object set its owners', async () => {
     "cannot set blockOwnerDeletion if an ownerReference refers to a resource you can't set finalizers on: , <nil>",
   ]);
 });
+
+it('looks for no owners in the options of a connection', async () => {
+  const { json } = await test.ask('POST', '/api/v1/namespaces/default/pods/absent/exec?command=ls&stdout=true');
+  expect(json.reason).toBe('NotFound');
+});

@@ -16,7 +16,7 @@ export function ownerReferencesPermissionEnforcement(deps: {
   return {
     name: 'OwnerReferencesPermissionEnforcement',
     handles: ({ operation, kind, subresource }) =>
-      operation !== 'DELETE' && !(kind.ref.resource === 'pods' && subresource === 'status'),
+      (operation === 'CREATE' || operation === 'UPDATE') && !(kind.ref.resource === 'pods' && subresource === 'status'),
     async validate(request) {
       const { kind, name, object, old, user, namespace, subresource } = request;
       const owners = object?.metadata.ownerReferences ?? [];
