@@ -16,6 +16,7 @@
 export type { Admission, AdmissionPlugin, AdmissionRequest } from './admission/admission.ts';
 export { type AdmissionControl, admissionPluginNames } from './admission/admission-control.ts';
 export { parsePluginConfigurations } from './admission/plugin-configurations.ts';
+export type { WebhookUsers } from './admission/webhooks/webhook-credentials.ts';
 export { type FrontProxy, frontProxyName } from './aggregation/front-proxy.ts';
 export {
   type ApiServer,
@@ -66,4 +67,4 @@ export type { NodeDialer, StartTls } from './node-dialer.ts';
 export { answerCheck, type CheckElsewhere } from './registry/check-object.ts';
 export { parseRequestInfo } from './request/request-info.ts';
 export { registryPrefix } from './store/keys.ts';
-export type { WebhookServer } from './webhook/webhook-client.ts';
+export type { WebhookCredentials, WebhookServer } from './webhook/webhook-client.ts';

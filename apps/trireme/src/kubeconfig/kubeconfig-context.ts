@@ -31,21 +31,41 @@ export function readContext(file: string, contextName?: string): KubeconfigConte
   const user = config.users?.find(({ name }) => name === context.user)?.user ?? {};
   const { server: url } = cluster;
   if (typeof url !== 'string' || !URL.canParse(url)) return fail(`its cluster "${context.cluster}" has no server`);
-  const read = (path: string): string => readFileSync(resolve(dirname(file), path), 'utf8');
-  /** A field is there as a file, or in base64 as NAME-data. */
-  const pem = (fields: Fields, name: string): string | undefined => {
-    const { [`${name}-data`]: data, [name]: path } = fields;
-    if (typeof data === 'string') return fromUtf8(fromBase64(data) ?? new Uint8Array());
-    return typeof path === 'string' ? read(path) : undefined;
-  };
+  const { authorization, ...certificate } = readUser(file, user);
   const tls = {
-    ca: pem(cluster, 'certificate-authority'),
-    cert: pem(user, 'client-certificate'),
-    key: pem(user, 'client-key'),
+    ca: pemOf(file, cluster, 'certificate-authority'),
+    ...certificate,
     serverName: textOf(cluster['tls-server-name']),
     insecure: cluster['insecure-skip-tls-verify'] === true,
   };
-  return { url, tls, authorization: authorizationOf(user, read), namespace: textOf(context.namespace), cluster, user };
+  return { url, tls, authorization, namespace: textOf(context.namespace), cluster, user };
+}
+
+/** The credentials of a user. Certificate and key are PEM texts. */
+export interface UserCredentials {
+  readonly cert: string | undefined;
+  readonly key: string | undefined;
+  readonly authorization: string | undefined;
+}
+
+/** Reads the credentials of a user entry of the kubeconfig `file`. */
+export function readUser(file: string, user: Fields): UserCredentials {
+  return {
+    cert: pemOf(file, user, 'client-certificate'),
+    key: pemOf(file, user, 'client-key'),
+    authorization: authorizationOf(file, user),
+  };
+}
+
+function readBeside(file: string, path: string): string {
+  return readFileSync(resolve(dirname(file), path), 'utf8');
+}
+
+/** A field is there as a file, or in base64 as NAME-data. */
+function pemOf(file: string, fields: Fields, name: string): string | undefined {
+  const { [`${name}-data`]: data, [name]: path } = fields;
+  if (typeof data === 'string') return fromUtf8(fromBase64(data) ?? new Uint8Array());
+  return typeof path === 'string' ? readBeside(file, path) : undefined;
 }
 
 function textOf(value: unknown): string | undefined {
@@ -53,11 +73,8 @@ function textOf(value: unknown): string | undefined {
 }
 
 /** As client-go: a token file takes precedence over a token, and tokens over a password. */
-function authorizationOf(
-  { token, tokenFile, username, password }: Fields,
-  read: (path: string) => string,
-): string | undefined {
-  if (typeof tokenFile === 'string') return `Bearer ${read(tokenFile).trim()}`;
+function authorizationOf(file: string, { token, tokenFile, username, password }: Fields): string | undefined {
+  if (typeof tokenFile === 'string') return `Bearer ${readBeside(file, tokenFile).trim()}`;
   if (typeof token === 'string') return `Bearer ${token}`;
   if (typeof username !== 'string') return undefined;
   return `Basic ${toBase64(utf8(`${username}:${typeof password === 'string' ? password : ''}`))}`;

@@ -1,6 +1,7 @@
-import type { WebhookServer } from '@trireme/apiserver';
-import { toBase64, utf8 } from '@trireme/base';
-import { readContext } from './kubeconfig-context.ts';
+import type { WebhookCredentials, WebhookServer, WebhookUsers } from '@trireme/apiserver';
+import { CodedError, toBase64, utf8 } from '@trireme/base';
+import { readContext, readUser, type UserCredentials } from './kubeconfig-context.ts';
+import { loadKubeconfig } from './kubeconfig-file.ts';
 
 /** Reads the address of a webhook, and the credentials for it, from the current context of a kubeconfig. */
 export function readWebhookKubeconfig(file: string): WebhookServer {
@@ -10,7 +11,29 @@ export function readWebhookKubeconfig(file: string): WebhookServer {
     url,
     ...(ca && { caBundle: toBase64(utf8(ca)) }),
     ...(insecure === true && { insecure }),
-    ...(cert && key && { clientCertificate: { cert, key } }),
-    ...(authorization && { authorization }),
+    ...credentialsOf({ cert, key, authorization }),
   };
+}
+
+/** Reads the users of a kubeconfig for admission webhooks. Their names are those of the webhooks' hosts. */
+export function readWebhookUsers(file: string): WebhookUsers {
+  const fail = (problem: string): never => {
+    throw new CodedError('bad-kubeconfig', `read ${file}: ${problem}`);
+  };
+  const config = loadKubeconfig(file) ?? fail('the file does not exist');
+  const named = new Map<string, WebhookCredentials>();
+  for (const { name, user } of config.users ?? []) {
+    if (user?.exec || user?.['auth-provider']) {
+      fail(`its user "${name}" needs a credential plugin; give it a client certificate or a token`);
+    }
+    const credentials = readUser(file, user ?? {});
+    if (!credentials.cert !== !credentials.key) fail(`its user "${name}" needs both a client certificate and its key`);
+    named.set(name, credentialsOf(credentials));
+  }
+  const { context } = config.contexts?.find(({ name }) => name === config['current-context']) ?? {};
+  return { named, current: typeof context?.user === 'string' ? named.get(context.user) : undefined };
+}
+
+function credentialsOf({ cert, key, authorization }: UserCredentials): WebhookCredentials {
+  return { ...(cert && key && { clientCertificate: { cert, key } }), ...(authorization && { authorization }) };
 }

@@ -1,8 +1,9 @@
 import { readFileSync } from 'node:fs';
-import { dirname, resolve } from 'node:path';
-import { type AdmissionControl, parsePluginConfigurations } from '@trireme/apiserver';
+import { dirname, isAbsolute, resolve } from 'node:path';
+import { type AdmissionControl, parsePluginConfigurations, type WebhookUsers } from '@trireme/apiserver';
 import { CodedError, messageOf } from '@trireme/base';
 import { parseYaml } from '@trireme/schema/yaml';
+import { readWebhookUsers } from '../kubeconfig/webhook-kubeconfig.ts';
 
 /** The choice and the configuration of admission plugins. Absent: the plugins that are on by default. */
 export interface AdmissionOptions {
@@ -29,10 +30,29 @@ export function readAdmissionControl(options: AdmissionOptions): AdmissionContro
   };
   try {
     parsePluginConfigurations(control);
+    const mutating = webhookUsersOf(control, 'MutatingAdmissionWebhook');
+    const validating = webhookUsersOf(control, 'ValidatingAdmissionWebhook');
+    return mutating || validating ? { ...control, webhookUsers: { mutating, validating } } : control;
   } catch (error) {
     throw invalid(admissionControlConfigFile ?? 'the admission plugins', messageOf(error));
   }
-  return control;
+}
+
+/** Reads the kubeconfig that the configuration of a webhook plugin names. */
+function webhookUsersOf({ configurations }: AdmissionControl, plugin: string): WebhookUsers | undefined {
+  const configuration = configurations?.[plugin];
+  if (!configuration) return undefined;
+  const { apiVersion: _, kind, kubeConfigFile, ...others } = configuration as Readonly<Record<string, unknown>>;
+  if (kind !== 'WebhookAdmissionConfiguration') {
+    throw new Error(`${plugin}: expected a WebhookAdmissionConfiguration, got ${kind ?? 'no kind'}`);
+  }
+  const [unknown] = Object.keys(others);
+  if (unknown !== undefined) throw new Error(`${plugin}: unknown field "${unknown}"`);
+  if (!kubeConfigFile) return undefined;
+  if (typeof kubeConfigFile === 'string' && isAbsolute(kubeConfigFile)) return readWebhookUsers(kubeConfigFile);
+  throw new Error(
+    `${plugin}: kubeConfigFile: Invalid value: ${JSON.stringify(kubeConfigFile)}: must be an absolute file path`,
+  );
 }
 
 function readConfigurations(file: string): Readonly<Record<string, unknown>> {

@@ -1,4 +1,5 @@
 import type { AdmissionPlugin } from './admission.ts';
+import type { WebhookUsers } from './webhooks/webhook-credentials.ts';
 
 /** The choice of admission plugins, as in upstream's flags. */
 export interface AdmissionControl {
@@ -11,6 +12,13 @@ export interface AdmissionControl {
    * `plugins[].configuration`. EventRateLimit, PodSecurity and ResourceQuota have one.
    */
   readonly configurations?: Readonly<Record<string, unknown>> | undefined;
+  /** The credentials for webhooks, from the `kubeConfigFile` of each plugin's configuration. Absent: none are sent. */
+  readonly webhookUsers?:
+    | {
+        readonly mutating?: WebhookUsers | undefined;
+        readonly validating?: WebhookUsers | undefined;
+      }
+    | undefined;
 }
 
 const onByDefault = [

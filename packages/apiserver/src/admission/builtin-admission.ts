@@ -84,9 +84,9 @@ export function builtinAdmission(
     addressProtection(store),
     serviceAddresses({ feed: store.feed, time, random }, serviceRanges),
     mutatingPolicies(deps.webhooks),
-    mutatingWebhooks(deps.webhooks),
+    mutatingWebhooks({ ...deps.webhooks, users: control.webhookUsers?.mutating }),
     validatingPolicies(deps.webhooks),
-    validatingWebhooks(deps.webhooks),
+    validatingWebhooks({ ...deps.webhooks, users: control.webhookUsers?.validating }),
     resourceQuota(store, time, configurations.limitedResources),
     alwaysDeny,
   ];

@@ -11,11 +11,15 @@ export interface WebhookAddress extends RemoteServerConfig {
   readonly service?: (ServicePort & { readonly path?: string | undefined }) | undefined;
 }
 
-/** The address of a webhook that the configuration of the server names, and the credentials for it. */
-export interface WebhookServer extends WebhookAddress {
-  readonly url: string;
+/** How the API server proves its identity to a webhook. */
+export interface WebhookCredentials extends Pick<RemoteServerConfig, 'clientCertificate'> {
   /** The value of the header: 'Bearer TOKEN' or 'Basic CREDENTIALS'. */
   readonly authorization?: string | undefined;
+}
+
+/** The address of a webhook that the configuration of the server names, and the credentials for it. */
+export interface WebhookServer extends WebhookAddress, WebhookCredentials {
+  readonly url: string;
 }
 
 export interface WebhookCallOptions {
@@ -32,7 +36,7 @@ export interface WebhookClient {
    * Returns the JSON of the answer, unchecked. Rejects with a `WebhookError`, whose message is that of upstream:
    * 'Post "https://web.default.svc:443/convert?timeout=30s": context deadline exceeded'. May send a review twice.
    */
-  call(address: WebhookAddress | WebhookServer, review: object, options: WebhookCallOptions): Promise<JsonValue>;
+  call(address: WebhookAddress & WebhookCredentials, review: object, options: WebhookCallOptions): Promise<JsonValue>;
 }
 
 /** No usable answer arrived. 'refused': the webhook answered with another status than 2xx. */
@@ -47,8 +51,7 @@ export function createWebhookClient(deps: { readonly servers: RemoteServers; rea
     async call(address, review, options) {
       const path = pathOf(address, options.timeoutMs);
       const url = `${originOf(address)}${path}`;
-      const credentials =
-        'authorization' in address && address.authorization ? { authorization: address.authorization } : {};
+      const credentials = address.authorization ? { authorization: address.authorization } : {};
       const request = { method: 'POST', path, headers: { ...headers, ...credentials }, body: utf8(formatJson(review)) };
       const ending = new AbortController();
       const end = (): void => ending.abort();

@@ -6,11 +6,14 @@ import type { WebhookClient } from '../../webhook/webhook-client.ts';
 import type { AdmissionRequest } from '../admission.ts';
 import { createReview, type ReviewResponse, readReview, reviewVersionOf } from './admission-review.ts';
 import { denialOf, HookFailure } from './hook-failure.ts';
+import { credentialsFor, type WebhookUsers } from './webhook-credentials.ts';
 import type { HookType, WebhookMetrics } from './webhook-metrics.ts';
 import type { Hook } from './webhook-table.ts';
 
 export interface CallDeps {
   readonly client: WebhookClient;
+  /** Absent: webhooks get no credentials. */
+  readonly users?: WebhookUsers | undefined;
   readonly time: Time;
   readonly random: Random;
   readonly logger: Logger;
@@ -66,7 +69,7 @@ export async function callHook(
 }
 
 async function ask(
-  { client, random }: CallDeps,
+  { client, users, random }: CallDeps,
   { hook, seenAs, type }: HookCall,
   request: AdmissionRequest,
 ): Promise<ReviewResponse> {
@@ -81,7 +84,8 @@ async function ask(
   }
   const uid = randomUuid(random);
   const review = await createReview(version, uid, request, seenAs);
-  const answer = await client.call(clientConfig, review, { timeoutMs: timeoutSeconds * 1000 }).catch((error) => {
+  const address = { ...clientConfig, ...(users && credentialsFor(users, clientConfig)) };
+  const answer = await client.call(address, review, { timeoutMs: timeoutSeconds * 1000 }).catch((error) => {
     throw new HookFailure(name, `failed to call webhook: ${messageOf(error)}`, hasCode(error, 'refused') ? 500 : 400);
   });
   const response = readResponse(name, answer, { version, uid, mutates: type === 'admit' });

@@ -1,5 +1,5 @@
 import { fromUtf8, toBase64, utf8 } from '@trireme/base';
-import { readBody } from '@trireme/ports';
+import { type RemoteServer, readBody } from '@trireme/ports';
 import { beforeAll, beforeEach, expect, it } from 'vitest';
 import { createDirectTransport } from '../../direct-transport.ts';
 import {
@@ -13,25 +13,32 @@ import {
 
 type Answer = (request: TestJson) => object | Promise<object>;
 
+type Caller = readonly [certificate: string | undefined, authorization: string | undefined];
+
 let test: TestServer;
 /** What the webhook at each path answers. */
 let answers: Record<string, Answer>;
-let reviews: { readonly path: string; readonly request: TestJson }[];
+let reviews: { readonly path: string; readonly request: TestJson; readonly caller: Caller }[];
 
 beforeAll(async () => {
-  const transport = createDirectTransport(
-    async ({ path, body }) => {
-      const review = JSON.parse(fromUtf8((await readBody(body, 1 << 20)) ?? new Uint8Array(0))) as TestJson;
-      const name = path.split(/[/?]/)[1] ?? '';
-      const request = review.request as TestJson;
-      reviews.push({ path: name, request });
-      const response = { uid: request.uid, allowed: true, ...(await answers[name]?.(request)) };
-      const text = JSON.stringify({ apiVersion: review.apiVersion, kind: 'AdmissionReview', response });
-      return { status: answers[name] ? 200 : 404, headers: {}, body: utf8(text) };
-    },
-    { address: 'webhooks' },
-  );
-  test = await startTestServer({ options: { connectRemote: () => transport } });
+  const connectRemote = ({ tls }: RemoteServer) =>
+    createDirectTransport(
+      async ({ path, headers, body }) => {
+        const review = JSON.parse(fromUtf8((await readBody(body, 1 << 20)) ?? new Uint8Array(0))) as TestJson;
+        const name = path.split(/[/?]/)[1] ?? '';
+        const request = review.request as TestJson;
+        reviews.push({ path: name, request, caller: [tls?.cert, headers.authorization] });
+        const response = { uid: request.uid, allowed: true, ...(await answers[name]?.(request)) };
+        const text = JSON.stringify({ apiVersion: review.apiVersion, kind: 'AdmissionReview', response });
+        return { status: answers[name] ? 200 : 404, headers: {}, body: utf8(text) };
+      },
+      { address: 'webhooks' },
+    );
+  const webhookUsers = {
+    mutating: { named: new Map([['secure.test', { authorization: 'Bearer t' }]]) },
+    validating: { named: new Map([['secure.test', { clientCertificate: { cert: 'CERT', key: 'KEY' } }]]) },
+  };
+  test = await startTestServer({ options: { connectRemote, admissionControl: { webhookUsers } } });
   await addServiceAccount(test);
 });
 
@@ -271,4 +278,17 @@ it('shows webhooks an eviction but not its deletion, and lets them change it', a
   expect((await test.ask('POST', `${pods}/evicted/eviction`, eviction)).status).toBe(201);
   expect(asked()).toEqual(Array(2).fill('CREATE pods eviction Eviction'));
   expect((await test.ask('GET', `${pods}/evicted`)).json.metadata?.deletionGracePeriodSeconds).toBe(77);
+});
+
+it('gives each webhook only the credentials for its host and its plugin', async () => {
+  answers = { hook: () => ({}), secure: () => ({}) };
+  const secure = { path: 'secure', clientConfig: { url: 'https://secure.test/secure' } };
+  await register('Mutating', secure, {});
+  await register('Validating', secure);
+  await test.ask('POST', configMaps, configMap('a'));
+  expect(reviews.map(({ caller }) => caller)).toEqual([
+    [undefined, 'Bearer t'],
+    [undefined, undefined],
+    ['CERT', undefined],
+  ]);
 });
