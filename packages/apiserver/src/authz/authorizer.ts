@@ -21,6 +21,7 @@ export interface ResourceAttributes {
   readonly name: string;
   /** As the client sent it. Absent if there is none. */
   readonly fieldSelector?: string | undefined;
+  readonly labelSelector?: string | undefined;
 }
 
 export interface Verdict {
@@ -84,8 +85,12 @@ const isFinal = ({ allowed, denied }: Verdict): boolean => allowed || denied ===
 
 export function attributesOf(info: RequestInfo, user: UserInfo): Attributes {
   if (!info.isResource) return { user, verb: info.verb, path: info.path };
-  const { group, version, resource, subresource, namespace, name, fieldSelector } = info;
-  return { user, verb: info.verb, resource: { group, version, resource, subresource, namespace, name, fieldSelector } };
+  const { group, version, resource, subresource, namespace, name, fieldSelector, labelSelector } = info;
+  return {
+    user,
+    verb: info.verb,
+    resource: { group, version, resource, subresource, namespace, name, fieldSelector, labelSelector },
+  };
 }
 
 /** Throws 403 with upstream's text if the request is not allowed. */

@@ -22,6 +22,8 @@ export interface RequestInfo {
    * because a node may list only its own pods.
    */
   readonly fieldSelector: string;
+  /** The same for labels. Only authorization webhooks read it. */
+  readonly labelSelector: string;
 }
 
 /** Subresources that connect to a container or a server behind the API. The first byte of an answer can take any time. */
@@ -58,6 +60,7 @@ export function parseRequestInfo(method: string, path: string, query: URLSearchP
     name: '',
     rest: '',
     fieldSelector: '',
+    labelSelector: '',
   };
   const parts = path.split('/').filter((part) => part !== '');
   const prefix = parts[0];
@@ -73,7 +76,8 @@ export function parseRequestInfo(method: string, path: string, query: URLSearchP
   // Authorization ignores selectors for paths below /watch/ and for requests of a single object.
   if (place.isWatchPath || place.name !== '' || !verbsOfMany.has(verb)) return info;
   const fieldSelector = query.get('fieldSelector') ?? '';
-  return { ...info, fieldSelector, name: verb === 'deletecollection' ? '' : nameFrom(fieldSelector) };
+  const labelSelector = query.get('labelSelector') ?? '';
+  return { ...info, fieldSelector, labelSelector, name: verb === 'deletecollection' ? '' : nameFrom(fieldSelector) };
 }
 
 interface Place {

@@ -43,9 +43,7 @@ function createAuthorize(answers: AccessAnswers, user: UserInfo): Authorize {
   return ({ verb, ...asked }, serviceAccount) => {
     const subject = serviceAccount === undefined ? user : serviceAccountUser(serviceAccount);
     if ('path' in asked) return answers.ask({ user: subject, verb, path: asked.path });
-    const { labelSelector: _labels, fieldSelector, ...resource } = asked;
-    const selected = fieldSelector === '' ? resource : { ...resource, fieldSelector };
-    return answers.ask({ user: subject, verb, resource: selected });
+    return answers.ask({ user: subject, verb, resource: asked });
   };
 }
 

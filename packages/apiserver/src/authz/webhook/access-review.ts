@@ -1,4 +1,4 @@
-import { parseFieldSelector } from '@trireme/api-machinery';
+import { type LabelOperator, parseFieldSelector, parseLabelSelector } from '@trireme/api-machinery';
 import type { SubjectAccessReviewSpec } from '@trireme/schema/types/authorization/v1';
 import type { Attributes, ResourceAttributes } from '../authorizer.ts';
 
@@ -18,25 +18,47 @@ export function reviewSpecOf({ user, verb, resource, path }: Attributes): Subjec
 }
 
 /** Empty fields are left out, as in JSON from Go. */
-function placeOf({ fieldSelector = '', ...place }: ResourceAttributes): object {
-  const requirements = requirementsOf(fieldSelector);
+function placeOf({ fieldSelector = '', labelSelector = '', ...place }: ResourceAttributes): object {
   return {
     ...Object.fromEntries(Object.entries(place).filter(([, value]) => value !== '')),
-    ...(requirements.length > 0 && { fieldSelector: { requirements } }),
+    ...selectorAs('fieldSelector', fieldSelector, fieldRequirements),
+    ...selectorAs('labelSelector', labelSelector, labelRequirements),
   };
 }
 
-function requirementsOf(text: string): readonly object[] {
-  if (text === '') return [];
+/** Selectors only narrow a request, so without one that cannot be parsed the webhook decides about the whole. */
+function selectorAs(name: string, text: string, parse: (text: string) => readonly object[]): object {
+  if (text === '') return {};
   try {
-    const { requirements } = parseFieldSelector(text);
-    return requirements.map(({ field, operator, value }) => ({
-      key: field,
-      operator: operator === '!=' ? 'NotIn' : 'In',
-      values: [value],
-    }));
+    const requirements = parse(text);
+    return requirements.length > 0 ? { [name]: { requirements } } : {};
   } catch {
-    // Selectors only narrow a request, so the webhook decides about the whole.
-    return [];
+    return {};
   }
+}
+
+function fieldRequirements(text: string): readonly object[] {
+  return parseFieldSelector(text).requirements.map(({ field, operator, value }) => ({
+    key: field,
+    operator: operator === '!=' ? 'NotIn' : 'In',
+    values: [value],
+  }));
+}
+
+/** A review cannot express comparisons of numbers. */
+const labelOperators: Readonly<Partial<Record<LabelOperator, string>>> = {
+  '=': 'In',
+  '==': 'In',
+  in: 'In',
+  '!=': 'NotIn',
+  notin: 'NotIn',
+  exists: 'Exists',
+  '!': 'DoesNotExist',
+};
+
+function labelRequirements(text: string): readonly object[] {
+  return parseLabelSelector(text).requirements.flatMap(({ key, operator: written, values }) => {
+    const operator = labelOperators[written];
+    return operator ? [{ key, operator, ...(values.length > 0 && { values }) }] : [];
+  });
 }

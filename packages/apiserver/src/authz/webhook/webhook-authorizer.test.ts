@@ -43,6 +43,7 @@ beforeEach(async () => {
 const maps = '/api/v1/namespaces/default/configmaps';
 const ann = { name: 'ann', groups: ['dev'] };
 const statusAs = async (user = ann, path = maps) => (await test.ask('GET', path, undefined, { user })).status;
+const labelsAsked = () => asked.map(({ resourceAttributes }) => resourceAttributes?.labelSelector?.requirements);
 
 it('asks the webhook as kube-apiserver does, and remembers its answers', async () => {
   decide = () => ({ allowed: true });
@@ -105,7 +106,10 @@ it('answers expressions of admission policies', async () => {
   await create('validatingadmissionpolicies', 'ValidatingAdmissionPolicy', {
     matchConstraints: { resourceRules },
     validations: [
-      { expression: "authorizer.group('').resource('pods').check('get').allowed()", message: 'pods' },
+      {
+        expression: "authorizer.group('').resource('pods').labelSelector('a').check('get').allowed()",
+        message: 'pods',
+      },
       { expression: "authorizer.group('').resource('secrets').check('get').allowed()", message: 'secrets' },
     ],
   });
@@ -115,4 +119,33 @@ it('answers expressions of admission policies', async () => {
   });
   const { status, json } = await test.ask('POST', maps, configMap('a'), { user: ann });
   expect([status, json.message]).toEqual([422, expect.stringMatching(/denied request: secrets$/)]);
+  expect(labelsAsked()).toContainEqual([{ key: 'a', operator: 'Exists' }]);
+});
+
+it('shows label selectors without the parts that a review cannot express', async () => {
+  for (const selector of ['a=1,b notin (2,3),c,!d,e>4', 'e>4', '((']) {
+    await statusAs(ann, `${maps}?labelSelector=${encodeURIComponent(selector)}`);
+  }
+  const requirements = [
+    { key: 'a', operator: 'In', values: ['1'] },
+    { key: 'b', operator: 'NotIn', values: ['2', '3'] },
+    { key: 'c', operator: 'Exists' },
+    { key: 'd', operator: 'DoesNotExist' },
+  ];
+  // The last two are the same question.
+  expect(labelsAsked()).toEqual([requirements, undefined]);
+});
+
+const team = { key: 'team', operator: 'In', values: ['a'] };
+const ignored = (how: string): string => `spec.resourceAttributes.labelSelector ${how} due to parse error`;
+
+it.each([
+  [{ rawSelector: 'team=a' }, [team], undefined],
+  [{ requirements: [team] }, [team], undefined],
+  [{ requirements: [team, { key: 'b', operator: 'Near' }] }, [team], ignored('partially ignored')],
+  [{ rawSelector: '((' }, undefined, ignored('ignored')],
+])('passes on the label selector %j of an access review', async (labelSelector, requirements, evaluationError) => {
+  const spec = { user: 'ann', resourceAttributes: { verb: 'list', resource: 'pods', labelSelector } };
+  const { json } = await test.ask('POST', '/apis/authorization.k8s.io/v1/subjectaccessreviews', { spec });
+  expect([labelsAsked(), json.status?.evaluationError]).toEqual([[requirements], evaluationError]);
 });

@@ -5,7 +5,6 @@ import {
 } from '@trireme/api';
 import { type FieldError, statusErrors } from '@trireme/api-machinery';
 import type {
-  FieldSelectorAttributes,
   LocalSubjectAccessReview,
   NonResourceAttributes,
   ResourceAttributes as ReviewAttributes,
@@ -20,6 +19,7 @@ import type { Attributes } from '../../authz/authorizer.ts';
 import type { ServerCore } from '../../server-core.ts';
 import { actionEndpoint } from '../action-endpoint.ts';
 import type { Endpoint } from '../endpoint.ts';
+import { type ReviewSelectors, reviewSelectors } from './review-selectors.ts';
 
 type AccessReviewDeps = Pick<ServerCore, 'authorizer' | 'rbac' | 'types'>;
 
@@ -84,38 +84,27 @@ function userOf({ user = '', groups = [], uid, extra }: SubjectAccessReviewSpec)
 }
 
 async function judge(core: AccessReviewDeps, asked: Asked, user: UserInfo): Promise<SubjectAccessReviewStatus> {
-  const { allowed, denied, reason, error } = await core.authorizer.authorize(attributesOf(asked, user));
+  const selectors = reviewSelectors(asked.resourceAttributes ?? {});
+  const { allowed, denied, reason, error } = await core.authorizer.authorize(attributesOf(asked, selectors, user));
+  const evaluationError = [...(error ? [error] : []), ...selectors.problems].join('; ');
   return {
     allowed,
     ...(denied && { denied }),
     ...(reason !== '' && { reason }),
-    ...(error && { evaluationError: error }),
+    ...(evaluationError !== '' && { evaluationError }),
   };
 }
 
-function attributesOf({ resourceAttributes: asked, nonResourceAttributes }: Asked, user: UserInfo): Attributes {
+function attributesOf(
+  { resourceAttributes: asked, nonResourceAttributes }: Asked,
+  { fieldSelector, labelSelector }: ReviewSelectors,
+  user: UserInfo,
+): Attributes {
   if (!asked) return { user, verb: nonResourceAttributes?.verb ?? '', path: nonResourceAttributes?.path ?? '' };
   const { group: apiGroup = '', resource = '', subresource = '', namespace = '', name = '', verb = '' } = asked;
-  const fieldSelector = verbsOfMany.has(verb) ? selectorText(asked.fieldSelector) : '';
-  return { user, verb, resource: { group: apiGroup, resource, subresource, namespace, name, fieldSelector } };
+  const place = { group: apiGroup, version: asked.version || '*', resource, subresource, namespace, name };
+  return { user, verb, resource: { ...place, fieldSelector, labelSelector } };
 }
-
-const verbsOfMany = new Set(['list', 'watch', 'deletecollection']);
-
-/**
- * Converts requirements to a selector. Omits those that a request cannot express, which makes the question more
- * general.
- */
-function selectorText({ rawSelector, requirements = [] }: FieldSelectorAttributes = {}): string {
-  if (rawSelector) return rawSelector;
-  const operators: Readonly<Record<string, string>> = { In: '=', NotIn: '!=' };
-  return requirements
-    .filter(({ operator, values }) => operators[operator] !== undefined && values?.length === 1)
-    .map(({ key, operator, values }) => `${key}${operators[operator]}${escapeValue(values?.[0] ?? '')}`)
-    .join(',');
-}
-
-const escapeValue = (value: string): string => value.replace(/[\\,=]/g, '\\$&');
 
 function rulesOf(core: AccessReviewDeps, user: UserInfo, namespace: string): SelfSubjectRulesReview['status'] {
   const masters = { verbs: ['*'], apiGroups: ['*'], resources: ['*'] };
