@@ -3,6 +3,7 @@ import { type ApiServerOptions, kubernetesVersion } from '../api-server.ts';
 import type { TokenSigner } from '../auth/token-signer.ts';
 import { respondJson } from '../request/respond.ts';
 import type { ServerCore } from '../server-core.ts';
+import { quorumCheck } from './quorum-check.ts';
 import type { ServerPathsOptions } from './server-paths.ts';
 
 /** The content of /version: Kubernetes' version, which clients compare, and our own build. */
@@ -25,7 +26,7 @@ export function versionInfo({ build = {} }: ApiServerOptions): Readonly<Record<s
 }
 
 export function healthChecks(
-  { feed, kv, encryption }: Pick<ServerCore, 'feed' | 'kv' | 'encryption'>,
+  { feed, kv, time, encryption }: Pick<ServerCore, 'feed' | 'kv' | 'time' | 'encryption'>,
   bootstrapped: () => boolean,
 ): ServerPathsOptions['health'] {
   const ping = { name: 'ping', check: () => undefined };
@@ -40,6 +41,7 @@ export function healthChecks(
       }
     },
   };
+  const quorum = { name: 'etcd', check: quorumCheck(kv, time) };
   const caches = { name: 'informer-sync', check: () => (feed.ready ? undefined : 'the caches are not filled yet') };
   const started = {
     name: 'poststarthook/bootstrap',
@@ -50,7 +52,7 @@ export function healthChecks(
   return {
     healthz: [ping, storage, ...plugins],
     livez: [ping, storage],
-    readyz: [ping, storage, ...plugins, caches, started],
+    readyz: [ping, quorum, ...plugins, caches, started],
   };
 }
 
