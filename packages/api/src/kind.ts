@@ -29,6 +29,8 @@ export interface Kind<T extends ApiObject = ApiObject> {
   /** Decides whether an update is a new generation. Absent: if the specification changed. */
   changesGeneration?(object: T, old: T): boolean;
   readonly nameRule: NameRule;
+  /** True: any finalizer may lack a slash, as 'finalizers.example.com' does. Default: only those of Kubernetes. */
+  readonly plainFinalizers?: boolean | undefined;
 
   /** Fills in defaults. Also runs on stored objects, so it must be idempotent. */
   defaults(object: T): T;

@@ -89,9 +89,15 @@ export function validateFinalizer(finalizer: string, path: FieldPath, whole: Fie
   return [...errors, fieldErrors.invalid(whole, finalizer, message)];
 }
 
-function validateFinalizers(finalizers: readonly string[] | undefined, path: FieldPath): readonly FieldError[] {
+function validateFinalizers(
+  finalizers: readonly string[] | undefined,
+  path: FieldPath,
+  { plainFinalizers }: FinalizerRules,
+): readonly FieldError[] {
   const all = finalizers ?? [];
-  const errors = all.flatMap((finalizer, i) => validateFinalizer(finalizer, path, path.index(i)));
+  const errors = all.flatMap((finalizer, i) =>
+    plainFinalizers ? check(qualifiedNameErrors, path, finalizer) : validateFinalizer(finalizer, path, path.index(i)),
+  );
   if (all.includes('orphan') && all.includes('foregroundDeletion')) {
     const message = 'finalizer orphan and foregroundDeletion cannot be both set';
     errors.push(fieldErrors.invalid(path, finalizers, message));
@@ -99,7 +105,12 @@ function validateFinalizers(finalizers: readonly string[] | undefined, path: Fie
   return errors;
 }
 
-export interface ObjectMetaRules {
+export interface FinalizerRules {
+  /** True: any finalizer may lack a slash, as 'finalizers.example.com' does. Default: only those of Kubernetes. */
+  readonly plainFinalizers?: boolean | undefined;
+}
+
+export interface ObjectMetaRules extends FinalizerRules {
   readonly namespaced: boolean;
   readonly nameRule: ObjectNameRule;
   readonly path: FieldPath;
@@ -121,16 +132,16 @@ export function validateObjectMeta(meta: ObjectMeta, rules: ObjectMetaRules): re
   } else if (namespace === '') errors.push(fieldErrors.required(path.child('namespace')));
   else errors.push(...check(dnsLabelErrors, path.child('namespace'), namespace));
   if (generation < 0) errors.push(fieldErrors.invalid(path.child('generation'), generation, nonNegativeMessage));
-  return [...errors, ...validateSharedMeta(meta, path)];
+  return [...errors, ...validateSharedMeta(meta, path, rules)];
 }
 
-function validateSharedMeta(meta: ObjectMeta, path: FieldPath): readonly FieldError[] {
+function validateSharedMeta(meta: ObjectMeta, path: FieldPath, rules: FinalizerRules): readonly FieldError[] {
   return [
     ...validateLabels(meta.labels, path.child('labels')),
     ...validateAnnotations(meta.annotations, path.child('annotations')),
     ...validateOwnerReferences(meta.ownerReferences, path.child('ownerReferences')),
     ...validateManagedFieldsEntries(meta.managedFields, path.child('managedFields')),
-    ...validateFinalizers(meta.finalizers, path.child('finalizers')),
+    ...validateFinalizers(meta.finalizers, path.child('finalizers'), rules),
   ];
 }
 
@@ -159,7 +170,12 @@ function validateNoNewFinalizers(meta: ObjectMeta, old: ObjectMeta, path: FieldP
 }
 
 /** Checks the metadata of an update. Call `fillForUpdate` and set `resourceVersion` first. */
-export function validateObjectMetaUpdate(meta: ObjectMeta, old: ObjectMeta, path: FieldPath): readonly FieldError[] {
+export function validateObjectMetaUpdate(
+  meta: ObjectMeta,
+  old: ObjectMeta,
+  path: FieldPath,
+  rules: FinalizerRules = {},
+): readonly FieldError[] {
   const errors: FieldError[] = [...validateNoNewFinalizers(meta, old, path)];
   if (!meta.resourceVersion) {
     errors.push(fieldErrors.invalid(path.child('resourceVersion'), '', 'must be specified for an update'));
@@ -170,5 +186,5 @@ export function validateObjectMetaUpdate(meta: ObjectMeta, old: ObjectMeta, path
   for (const [name, zero] of immutableFields) {
     errors.push(...validateImmutable(meta[name] ?? zero, old[name] ?? zero, path.child(name)));
   }
-  return [...errors, ...validateSharedMeta(meta, path)];
+  return [...errors, ...validateSharedMeta(meta, path, rules)];
 }

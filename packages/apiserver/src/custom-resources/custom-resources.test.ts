@@ -100,3 +100,17 @@ it('all members serve a resource as soon as one has established it', async () =>
   await define();
   expect((await other.ask('POST', cronTabs, { metadata: { name: 'a' } })).status).toBe(201);
 });
+
+it('accepts finalizers without a path in custom resources and definitions, but not in built-in kinds', async () => {
+  await define();
+  const metadata = { name: 'a', finalizers: ['finalizers.example.com'] };
+  const created = await test.ask('POST', cronTabs, { apiVersion: 'stable.example.com/v1', kind: 'CronTab', metadata });
+  expect(created.status, created.text).toBe(201);
+  expect(created.headers.warning).toContain('prefer a domain-qualified finalizer name');
+  const add = async (path: string, name = 'mine') =>
+    (await test.ask('PATCH', path, { metadata: { finalizers: [name] } }, merge)).status;
+  expect(await add(`${cronTabs}/a`)).toBe(200);
+  expect(await add(`${cronTabs}/a`, 'not a name')).toBe(422);
+  expect(await add(`${definitions}/crontabs.stable.example.com`)).toBe(200);
+  expect(await add('/api/v1/namespaces/default')).toBe(422);
+});

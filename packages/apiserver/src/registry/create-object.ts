@@ -112,7 +112,8 @@ function withUnsetStatus({ typeId }: Kind, object: ApiObject): ApiObject {
 
 function refuseInvalid(kind: Kind, object: ApiObject, ownErrors: readonly FieldError[]): void {
   const path = fieldPath('metadata');
-  const rules = { namespaced: kind.ref.namespaced, nameRule: kind.nameRule, path };
+  const { ref, nameRule, plainFinalizers } = kind;
+  const rules = { namespaced: ref.namespaced, nameRule, plainFinalizers, path };
   const errors = [...validateObjectMeta(object.metadata, rules), ...ownErrors];
   if (errors.length > 0) throw statusErrors.invalid(kind.ref, object.metadata.name ?? '', errors);
 }

@@ -165,7 +165,10 @@ function desired(object: WithStatus): unknown {
 }
 
 function refuseInvalid(kind: Kind, object: ApiObject, old: ApiObject, ownErrors: readonly FieldError[]): void {
-  const errors = [...validateObjectMetaUpdate(object.metadata, old.metadata, fieldPath('metadata')), ...ownErrors];
+  const errors = [
+    ...validateObjectMetaUpdate(object.metadata, old.metadata, fieldPath('metadata'), kind),
+    ...ownErrors,
+  ];
   if (errors.length > 0) throw statusErrors.invalid(kind.ref, object.metadata.name ?? '', errors);
 }
 

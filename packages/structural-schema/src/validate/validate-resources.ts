@@ -73,6 +73,6 @@ function* resourceErrors(resource: JsonObject, at: FieldPath): Iterable<FieldErr
     // An object inside another one needs no name.
     const named = meta.name ? meta : { ...meta, name: 'unnamed' };
     const rules = { namespaced: !!meta.namespace, nameRule: 'path-segment', path: at.child('metadata') } as const;
-    yield* validateObjectMeta(named, rules);
+    yield* validateObjectMeta(named, { ...rules, plainFinalizers: true });
   }
 }

@@ -51,6 +51,7 @@ function prepareForDelete(definition: CustomResourceDefinition): CustomResourceD
 
 export const customResourceDefinitionKind = defineKind<CustomResourceDefinition>({
   ref: customresourcedefinitions,
+  plainFinalizers: true,
   shortNames: ['crd', 'crds'],
   categories: ['api-extensions'],
   hasStatus: true,

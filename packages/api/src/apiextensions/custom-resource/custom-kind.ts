@@ -44,6 +44,7 @@ export function customKind(custom: CustomVersion): Kind {
     // Without /status, the status is a field like any other.
     changesGeneration: (object, old) => !semanticEqual(withoutMetadata(object), withoutMetadata(old)),
     nameRule: 'dns-subdomain',
+    plainFinalizers: true,
     unconditionalUpdate: false,
     shape: shapeOfSchema(root),
     defaults: (object) => fillDefaults(object as unknown as JsonValue, root) as unknown as ApiObject,

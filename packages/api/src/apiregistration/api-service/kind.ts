@@ -37,6 +37,7 @@ export const apiServiceKind = defineKind({
   hasStatus: true,
   // 'v1.' is the name of the core group.
   nameRule: 'path-segment',
+  plainFinalizers: true,
   unconditionalUpdate: false,
   defaults: (object) =>
     over(object, 'spec', (spec) => over(spec, 'service', (service) => fill(service, { port: 443 }))),
