@@ -2,6 +2,7 @@ import { type FieldError, type FieldPath, fieldErrors } from '@trireme/api-machi
 import { countSteps, isJsonObject } from '@trireme/base';
 import type { JSONSchemaProps } from '@trireme/schema/types/apiextensions/v1';
 import { type Occurrences, occurrencesWithin, RuleCosts } from '../rules/rule-costs.ts';
+import { headerFields } from './header-problem.ts';
 import { keyErrors, listErrors } from './list-errors.ts';
 import { ruleErrors } from './rule-errors.ts';
 import { schemaAt } from './subschemas.ts';
@@ -44,7 +45,6 @@ interface SchemaPlace {
 }
 
 const types = ['array', 'boolean', 'integer', 'number', 'object', 'string'];
-const headerFields: ReadonlySet<string> = new Set(['metadata', 'kind', 'apiVersion']);
 
 class SchemaCheck {
   readonly errors: FieldError[] = [];

@@ -224,6 +224,33 @@ describe('a schema', () => {
     expect(schemaErrorsOf({ a: schema })).toEqual(errors);
   });
 
+  const having = (name: string, schema: JSONSchemaProps): JSONSchemaProps => ({
+    type: 'object',
+    properties: { [name]: schema },
+  });
+  it.each<[string, JSONSchemaProps, string | undefined]>([
+    ['metadata', { type: 'object', default: { labels: { a: 'b' } } }, undefined],
+    ['metadata', having('name', { ...text, default: 'web' }), undefined],
+    ['spec', having('name', { ...text, default: 'a/b' }), undefined],
+    [
+      'metadata',
+      having('name', { ...text, default: 'a/b' }),
+      `metadata.name: Invalid value: "a/b": may not contain '/'`,
+    ],
+    ['metadata', having('labels', having('a', { ...text, default: '-' })), 'metadata.labels: Invalid value: "-"'],
+    [
+      'metadata',
+      having('finalizers', { type: 'array', items: { ...text, default: '?' } }),
+      'metadata.finalizers: Invalid value: "?"',
+    ],
+    ['metadata', having('name', { type: 'integer', default: 1 }), 'metadata: Invalid value: {"name":1}: json: cannot'],
+    ['kind', { ...text, default: '' }, 'kind: Invalid value: "": must not be empty'],
+    ['apiVersion', { ...text, default: 'a/b/c' }, 'apiVersion: Invalid value: "a/b/c": unexpected GroupVersion'],
+  ])('of an embedded resource with a default in %s: %j', (name, schema, problem) => {
+    const errors = schemaErrorsOf({ a: { ...having(name, schema), 'x-kubernetes-embedded-resource': true } });
+    expect(errors).toEqual(problem ? [expect.stringContaining(`: must result in valid metadata: ${problem}`)] : []);
+  });
+
   it('cannot restrict undeclared fields', () => {
     const schema = {
       openAPIV3Schema: { type: 'object', allOf: [{ required: ['a'], properties: { a: { minimum: 1 } } }] },
