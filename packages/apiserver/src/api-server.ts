@@ -63,6 +63,8 @@ export interface ApiServerAuth {
   readonly configuration?: (() => AuthenticationSettings) | undefined;
   /** Needed for the tokens of these issuers. */
   readonly verifySignature?: VerifySignature | undefined;
+  /** True: Secrets of the type bootstrap.kubernetes.io/token in kube-system are credentials. */
+  readonly bootstrapTokens?: boolean | undefined;
   /** A server that is asked about unknown tokens. */
   readonly tokenWebhook?: TokenWebhook | undefined;
 }

@@ -99,7 +99,11 @@ export function composeCore(deps: ApiServerDeps): ServerCore {
   const tokens =
     signer &&
     createServiceAccountTokens({ signer, store, time, random, onSecretUse }, { issuer: issuerOf(deps), audiences });
-  const foreignTokens = createForeignTokens({ client: webhooks, servers: remoteServers, time }, deps.auth, audiences);
+  const foreignTokens = createForeignTokens(
+    { client: webhooks, servers: remoteServers, store, time },
+    deps.auth,
+    audiences,
+  );
   const own =
     tokens && ((token: string, asked: readonly string[]) => tokens.verify(token, asked.length > 0 ? asked : undefined));
   return {

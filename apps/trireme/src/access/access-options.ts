@@ -2,6 +2,7 @@
 export interface AccessOptions {
   readonly anonymousAuth?: string;
   readonly authenticationConfig?: string;
+  readonly enableBootstrapTokenAuth?: string;
   readonly oidcIssuerUrl?: string;
   readonly oidcClientId?: string;
   readonly oidcCaFile?: string;

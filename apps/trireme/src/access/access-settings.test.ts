@@ -1,13 +1,15 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { createMetrics } from '@trireme/base/metrics';
 import { silentLogger } from '@trireme/ports';
-import { createVirtualTime } from '@trireme/testkit';
+import { createSeededRandom, createVirtualTime } from '@trireme/testkit';
 import { Command } from 'commander';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { accessFlags, accessOf, withAccess } from '../commands/options/access-options.ts';
 import type { AccessOptions } from './access-options.ts';
 import { followSettings } from './follow-settings.ts';
+import { memberAccess } from './member-access.ts';
 import { readAuthentication } from './read-authentication.ts';
 import { readAuthorization } from './read-authorization.ts';
 
@@ -116,4 +118,14 @@ it('uses a changed file, and keeps the last settings if it has errors', async ()
   await time.advance(5000);
   expect(settings()).toBe(second);
   expect(reloads).toEqual(['success', 'failure']);
+});
+
+it.each([
+  [[], false],
+  [['--enable-bootstrap-token-auth'], true],
+  [['--enable-bootstrap-token-auth=false'], false],
+])('accepts bootstrap tokens with %j: %s', (args, expected) => {
+  const world = { time: createVirtualTime(), random: createSeededRandom(1), logger: silentLogger };
+  const passedOn = parsed(...accessFlags(parsed(...args)));
+  expect(memberAccess(world, 'm1', createMetrics(), passedOn).bootstrapTokens).toBe(expected);
 });

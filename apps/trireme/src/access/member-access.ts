@@ -33,6 +33,7 @@ export function memberAccess(world: World, memberName: string, metrics: Metrics,
     authorization: followSettings(depsFor('authorization'), options.authorizationConfig, () =>
       readAuthorization(options),
     ),
+    bootstrapTokens: options.enableBootstrapTokenAuth === 'true',
     requestHeader: readRequestHeader(options),
     ...(file && {
       tokenWebhook: {

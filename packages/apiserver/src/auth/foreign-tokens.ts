@@ -1,5 +1,6 @@
 import type { ApiServerAuth } from '../api-server.ts';
 import type { WebhookClient } from '../webhook/webhook-client.ts';
+import { type BootstrapTokenDeps, reviewBootstrapTokens } from './bootstrap-tokens.ts';
 import type { JwtDeps } from './jwt/jwt-authenticator.ts';
 import { reviewJwts } from './jwt/review-jwts.ts';
 import type { TokenReviewer } from './token-reviewer.ts';
@@ -11,20 +12,21 @@ export interface ForeignTokens {
   readonly review: TokenReviewer;
 }
 
-export interface ForeignTokenDeps extends Omit<JwtDeps, 'verifySignature'> {
+export interface ForeignTokenDeps extends Omit<JwtDeps, 'verifySignature'>, Pick<BootstrapTokenDeps, 'store'> {
   readonly client: WebhookClient;
 }
 
 export function createForeignTokens(
   deps: ForeignTokenDeps,
-  { configuration, verifySignature, tokenWebhook }: ApiServerAuth,
+  { configuration, verifySignature, tokenWebhook, bootstrapTokens }: ApiServerAuth,
   ownAudiences: readonly string[],
 ): readonly ForeignTokens[] {
+  const bootstrap = bootstrapTokens && { name: 'bootstrap-token', review: reviewBootstrapTokens(deps, ownAudiences) };
   const jwt = configuration &&
     verifySignature && { name: 'jwt', review: reviewJwts({ ...deps, verifySignature }, configuration, ownAudiences) };
   const webhook = tokenWebhook && {
     name: 'token-webhook',
     review: createTokenWebhook(deps, tokenWebhook, ownAudiences),
   };
-  return [...(jwt ? [jwt] : []), ...(webhook ? [webhook] : [])];
+  return [...(bootstrap ? [bootstrap] : []), ...(jwt ? [jwt] : []), ...(webhook ? [webhook] : [])];
 }

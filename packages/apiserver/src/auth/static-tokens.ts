@@ -1,5 +1,6 @@
-import { type Bytes, utf8 } from '@trireme/base';
+import { utf8 } from '@trireme/base';
 import { type Authenticator, bearerToken } from './authenticator.ts';
+import { sameSecret } from './same-secret.ts';
 import type { UserInfo } from './user-info.ts';
 
 export interface StaticToken {
@@ -18,11 +19,4 @@ export function createStaticTokenAuthenticator(tokens: () => readonly StaticToke
       return tokens().find((known) => sameSecret(utf8(known.token), bytes))?.user ?? 'refused';
     },
   };
-}
-
-/** Compares in constant time, so that a token cannot be guessed byte by byte. */
-function sameSecret(known: Bytes, given: Bytes): boolean {
-  let difference = known.length ^ given.length;
-  for (let i = 0; i < given.length; i++) difference |= (known[i % known.length] ?? 0) ^ (given[i] ?? 0);
-  return difference === 0;
 }

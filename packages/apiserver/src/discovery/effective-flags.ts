@@ -23,6 +23,7 @@ export function effectiveFlags(deps: ApiServerDeps): Readonly<Record<string, str
       ? { 'encryption-provider-config': options.encryption.configurationFile ?? '(built in)' }
       : {}),
     'enable-admission-plugins': `[${enabledPlugins(options.admissionControl).join()}]`,
+    'enable-bootstrap-token-auth': String(auth.bootstrapTokens ?? false),
     'enable-priority-and-fairness': String(limits.priorityAndFairness),
     'max-mutating-requests-inflight': String(limits.maxMutatingRequestsInFlight),
     'max-requests-inflight': String(limits.maxRequestsInFlight),

@@ -65,6 +65,8 @@ export interface MemberAccess {
   /** Absent: certificates and service account tokens only. */
   readonly authentication?: (() => AuthenticationSettings) | undefined;
   readonly tokenWebhook?: TokenWebhook | undefined;
+  /** True: Secrets of the type bootstrap.kubernetes.io/token in kube-system are credentials. */
+  readonly bootstrapTokens?: boolean | undefined;
   /** Absent: no authenticating proxy may name the users of requests. */
   readonly requestHeader?: RequestHeaderSettings | undefined;
   /** Absent: the authorizers Node and RBAC. */
@@ -123,6 +125,7 @@ export async function startMember(ports: MemberPorts, settings: MemberSettings):
       verifySignature: ports.verifySignature,
       configuration: access.authentication,
       tokenWebhook: access.tokenWebhook,
+      bootstrapTokens: access.bootstrapTokens,
       requestHeader: access.requestHeader,
     },
     options: {

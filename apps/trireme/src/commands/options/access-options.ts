@@ -50,6 +50,9 @@ function accessOptions(): readonly Option[] {
       'an AuthenticationConfiguration: issuers of tokens, anonymous access',
       path,
     ),
+    new Option('--enable-bootstrap-token-auth [bool]', 'accept bootstrap tokens of kube-system (default: false)')
+      .choices(['true', 'false'])
+      .preset('true'),
     option('--oidc-issuer-url <url>', 'the OpenID Connect provider of the users', nonEmpty),
     option('--oidc-client-id <id>', 'the audience of its tokens', nonEmpty),
     option('--oidc-ca-file <file>', "the authority of the provider (default: the system's)", path),

@@ -71,7 +71,14 @@ export const controlPlaneRules: readonly Rule[] = [
     title: 'People do not use service account tokens',
     judge: () => decide('the API cannot tell who uses a token', 'give people credentials of their own'),
   },
-  ...inapplicable('join tokens are no API credentials', { '3.1.3': 'People do not use bootstrap tokens' }),
+  {
+    id: '3.1.3',
+    title: 'People do not use bootstrap tokens',
+    judge: ({ members }) =>
+      members.some(({ flags }) => flags?.['enable-bootstrap-token-auth'] === 'true')
+        ? decide('the API accepts bootstrap tokens', 'give people credentials of their own')
+        : notApplicable('bootstrap tokens are off, and join tokens are no API credentials'),
+  },
   {
     id: '3.2.1',
     title: 'There is an audit policy',

@@ -230,3 +230,8 @@ it.each<[string, Spec, Container]>([
   expect(judge(id, having(podWith(spec, container)))).toMatch(/^decide: .*shop\/web$/);
   expect(judge(id, having(podWith({}, {})))).toBe('pass: ');
 });
+
+it('3.1.3 applies once a member accepts bootstrap tokens', () => {
+  const members = [{ ...member, flags: { 'enable-bootstrap-token-auth': 'true' } }];
+  expect(judge('3.1.3', { ...fresh, members })).toBe('decide: the API accepts bootstrap tokens');
+});

@@ -1,0 +1,53 @@
+import { parseTime } from '@trireme/api-machinery';
+import { fromBase64, fromUtf8, utf8 } from '@trireme/base';
+import type { Clock } from '@trireme/ports';
+import { secrets } from '@trireme/schema/resources';
+import type { Secret } from '@trireme/schema/types/core/v1';
+import type { ObjectStore } from '../store/object-store.ts';
+import { sameSecret } from './same-secret.ts';
+import type { TokenReviewer } from './token-reviewer.ts';
+import type { UserInfo } from './user-info.ts';
+
+export interface BootstrapTokenDeps {
+  readonly store: Pick<ObjectStore, 'cached'>;
+  readonly time: Pick<Clock, 'now'>;
+}
+
+const tokenPattern = /^([a-z0-9]{6})\.([a-z0-9]{16})$/;
+const bootstrappers = 'system:bootstrappers';
+/** The prefix keeps the author of a Secret from choosing a group such as system:masters. */
+const extraGroupPattern = /^system:bootstrappers:[a-z0-9:-]{0,255}[a-z0-9]$/;
+
+/**
+ * Accepts the token 'ID.SECRET' if the Secret kube-system/bootstrap-token-ID describes it. It is valid for this server only.
+ * https://kubernetes.io/docs/reference/access-authn-authz/bootstrap-tokens/
+ */
+export function reviewBootstrapTokens(
+  { store, time }: BootstrapTokenDeps,
+  ownAudiences: readonly string[],
+): TokenReviewer {
+  return async (token, asked) => {
+    const [, id, given] = tokenPattern.exec(token) ?? [];
+    if (id === undefined || given === undefined) return undefined;
+    const audiences = asked.length === 0 ? ownAudiences : asked.filter((one) => ownAudiences.includes(one));
+    const secret = store.cached(secrets, 'kube-system', `bootstrap-token-${id}`)?.object as Secret | undefined;
+    const user = secret && userOf(secret, id, given, time.now());
+    return user && audiences.length > 0 ? { user, audiences } : undefined;
+  };
+}
+
+function userOf({ metadata, type, data = {} }: Secret, id: string, given: string, nowMs: number): UserInfo | undefined {
+  if (type !== 'bootstrap.kubernetes.io/token' || metadata.deletionTimestamp) return undefined;
+  const field = (name: string): string => fromUtf8(fromBase64(data[name] ?? '') ?? new Uint8Array(0));
+  if (!sameSecret(utf8(field('token-secret')), utf8(given)) || field('token-id') !== id) return undefined;
+  if (field('usage-bootstrap-authentication') !== 'true' || hasExpired(field('expiration'), nowMs)) return undefined;
+  const listed = field('auth-extra-groups');
+  const extra = listed === '' ? [] : listed.split(',');
+  if (!extra.every((group) => extraGroupPattern.test(group))) return undefined;
+  return { name: `system:bootstrap:${id}`, groups: [...new Set([bootstrappers, ...extra])].sort() };
+}
+
+/** A time that cannot be parsed counts as past. */
+function hasExpired(expiration: string, nowMs: number): boolean {
+  return expiration !== '' && (parseTime(expiration) ?? nowMs) <= nowMs;
+}
