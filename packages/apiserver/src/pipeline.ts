@@ -15,7 +15,7 @@ import {
 import type { TypeTable } from '@trireme/schema';
 import { proxyToServer } from './aggregation/proxy-to-server.ts';
 import type { RemoteGroupVersion } from './aggregation/remote-group-version.ts';
-import type { AuditedRequest, Auditor } from './audit/auditor.ts';
+import { type AuditedRequest, type Auditor, AuditRefusal } from './audit/auditor.ts';
 import { impersonate } from './auth/impersonation.ts';
 import type { UserInfo } from './auth/user-info.ts';
 import { type Authorizer, attributesOf, forbidden } from './authz/authorizer.ts';
@@ -136,7 +136,7 @@ export function createPipeline(deps: PipelineDeps): HttpHandler {
     };
     const answer = measureAnswer(audit.answers(passage.answers(response)), ending, request.signal);
     const own = { 'audit-id': log.auditId, ...(!isAllowed && response.status === 403 && noSniffing) };
-    return { ...answer, headers: { ...own, ...answer.headers } };
+    return audit.holds({ ...answer, headers: { ...own, ...answer.headers } });
   };
 }
 
@@ -187,12 +187,14 @@ async function identify(
   if (!healthPath.test(info.path)) await deps.whenReady();
   const startedMs = deps.time.monotonic();
   let user: UserInfo | undefined;
+  let recording: Promise<void> | undefined;
   try {
     user = await deps.authenticate(request, peer);
   } finally {
     deps.metrics.authenticated(startedMs, user);
-    audit.authenticated(user);
+    recording = audit.authenticated(user);
   }
+  if (recording) await recording;
   const acting = await impersonate(request, attributesOf(info, user), deps.authorizer);
   if (acting !== user) audit.impersonates(acting);
   return acting;
@@ -285,6 +287,7 @@ function failure(
   warnings: readonly string[],
   audit: AuditedRequest,
 ): HttpResponse {
+  if (error instanceof AuditRefusal) return respondText(500, `${error.message}\n`);
   const known = error instanceof StatusError ? error : statusOfKvError(error);
   const shown = { types: deps.types, warnings, ...(output && { output: { ...output, as: 'object' as const } }) };
   if (known instanceof StatusError) return respondStatus(shown, known.status);

@@ -1,5 +1,31 @@
+import type { AuditMode } from '@trireme/apiserver';
+
+/** The options that both the log and the webhook have, each after its prefix: `auditLogMode`, `auditWebhookMode`. */
+export interface DeliveryOptions {
+  readonly Mode?: AuditMode;
+  /** Events that may wait. */
+  readonly BatchBufferSize?: number;
+  /** Events in one delivery. */
+  readonly BatchMaxSize?: number;
+  /** In milliseconds. */
+  readonly BatchMaxWait?: number;
+  readonly BatchThrottleEnable?: boolean;
+  readonly BatchThrottleQps?: number;
+  readonly BatchThrottleBurst?: number;
+  readonly TruncateEnabled?: boolean;
+  /** In bytes. */
+  readonly TruncateMaxBatchSize?: number;
+  readonly TruncateMaxEventSize?: number;
+}
+
+export type AuditBackend = 'log' | 'webhook';
+
+type OfBackends = {
+  readonly [Name in keyof DeliveryOptions as `audit${Capitalize<AuditBackend>}${Name}`]: DeliveryOptions[Name];
+};
+
 /** kube-apiserver's options for the audit log. Paths are absolute. */
-export interface AuditOptions {
+export interface AuditOptions extends OfBackends {
   /** Absent: the built-in policy. */
   readonly auditPolicyFile?: string;
   /** '-' is standard output. Absent: `logs/audit.log` in the folder of the member. */
@@ -15,11 +41,6 @@ export interface AuditOptions {
   readonly auditLogFormat?: 'json' | 'legacy';
   /** A kubeconfig whose current context names the webhook. Absent: there is none. */
   readonly auditWebhookConfigFile?: string;
-  readonly auditWebhookMode?: 'batch';
   /** In milliseconds. Default 10 s. */
   readonly auditWebhookInitialBackoff?: number;
-  /** Events in one request. Default 400. */
-  readonly auditWebhookBatchMaxSize?: number;
-  /** In milliseconds. Default 30 s. */
-  readonly auditWebhookBatchMaxWait?: number;
 }

@@ -39,8 +39,8 @@ const event = { kind: 'Event', auditID: 'x', user: {} } as AuditEvent;
 
 it("writes lines of JSON to the member's folder by default, and reports its settings", async () => {
   const { audit, dataDirectory } = await open({});
-  audit.sink.write(event);
-  audit.sink.write(event);
+  void audit.sink.write(event);
+  void audit.sink.write(event);
   await audit.close();
   const path = join(dataDirectory, 'logs', 'audit.log');
   expect(readFileSync(path, 'utf8')).toBe(`${JSON.stringify(event)}\n`.repeat(2));
@@ -65,7 +65,7 @@ it('also sends the events to a webhook', async () => {
     { auditWebhookConfigFile: 'hook.yaml' },
     { 'hook.yaml': kubeconfig, 'ca.pem': 'PEM' },
   );
-  audit.sink.write(event);
+  void audit.sink.write(event);
   await audit.close();
   expect(servers).toMatchObject([{ origin: 'https://audit.test:8443', tls: { ca: 'PEM' } }]);
   expect(requests).toMatchObject([{ method: 'POST', path: '/events?x=1', headers: { authorization: 'Bearer t' } }]);
@@ -74,9 +74,18 @@ it('also sends the events to a webhook', async () => {
 it('counts events that cannot be written', async () => {
   const { audit, dataDirectory, metrics } = await open({});
   rmSync(join(dataDirectory, 'logs'), { recursive: true });
-  audit.sink.write(event);
+  void audit.sink.write(event);
   await audit.close();
   expect(metrics.text()).toContain('apiserver_audit_error_total{plugin="log"} 1');
+});
+
+it('reports a lost event to its request in the strict mode, and records arrivals for that', async () => {
+  const { audit, dataDirectory } = await open({ auditLogMode: 'blocking-strict' });
+  expect([audit.sink.blocks, audit.policy.omitStages]).toEqual([true, []]);
+  await audit.sink.write(event);
+  expect(readFileSync(join(dataDirectory, 'logs', 'audit.log'), 'utf8')).toBe(`${JSON.stringify(event)}\n`);
+  rmSync(join(dataDirectory, 'logs'), { recursive: true });
+  await expect(audit.sink.write(event)).rejects.toThrow('ENOENT');
 });
 
 it.each<[string, AuditOptions, string]>([

@@ -2,6 +2,7 @@ import { readFileSync } from 'node:fs';
 import {
   type Audit,
   type AuditPolicy,
+  type AuditSink,
   type BufferedSink,
   createBufferedSink,
   createWebhookDelivery,
@@ -15,7 +16,8 @@ import type { ConnectRemoteServer } from '@trireme/ports';
 import { readWebhookKubeconfig } from '../kubeconfig/webhook-kubeconfig.ts';
 import type { World } from '../world.ts';
 import { defaultAuditLog } from './audit-log-file.ts';
-import type { AuditOptions } from './audit-options.ts';
+import type { AuditBackend, AuditOptions } from './audit-options.ts';
+import { deliveryLimits } from './delivery-limits.ts';
 import { openRotatingFile } from './rotating-file.ts';
 
 export interface OpenAudit extends Audit {
@@ -30,8 +32,6 @@ export interface AuditSurroundings {
 }
 
 const dayMs = 24 * 60 * 60 * 1000;
-/** The memory for waiting events of one destination, in characters. */
-const mostWaiting = 16 * 1024 * 1024;
 
 /** Opens the log, and the webhook if there is one. */
 export async function openAudit(
@@ -50,7 +50,7 @@ export async function openAudit(
       : []),
   ];
   return {
-    policy: readPolicyFile(world, options.auditPolicyFile),
+    policy: policyOf(world, options),
     flags: {
       'audit-policy-file': options.auditPolicyFile ?? '(built in)',
       'audit-log-path': path,
@@ -58,20 +58,42 @@ export async function openAudit(
       'audit-log-maxbackup': String(limits.files),
       'audit-log-maxsize': String(sizeMegabytes),
     },
-    sink: {
-      write(event) {
-        for (const sink of sinks) sink.write(event);
-      },
-    },
+    sink: allOf(sinks),
     async close() {
       await Promise.all(sinks.map((sink) => sink.flush()));
     },
   };
 }
 
+function allOf(sinks: readonly AuditSink[]): AuditSink {
+  if (sinks.some(({ blocks }) => blocks)) {
+    return { blocks: true, write: async (event) => void (await Promise.all(sinks.map((sink) => sink.write(event)))) };
+  }
+  return {
+    write(event) {
+      for (const sink of sinks) void sink.write(event);
+    },
+  };
+}
+
+/** The mode 'blocking-strict' can refuse a request only by the event of its arrival. */
+function policyOf(world: World, options: AuditOptions): AuditPolicy {
+  const { auditPolicyFile: file, auditLogMode, auditWebhookConfigFile, auditWebhookMode } = options;
+  const isStrict = [auditLogMode, auditWebhookConfigFile && auditWebhookMode].includes('blocking-strict');
+  if (file === undefined) return isStrict ? { ...defaultAuditPolicy, omitStages: [] } : defaultAuditPolicy;
+  const policy = readPolicyFile(world, file);
+  if (isStrict && policy.omitStages?.includes('RequestReceived')) {
+    world.logger.log(
+      'warn',
+      'blocking-strict refuses no request, because the audit policy omits the stage RequestReceived',
+      { file },
+    );
+  }
+  return policy;
+}
+
 /** Throws upstream's errors. */
-function readPolicyFile({ logger }: World, file: string | undefined): AuditPolicy {
-  if (file === undefined) return defaultAuditPolicy;
+function readPolicyFile({ logger }: World, file: string): AuditPolicy {
   try {
     const { policy, warnings } = readAuditPolicy(readFileSync(file, 'utf8'));
     if (warnings.length > 0)
@@ -82,22 +104,26 @@ function readPolicyFile({ logger }: World, file: string | undefined): AuditPolic
   }
 }
 
-type ReportLoss = (plugin: 'log' | 'webhook') => (events: number, reason: unknown) => void;
+type ReportLoss = (plugin: AuditBackend) => (events: number, reason: unknown) => void;
 
 const reportEveryMs = 60_000;
+
+/** Losses before the delivery, with the names of upstream's plugins for them. */
+const earlyLosses = new Map<unknown, { readonly plugin: string; readonly error: string }>([
+  ['full', { plugin: 'buffered', error: 'too many events wait' }],
+  ['too-large', { plugin: 'truncate', error: 'event is too large even after truncating' }],
+]);
 
 /** Counts lost events. Logs at most one line a minute, because a full disk loses all of them. */
 function lossReporter({ time, logger }: World, metrics: Metrics): ReportLoss {
   const errors = metrics.counter('apiserver_audit_error_total', 'Audit events that were lost.', ['plugin']);
   let reportedMs = Number.NEGATIVE_INFINITY;
   return (plugin) => (events, reason) => {
-    errors.of(reason === 'full' ? 'buffered' : plugin).add(events);
+    const early = earlyLosses.get(reason);
+    errors.of(early?.plugin ?? plugin).add(events);
     if (time.monotonic() - reportedMs < reportEveryMs) return;
     reportedMs = time.monotonic();
-    logger.log('error', 'audit events are lost', {
-      plugin,
-      error: reason === 'full' ? 'too many events wait' : reason,
-    });
+    logger.log('error', 'audit events are lost', { plugin, error: early?.error ?? reason });
   };
 }
 
@@ -105,9 +131,10 @@ async function openLog(
   { time, logger }: World,
   path: string,
   { days, files, sizeMegabytes }: { readonly days: number; readonly files: number; readonly sizeMegabytes: number },
-  { auditLogFormat, auditLogCompress: compress = true }: AuditOptions,
+  options: AuditOptions,
   lost: ReportLoss,
 ): Promise<BufferedSink> {
+  const { auditLogFormat, auditLogCompress: compress = true } = options;
   const rotation = { mostBytes: sizeMegabytes * 1024 * 1024, kept: files, mostAgeMs: days * dayMs, compress };
   const file =
     path === '-'
@@ -122,7 +149,7 @@ async function openLog(
       format: auditLogFormat === 'legacy' ? legacyLine : undefined,
       lost: lost('log'),
     },
-    { mostEvents: 1000, waitMs: 500, mostWaiting },
+    deliveryLimits('log', options),
   );
 }
 
@@ -133,16 +160,11 @@ function openWebhook(
   options: AuditOptions,
   lost: ReportLoss,
 ): BufferedSink {
-  const { auditWebhookInitialBackoff = 10_000, auditWebhookBatchMaxSize = 400 } = options;
+  const { auditWebhookInitialBackoff = 10_000 } = options;
   const deliver = createWebhookDelivery(
     { ...world, connectRemote },
     readWebhookKubeconfig(file),
     auditWebhookInitialBackoff,
   );
-  const limits = {
-    mostEvents: auditWebhookBatchMaxSize,
-    waitMs: options.auditWebhookBatchMaxWait ?? 30_000,
-    mostWaiting,
-  };
-  return createBufferedSink({ time: world.time, deliver, lost: lost('webhook') }, limits);
+  return createBufferedSink({ time: world.time, deliver, lost: lost('webhook') }, deliveryLimits('webhook', options));
 }

@@ -52,7 +52,16 @@ export interface AuditObjectRef {
   readonly subresource?: string | undefined;
 }
 
-/** Receives audit events. It must not throw or block: requests do not wait for it. */
+/** Receives audit events. */
 export interface AuditSink {
-  write(event: AuditEvent): void;
+  /** True if `write` returns promises. */
+  readonly blocks?: boolean | undefined;
+  /**
+   * Must not throw. The request waits for a returned promise. If that of the stage 'RequestReceived' rejects, the request
+   * is refused.
+   */
+  write(event: AuditEvent): Promise<void> | void;
 }
+
+/** Set to 'true' on an event whose bodies were left out because of their size. */
+export const truncatedAnnotation = 'audit.k8s.io/truncated';

@@ -4,7 +4,7 @@ import type { TypeTable } from '@trireme/schema';
 import type { ObjectMeta, Status } from '@trireme/schema/types/meta/v1';
 import type { UserInfo } from '../auth/user-info.ts';
 import { isLongRunning, type RequestInfo } from '../request/request-info.ts';
-import type { AuditEvent, AuditLevel, AuditSink, AuditStage } from './audit-event.ts';
+import { type AuditEvent, type AuditLevel, type AuditStage, truncatedAnnotation } from './audit-event.ts';
 import { objectIn, type RecordedBody, recordBody, withoutManagedFields, withoutTokens } from './recorded-body.ts';
 import { objectRefOf, sourceAddresses, uriWithoutSecrets, userAgentOf, userOf } from './request-facts.ts';
 
@@ -45,12 +45,11 @@ export interface RecordDeps {
   readonly time: Time;
   readonly timestamp: (ms: number) => string;
   readonly types: TypeTable;
-  readonly sink: AuditSink;
+  readonly sink: { write(event: AuditEvent): void };
 }
 
 /** A larger body is left out, and the annotation says so. It is the limit of a request's body. */
 const mostBodyBytes = 3 * 1024 * 1024;
-const truncated = 'audit.k8s.io/truncated';
 
 /** `user` is absent if the credentials were refused. As upstream, such a request has a single event. */
 export function startRecord(
@@ -72,7 +71,7 @@ export function startRecord(
 
   const read = (body: RecordedBody | undefined, contentType: string | undefined, notes: Record<string, string>) => {
     const bytes = body?.bytes();
-    if (body && !bytes) notes[truncated] = 'true';
+    if (body && !bytes) notes[truncatedAnnotation] = 'true';
     const object = bytes && objectIn(types, bytes, contentType);
     if (object === undefined) return undefined;
     // The body may omit its kind, so the path counts.
@@ -102,7 +101,7 @@ export function startRecord(
       responseObject,
       requestReceivedTimestamp: receivedText,
       stageTimestamp: stage === 'RequestReceived' ? receivedText : timestamp(time.now()),
-      annotations: annotations.size > 0 || truncated in notes ? notes : undefined,
+      annotations: annotations.size > 0 || truncatedAnnotation in notes ? notes : undefined,
     });
   };
   if (user) write('RequestReceived', undefined);

@@ -1,10 +1,13 @@
+import { goQuote } from '@trireme/api-machinery';
 import type { Metrics } from '@trireme/base/metrics';
-import type { Time } from '@trireme/ports';
+import type { HttpResponse, Time } from '@trireme/ports';
 import type { TypeTable } from '@trireme/schema';
 import type { UserInfo } from '../auth/user-info.ts';
 import type { AuditSink } from './audit-event.ts';
 import { type AuditPolicy, findAuditRule } from './audit-policy.ts';
 import { type AuditRecord, type ReceivedRequest, startRecord } from './audit-record.ts';
+import { type BlockingWrites, createBlockingWrites } from './blocking-writes.ts';
+import { holdAnswer } from './hold-answer.ts';
 import { createTimestamps } from './timestamps.ts';
 
 /** Which requests a server records, and where. */
@@ -17,8 +20,18 @@ export interface Audit {
 
 /** The record of a request from its arrival on. */
 export interface AuditedRequest extends AuditRecord {
-  /** Decides by the policy whether the request is recorded. `user` is absent if the credentials were refused. */
-  authenticated(user: UserInfo | undefined): void;
+  /**
+   * Decides by the policy whether the request is recorded. `user` is absent if the credentials were refused. Returns a
+   * promise if the request must wait for its first event, which rejects with an `AuditRefusal` if the request must fail.
+   */
+  authenticated(user: UserInfo | undefined): Promise<void> | undefined;
+  /** Returns the answer to send. A promise if it must wait for the events of the request. */
+  holds(response: HttpResponse): HttpResponse | Promise<HttpResponse>;
+}
+
+/** The arrival of a request could not be recorded, so it must not run. The message is upstream's answer. */
+export class AuditRefusal extends Error {
+  override readonly name = 'AuditRefusal';
 }
 
 export interface Auditor {
@@ -36,14 +49,17 @@ export function createAuditor({ time, types, metrics }: AuditorDeps, { policy, s
   const levels = metrics.counter('apiserver_audit_level_total', 'Requests by the level of their audit events.', [
     'level',
   ]);
+  const refusals = metrics
+    .counter('apiserver_audit_requests_rejected_total', 'Requests refused because their audit event was lost.')
+    .of();
   const timestamp = createTimestamps();
   const counted: AuditSink = {
     write(event) {
       events.add(1);
-      sink.write(event);
+      return sink.write(event);
     },
   };
-  const start = (received: ReceivedRequest, user: UserInfo | undefined): AuditRecord | undefined => {
+  const start = (received: ReceivedRequest, user: UserInfo | undefined, writes: AuditSink): AuditRecord | undefined => {
     const rule = findAuditRule(policy, received.info, user);
     const level = rule?.level ?? 'None';
     levels.of(level).add(1);
@@ -51,18 +67,34 @@ export function createAuditor({ time, types, metrics }: AuditorDeps, { policy, s
     const omitStages = [...(policy.omitStages ?? []), ...(rule.omitStages ?? [])];
     const omitManagedFields = rule.omitManagedFields ?? policy.omitManagedFields ?? false;
     return startRecord(
-      { time, timestamp, types, sink: counted },
+      { time, timestamp, types, sink: writes },
       { level, omitStages, omitManagedFields },
       received,
       user,
     );
   };
+  const demandRecord = async (writes: BlockingWrites, { request }: ReceivedRequest): Promise<void> => {
+    if (await writes.received()) return;
+    refusals.add(1);
+    throw new AuditRefusal(`Internal Server Error: ${goQuote(request.path)}: failed to store audit event`);
+  };
   return {
     receive(received) {
       let record: AuditRecord | undefined;
+      let isAnswered = false;
+      const blocking = sink.blocks ? createBlockingWrites(time, counted) : undefined;
       return {
         authenticated(user) {
-          record = start(received, user);
+          record = start(received, user, blocking ?? counted);
+          if (!record || !blocking) return undefined;
+          return demandRecord(blocking, received).then(() => {
+            // The client has heard of the timeout, and the record has ended.
+            if (isAnswered) throw new AuditRefusal('the request timed out');
+          });
+        },
+        holds(response) {
+          isAnswered = true;
+          return record && blocking ? holdAnswer(response, blocking.written) : response;
         },
         impersonates: (user) => record?.impersonates(user),
         reads: (request) => record?.reads(request) ?? request,
@@ -77,6 +109,7 @@ export function createAuditor({ time, types, metrics }: AuditorDeps, { policy, s
 
 const unrecorded: AuditedRequest = {
   authenticated: () => undefined,
+  holds: (response) => response,
   impersonates: () => undefined,
   reads: (request) => request,
   concerns: () => undefined,

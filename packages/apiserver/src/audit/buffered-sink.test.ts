@@ -2,7 +2,7 @@ import { fromUtf8 } from '@trireme/base';
 import { createSeededRandom, createVirtualTime } from '@trireme/testkit';
 import { expect, it } from 'vitest';
 import type { AuditEvent } from './audit-event.ts';
-import { createBufferedSink } from './buffered-sink.ts';
+import { type BufferLimits, createBufferedSink } from './buffered-sink.ts';
 import { legacyLine } from './legacy-line.ts';
 import { createWebhookDelivery } from './webhook-delivery.ts';
 
@@ -19,12 +19,12 @@ const event = (auditID: string): AuditEvent => ({
   stageTimestamp: '2026-01-01T00:00:00.000000Z',
 });
 
-function start(deliver: (texts: readonly string[]) => Promise<void>, mostWaiting = 1000) {
+function start(deliver: (texts: readonly string[]) => Promise<void>, limits: Partial<BufferLimits> = {}) {
   const time = createVirtualTime();
   const lost: unknown[] = [];
   const sink = createBufferedSink(
     { time, deliver, format: ({ auditID }) => auditID, lost: (...what) => void lost.push(what) },
-    { mostEvents: 3, waitMs: 100, mostWaiting },
+    { mostEvents: 3, waitMs: 100, mostWaiting: 1000, ...limits },
   );
   return { time, sink, lost, write: (text: string) => [...text].forEach((id) => void sink.write(event(id))) };
 }
@@ -46,7 +46,7 @@ it('keeps bounded memory while a delivery hangs, and goes on after one that fail
   const first = Promise.withResolvers<void>();
   const { sink, write, lost } = start(
     (texts) => (batches.push(texts.join('')) === 1 ? first.promise : Promise.resolve()),
-    5,
+    { mostWaiting: 5 },
   );
   write('abcdefg');
   expect(lost).toEqual([
@@ -63,6 +63,46 @@ it('keeps bounded memory while a delivery hangs, and goes on after one that fail
   write('hijkl');
   await sink.flush();
   expect(batches.join('')).toBe('abcdehijkl');
+});
+
+it('throttles deliveries after a burst, but not when it is flushed', async () => {
+  const times: number[] = [];
+  const throttle = { perSecond: 2, burst: 2 };
+  const { time, write, sink } = start(async () => void times.push(time.monotonic() - startedMs), {
+    mostEvents: 1,
+    throttle,
+  });
+  const startedMs: number = time.monotonic();
+  write('abcdef');
+  await time.advance(1200);
+  await sink.flush();
+  expect(times).toEqual([0, 0, 500, 1000, 1200, 1200]);
+});
+
+it('keeps only so many events behind a delivery', () => {
+  const { write, lost } = start(() => new Promise(() => undefined), { mostWaitingEvents: 2 });
+  write('abcde');
+  expect(lost).toEqual([[1, 'full']]);
+});
+
+it('drops large bodies, loses events that stay too large, and splits large batches', async () => {
+  const batches: AuditEvent[][] = [];
+  const lost: unknown[] = [];
+  const sink = createBufferedSink(
+    {
+      time: createVirtualTime(),
+      deliver: async (texts) => void batches.push(texts.map((text) => JSON.parse(text))),
+      lost: (...what) => void lost.push(what),
+    },
+    { mostEvents: 10, waitMs: 100, mostWaiting: 10_000, truncation: { eventBytes: 500, batchBytes: 800 } },
+  );
+  // Fewer than 500 characters, but more bytes.
+  const large = 'ü'.repeat(150);
+  const small = { ...event('small'), requestObject: 'x' };
+  for (const each of [small, { ...event('body'), requestObject: large }, event(large), small]) void sink.write(each);
+  await sink.flush();
+  expect(batches).toEqual([[small, { ...event('body'), annotations: { 'audit.k8s.io/truncated': 'true' } }], [small]]);
+  expect(lost).toEqual([[1, 'too-large']]);
 });
 
 it('posts a list of events to a webhook, and tries five times', async () => {

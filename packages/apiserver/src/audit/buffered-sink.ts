@@ -1,14 +1,29 @@
-import type { Time, Timer } from '@trireme/ports';
+import { createDeferred, type Deferred, utf8 } from '@trireme/base';
+import { sleep, type Time, type Timer } from '@trireme/ports';
 import { formatJson } from '@trireme/schema';
 import type { AuditEvent, AuditSink } from './audit-event.ts';
+import { createThrottle, type ThrottleLimits } from './throttle.ts';
+import { truncateEvent } from './truncate-event.ts';
+
+/** 'blocking': requests wait for the delivery of their events. 'blocking-strict': a lost event also refuses its request. */
+export const auditModes = ['batch', 'blocking', 'blocking-strict'] as const;
+export type AuditMode = (typeof auditModes)[number];
 
 export interface BufferLimits {
+  /** Default 'batch'. The others ignore `waitMs` and `throttle`. */
+  readonly mode?: AuditMode | undefined;
   /** Events in one delivery. */
   readonly mostEvents: number;
   /** The longest that an event waits for others. */
   readonly waitMs: number;
   /** The memory for events that wait, in characters. Further events are lost until a delivery ends. */
   readonly mostWaiting: number;
+  /** The same as a number of events. Absent: no limit. */
+  readonly mostWaitingEvents?: number | undefined;
+  /** Of deliveries. Absent: each follows the last at once. */
+  readonly throttle?: ThrottleLimits | undefined;
+  /** Larger events lose their bodies or are lost, and larger batches are split. Absent: no limits. */
+  readonly truncation?: { readonly eventBytes: number; readonly batchBytes: number } | undefined;
 }
 
 export interface BufferedSinkDeps {
@@ -17,47 +32,94 @@ export interface BufferedSinkDeps {
   deliver(texts: readonly string[]): Promise<void>;
   /** Default: JSON. */
   readonly format?: ((event: AuditEvent) => string) | undefined;
-  /** Is called with the number of lost events. `reason` is 'full' or the error of `deliver`. */
+  /** Is called with the number of lost events. `reason` is 'full', 'too-large' or the error of `deliver`. */
   lost(events: number, reason: unknown): void;
 }
 
 export interface BufferedSink extends AuditSink {
-  /** Resolves when all events up to now are delivered or lost. */
+  /** Resolves when all events up to now are delivered or lost. Ends the throttling, since it is for a server that stops. */
   flush(): Promise<void>;
 }
 
-/** Collects events, so that requests wait for no disk and no network, and one write takes many events. */
+interface Waiting {
+  readonly text: string;
+  /** Only if a request waits. */
+  readonly delivered: Deferred<void> | undefined;
+}
+
+/**
+ * Collects events, so that one write takes many of them. In the mode 'batch' requests wait for no disk and no network. In
+ * the others a batch has the events that arrived during the delivery before it.
+ */
 export function createBufferedSink(deps: BufferedSinkDeps, limits: BufferLimits): BufferedSink {
   const { time, format = formatJson } = deps;
-  const waiting: string[] = [];
+  const { mode = 'batch', mostWaitingEvents = Number.POSITIVE_INFINITY, truncation } = limits;
+  const blocks = mode !== 'batch';
+  const takeTurn = !blocks && limits.throttle ? createThrottle(limits.throttle) : undefined;
+  const flushing = new AbortController();
+  const waiting: Waiting[] = [];
   let size = 0;
   let timer: Timer | undefined;
   let delivering: Promise<void> | undefined;
 
+  const lose = (events: readonly Waiting[], reason: unknown): void => {
+    deps.lost(events.length, reason);
+    for (const { delivered } of events) {
+      if (mode === 'blocking-strict') delivered?.reject(reason);
+      else delivered?.resolve();
+    }
+  };
   const deliverAll = async (): Promise<void> => {
     while (waiting.length > 0) {
-      const batch = waiting.splice(0, limits.mostEvents);
-      await deps.deliver(batch).catch((error: unknown) => deps.lost(batch.length, error));
-      size -= batch.reduce((sum, text) => sum + text.length, 0);
+      const delayMs = takeTurn?.(time.monotonic()) ?? 0;
+      if (delayMs > 0) await sleep(time, delayMs, flushing.signal);
+      const batch = waiting.splice(0, batchLength(waiting, limits));
+      await deps.deliver(batch.map(({ text }) => text)).then(
+        () => batch.forEach(({ delivered }) => void delivered?.resolve()),
+        (error: unknown) => lose(batch, error),
+      );
+      size -= batch.reduce((sum, { text }) => sum + text.length, 0);
     }
     // In the same step as the last look at `waiting`, so that no event is left behind.
     delivering = undefined;
   };
-  const flush = (): Promise<void> => {
+  const start = (): void => {
     timer?.cancel();
     timer = undefined;
     if (waiting.length > 0) delivering ??= deliverAll();
-    return delivering ?? Promise.resolve();
+  };
+  const add = (entry: Waiting): void => {
+    waiting.push(entry);
+    size += entry.text.length;
+    if (blocks || waiting.length >= Math.min(limits.mostEvents, mostWaitingEvents)) start();
+    else if (!delivering) timer ??= time.after(limits.waitMs, start);
   };
   return {
-    write(event) {
-      const text = format(event);
-      if (size + text.length > limits.mostWaiting) return deps.lost(1, 'full');
-      waiting.push(text);
-      size += text.length;
-      if (waiting.length >= limits.mostEvents) void flush();
-      else if (!delivering) timer ??= time.after(limits.waitMs, () => void flush());
+    blocks,
+    write(given) {
+      const event = truncation ? truncateEvent(given, truncation.eventBytes) : given;
+      const entry = { text: event ? format(event) : '', delivered: blocks ? createDeferred<void>() : undefined };
+      if (!event) lose([entry], 'too-large');
+      else if (size + entry.text.length > limits.mostWaiting || waiting.length >= mostWaitingEvents)
+        lose([entry], 'full');
+      else add(entry);
+      return entry.delivered?.promise;
     },
-    flush,
+    async flush() {
+      flushing.abort();
+      start();
+      await delivering;
+    },
   };
+}
+
+/** How many of the first events fit into one delivery. At least one. */
+function batchLength(waiting: readonly Waiting[], { mostEvents, truncation }: BufferLimits): number {
+  if (!truncation) return mostEvents;
+  let bytes = 0;
+  const firstLeft = waiting.findIndex(({ text }, i) => {
+    bytes += utf8(text).length;
+    return i >= mostEvents || (i > 0 && bytes > truncation.batchBytes);
+  });
+  return firstLeft < 0 ? mostEvents : firstLeft;
 }

@@ -1,9 +1,9 @@
 import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { readAuditPolicy } from '@trireme/apiserver';
+import { auditModes, readAuditPolicy } from '@trireme/apiserver';
 import { messageOf } from '@trireme/base';
 import { type Command, InvalidArgumentError, Option } from 'commander';
-import type { AuditOptions } from '../../audit/audit-options.ts';
+import type { AuditBackend, AuditOptions } from '../../audit/audit-options.ts';
 import { integerIn, timeout } from './numbers.ts';
 import { file } from './paths.ts';
 import { nonEmpty } from './repeated.ts';
@@ -36,16 +36,42 @@ export function withAudit(command: Command): Command {
       '--audit-webhook-config-file <file>',
       'a kubeconfig for the server that also gets the audit events',
     ).argParser(existingFile),
-    // As upstream, but hidden, because few clusters need them.
-    new Option('--audit-webhook-mode <mode>').choices(['batch']).hideHelp(),
+    ...deliveryOptions('log'),
+    ...deliveryOptions('webhook'),
     new Option('--audit-webhook-initial-backoff <duration>').argParser(timeout).hideHelp(),
-    new Option('--audit-webhook-batch-max-size <n>').argParser(integerIn(1, 100_000)).hideHelp(),
-    new Option('--audit-webhook-batch-max-wait <duration>').argParser(timeout).hideHelp(),
   ];
   return options.reduce((all, option) => all.addOption(option), command);
 }
 
-const durations: ReadonlySet<string> = new Set(['auditWebhookInitialBackoff', 'auditWebhookBatchMaxWait']);
+function deliveryOptions(backend: AuditBackend): readonly Option[] {
+  const bytes = integerIn(1, 2 ** 30);
+  const tuning: Readonly<Record<string, (text: string) => unknown>> = {
+    'batch-buffer-size <n>': integerIn(1, 1_000_000),
+    'batch-max-size <n>': integerIn(1, 100_000),
+    'batch-max-wait <duration>': timeout,
+    'batch-throttle-enable [boolean]': boolean,
+    'batch-throttle-qps <n>': rate,
+    'batch-throttle-burst <n>': integerIn(1, 1_000_000),
+    'truncate-enabled [boolean]': boolean,
+    'truncate-max-batch-size <bytes>': bytes,
+    'truncate-max-event-size <bytes>': bytes,
+  };
+  return [
+    new Option(`--audit-${backend}-mode <mode>`, `whether requests wait for the ${backend} (default: batch)`).choices(
+      auditModes,
+    ),
+    // As upstream, but hidden, because few clusters need them. The guide to the audit log lists them.
+    ...Object.entries(tuning).map(([flag, parse]) =>
+      new Option(`--audit-${backend}-${flag}`).argParser(parse).hideHelp(),
+    ),
+  ];
+}
+
+const durations: ReadonlySet<string> = new Set([
+  'auditWebhookInitialBackoff',
+  'auditWebhookBatchMaxWait',
+  'auditLogBatchMaxWait',
+]);
 
 /** The same options as flags of another process. */
 export function auditFlags(options: AuditOptions): readonly string[] {
@@ -75,4 +101,10 @@ function policyFile(text: string): string {
 function boolean(text: string): boolean {
   if (text === 'true' || text === 'false') return text === 'true';
   throw new InvalidArgumentError('Give true or false.');
+}
+
+function rate(text: string): number {
+  const value = Number(text);
+  if (/^\d+(\.\d+)?$/.test(text) && value >= 0.001 && value <= 1_000_000) return value;
+  throw new InvalidArgumentError('Give a number from 0.001 to 1000000.');
 }

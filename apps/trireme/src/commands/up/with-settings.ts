@@ -1,4 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
+import { deliveryLimits } from '../../audit/delivery-limits.ts';
 import type { ClusterSpec } from '../../local-cluster/cluster-spec.ts';
 import { homeOf } from '../../local-cluster/home.ts';
 import { readAdmissionControl } from '../../member/read-admission-control.ts';
@@ -41,8 +42,9 @@ export function withSettings(spec: ClusterSpec, options: UpOptions): ClusterSpec
     ...(Object.keys(access).length > 0 && { access: { ...spec.access, ...access } }),
     ...(Object.keys(audit).length > 0 && { audit: { ...spec.audit, ...audit } }),
   };
-  // A wrong file ends this command and not, again and again, the members that use it.
+  // A wrong file or limit ends this command and not, again and again, the members that use it.
   if (wanted.admission) readAdmissionControl(wanted.admission);
+  for (const backend of ['log', 'webhook'] as const) deliveryLimits(backend, wanted.audit ?? {});
   if (!isDeepStrictEqual(wanted, present)) requireStopped(homeOf(spec.name), spec.name);
   return wanted;
 }
