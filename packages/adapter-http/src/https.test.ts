@@ -167,6 +167,7 @@ describe('the peer', () => {
     expect(peer.certificate?.commonName).toBe('alice');
     expect(peer.certificate?.organizations).toEqual(['dev', 'system:masters']);
     expect(peer.certificate?.fingerprint).toMatch(/^[0-9a-f]{64}$/);
+    expect(peer.certificate?.notAfterMs).toBeGreaterThan(Date.now());
     expect(peer.address).toMatch(/^127\.0\.0\.1:\d+$/);
   });
 

@@ -20,6 +20,8 @@ export interface Kind<T extends ApiObject = ApiObject> {
   readonly verbs: readonly Verb[];
   /** A warning for all clients that use the kind, if it is deprecated. */
   readonly deprecation?: string | undefined;
+  /** The release of Kubernetes that no longer has the deprecated kind: '1.37'. */
+  readonly removedRelease?: string | undefined;
   /** True if the status can be written only through /status, and all other fields only outside it. */
   readonly hasStatus: boolean;
   /** True if a new object keeps the status that its client sent. A kubelet registers its node with a status. */

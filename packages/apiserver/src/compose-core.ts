@@ -1,6 +1,7 @@
 import { createAdmission } from './admission/admission.ts';
 import { builtinAdmission } from './admission/builtin-admission.ts';
 import type { ServiceRanges } from './admission/plugins/service-addresses/service-addresses.ts';
+import { createPolicyMetrics } from './admission/policies/policy-metrics.ts';
 import { createWebhookMetrics } from './admission/webhooks/webhook-metrics.ts';
 import type { ApiServerDeps } from './api-server.ts';
 import { createForeignTokens } from './auth/foreign-tokens.ts';
@@ -13,6 +14,7 @@ import { createAuthorizationMetrics } from './authz/webhook/authorization-metric
 import { createApiCatalogue } from './catalogue/api-catalogue.ts';
 import { configuredKinds } from './catalogue/runtime-config.ts';
 import { encryptStore } from './encryption/encrypt-store.ts';
+import { measureSteps } from './metrics/admission-metrics.ts';
 import { measureStore } from './metrics/measure-store.ts';
 import { createServerMetrics } from './metrics/server-metrics.ts';
 import { createObjectChecks } from './registry/check-object.ts';
@@ -82,15 +84,17 @@ export function composeCore(deps: ApiServerDeps): ServerCore {
       catalogue,
       serviceRanges: serviceRanges(deps),
       webhooks: hooks,
+      policyMetrics: createPolicyMetrics(metrics.all, time.monotonic),
       certificates: options.certificates,
     },
     options.admissionControl,
   );
+  const plugins = metrics.measurePlugins([...builtin, ...(options.admission ?? [])]);
   const registry = createRegistry({
     store,
     time,
     random,
-    admission: createAdmission(metrics.measurePlugins([...builtin, ...(options.admission ?? [])])),
+    admission: measureSteps(metrics.all, time.monotonic, createAdmission(plugins)),
     fields: createFieldTracker(types),
     checkObject: createObjectChecks(store, options.checkElsewhere),
   });

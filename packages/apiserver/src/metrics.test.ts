@@ -1,5 +1,8 @@
+import { builtinKinds } from '@trireme/api';
 import { createMetrics } from '@trireme/base/metrics';
 import { beforeEach, describe, expect, it } from 'vitest';
+import type { AuditEvent } from './audit/audit-event.ts';
+import { parseRuntimeConfig } from './catalogue/runtime-config.ts';
 import { createPeak } from './metrics/peak.ts';
 import { configMap, startTestServer, type TestServer } from './testing/harness.ts';
 
@@ -101,6 +104,43 @@ it('requests to the store are counted by operation', async () => {
   const of = (operation: string): string => `{operation="${operation}",resource="configmaps"}`;
   expect(counted.map((line) => line.split(' ')[0]).sort()).toEqual(['create', 'delete', 'get', 'update'].map(of));
   expect(await series('etcd_request_duration_seconds_count')).toContain(`${of('create')} 2`);
+});
+
+it('deprecated APIs are shown once they are used, and marked in the audit log', async () => {
+  const events: AuditEvent[] = [];
+  const audit = {
+    policy: { rules: [{ level: 'Metadata' as const }] },
+    sink: { write: (event: AuditEvent) => void events.push(event) },
+  };
+  const runtimeConfig = parseRuntimeConfig('storage.k8s.io/v1beta1=true', builtinKinds);
+  test = await startTestServer({ options: { audit, runtimeConfig } });
+  for (const path of [maps, '/api/v1/endpoints', '/apis/storage.k8s.io/v1beta1/volumeattributesclasses'])
+    await test.ask('GET', path);
+  expect(events.at(-1)?.annotations).toMatchObject({ 'k8s.io/deprecated': 'true', 'k8s.io/removed-release': '1.37' });
+  expect(await series('apiserver_requested_deprecated_apis')).toEqual([
+    '{version="v1",resource="endpoints"} 1',
+    '{group="storage.k8s.io",version="v1beta1",resource="volumeattributesclasses",removed_release="1.37"} 1',
+  ]);
+});
+
+it('steps of admission and changes in the store are counted', async () => {
+  await test.ask('POST', '/api/v1/namespaces/absent/secrets', { metadata: { name: 'a' } });
+  await test.ask('POST', '/api/v1/namespaces/default/secrets', { metadata: { name: 'a' } });
+  await test.ask('DELETE', '/api/v1/namespaces/default/secrets/a');
+  await test.time.settle();
+  expect(await series('apiserver_admission_step_admission_duration_seconds_count')).toEqual(
+    expect.arrayContaining([
+      '{operation="CREATE",rejected="true",type="admit"} 1',
+      '{operation="DELETE",rejected="false",type="validate"} 1',
+    ]),
+  );
+  expect(await series('apiserver_storage_events_received_total')).toContain('{resource="secrets"} 2');
+});
+
+it('the remaining life of client certificates is measured', async () => {
+  const certificate = { commonName: 'ann', organizations: [], fingerprint: 'f', notAfterMs: test.time.now() + 90_000 };
+  await test.server.handler({ method: 'GET', path: '/version', headers: {} }, { address: 'local', certificate });
+  expect(await series('apiserver_client_certificate_expiration_seconds_sum')).toEqual([' 90']);
 });
 
 it('/metrics includes the metrics of the process', async () => {

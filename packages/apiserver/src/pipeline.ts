@@ -191,7 +191,7 @@ async function identify(
   try {
     user = await deps.authenticate(request, peer);
   } finally {
-    deps.metrics.authenticated(startedMs, user);
+    deps.metrics.authenticated(startedMs, user, peer);
     recording = audit.authenticated(user);
   }
   if (recording) await recording;

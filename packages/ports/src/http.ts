@@ -51,7 +51,13 @@ export interface Peer {
   readonly address: string;
   /** The client certificate, already verified against the server's client CA. */
   readonly certificate?:
-    | { readonly commonName: string; readonly organizations: readonly string[]; readonly fingerprint: string }
+    | {
+        readonly commonName: string;
+        readonly organizations: readonly string[];
+        readonly fingerprint: string;
+        /** The end of its validity, in milliseconds since the epoch. */
+        readonly notAfterMs?: number | undefined;
+      }
     | undefined;
   /** The reason why the client certificate is invalid. A server with authentication refuses such a peer. */
   readonly certificateError?: string | undefined;

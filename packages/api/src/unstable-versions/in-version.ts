@@ -36,7 +36,12 @@ type AnyFunction = (...values: readonly unknown[]) => unknown;
  */
 export function inVersion(
   kind: Kind,
-  { ref, typeId, deprecation }: Pick<Kind, 'typeId' | 'deprecation'> & { readonly ref: ResourceRef<ApiObject> },
+  {
+    ref,
+    typeId,
+    deprecation,
+    removedRelease,
+  }: Pick<Kind, 'typeId' | 'deprecation' | 'removedRelease'> & { readonly ref: ResourceRef<ApiObject> },
   conversion: VersionConversion = { toStable: (object) => object, fromStable: (object) => object },
 ): Kind {
   const [stable, own] = [apiVersionOf(kind.ref), apiVersionOf(ref)];
@@ -59,6 +64,7 @@ export function inVersion(
     ref,
     typeId,
     deprecation,
+    removedRelease,
     selectableFields: Object.fromEntries(
       fields.map(([name, read]) => [name, (object: ApiObject) => read(toStored(object))]),
     ),

@@ -38,5 +38,5 @@ function unstableKind(stable: Kind, { version }: ServedResource, typeId: string)
   const deprecation =
     deprecated &&
     `${apiVersion} ${ref.kind} is deprecated in v${deprecated}+, unavailable in v${removed}+${replacement}`;
-  return inVersion(stable, { ref, typeId, deprecation }, conversions[apiVersion]);
+  return inVersion(stable, { ref, typeId, deprecation, removedRelease: removed }, conversions[apiVersion]);
 }

@@ -35,6 +35,7 @@ import { type ServiceRanges, serviceAddresses } from './plugins/service-addresse
 import { storageObjectInUseProtection } from './plugins/storage-object-in-use-protection.ts';
 import { taintNodesByCondition } from './plugins/taint-nodes-by-condition.ts';
 import { mutatingPolicies } from './policies/mutating-policies.ts';
+import type { PolicyMetrics } from './policies/policy-metrics.ts';
 import { validatingPolicies } from './policies/validating-policies.ts';
 import { mutatingWebhooks } from './webhooks/mutating-webhooks.ts';
 import { validatingWebhooks, type WebhookDeps } from './webhooks/validating-webhooks.ts';
@@ -45,6 +46,7 @@ export interface BuiltinAdmissionDeps extends CertificateAdmissionDeps {
   readonly rbac: Rbac;
   readonly serviceRanges: ServiceRanges;
   readonly webhooks: WebhookDeps;
+  readonly policyMetrics: PolicyMetrics;
   readonly catalogue: ApiCatalogue;
 }
 
@@ -85,7 +87,7 @@ export function builtinAdmission(
     serviceAddresses({ feed: store.feed, time, random }, serviceRanges),
     mutatingPolicies(deps.webhooks),
     mutatingWebhooks({ ...deps.webhooks, users: control.webhookUsers?.mutating }),
-    validatingPolicies(deps.webhooks),
+    validatingPolicies(deps.webhooks, deps.policyMetrics),
     validatingWebhooks({ ...deps.webhooks, users: control.webhookUsers?.validating }),
     resourceQuota(store, time, configurations.limitedResources),
     alwaysDeny,

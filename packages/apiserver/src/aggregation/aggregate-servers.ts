@@ -6,6 +6,7 @@ import type { ServerCore } from '../server-core.ts';
 import { followCache } from '../store/follow-cache.ts';
 import { checkServer } from './check-server.ts';
 import type { FrontProxy } from './front-proxy.ts';
+import { observeAvailability } from './observe-availability.ts';
 import { createRemoteGroups } from './remote-groups.ts';
 
 const checkEveryMs = 30_000;
@@ -25,6 +26,7 @@ export function aggregateServers(core: ServerCore, frontProxy: FrontProxy | unde
     for (const apiService of groups.all()) if (chosen(apiService)) worker.add(apiService.metadata.name ?? '');
   };
   const cache = core.feed.cache(apiservices);
+  observeAvailability(core.metrics.all, cache);
   followCache(cache, {
     changed({ object }) {
       const apiService = object as APIService;

@@ -148,6 +148,17 @@ describe('an APIService with a Service', () => {
       expect(v2.definitions).toHaveProperty('NodeMetrics');
     });
 
+    it('has its outages in the metrics', async () => {
+      const metrics = async (): Promise<string> => (await test.ask('GET', '/metrics')).text;
+      const name = 'name="v1beta1.metrics.k8s.io"';
+      expect(await metrics()).toContain(`aggregator_unavailable_apiservice{${name}} 0\n`);
+      isBroken = true;
+      await test.time.advance(30_000);
+      const text = await metrics();
+      expect(text).toContain(`aggregator_unavailable_apiservice{${name}} 1\n`);
+      expect(text).toContain(`aggregator_unavailable_apiservice_total{${name},reason="FailedDiscoveryCheck"} 1\n`);
+    });
+
     it('is shown as stale when its server fails', async () => {
       isBroken = true;
       await test.time.advance(31_000);

@@ -12,6 +12,7 @@ import type { ObjectStore } from '../store/object-store.ts';
 import { encodeForStore, StoredObject } from '../store/stored-object.ts';
 import type { Endpoint } from './endpoint.ts';
 import { kindEndpoints } from './kind-endpoints.ts';
+import { noteDeprecation } from './note-deprecation.ts';
 import { rendererOf, respondStored } from './served.ts';
 
 /** A check returns the reason why its component is unhealthy. */
@@ -40,7 +41,7 @@ export function componentStatusEndpoints(core: ServerCore): readonly Endpoint[] 
     async handle(context) {
       const { verb, name } = context.info;
       if (verb !== 'get' && verb !== 'list') throw statusErrors.methodNotSupported(componentStatusKind.ref, verb);
-      context.warnings.push(componentStatusKind.deprecation ?? '');
+      noteDeprecation(core.metrics, componentStatusKind, context);
       if (verb === 'get') {
         const check = Object.hasOwn(checks, name) ? checks[name] : undefined;
         if (!check) throw statusErrors.notFound(componentStatusKind.ref, name);

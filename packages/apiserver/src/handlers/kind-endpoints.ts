@@ -5,6 +5,7 @@ import { hasProtobuf } from '@trireme/schema';
 import type { RequestContext } from '../request/context.ts';
 import { handleDelete, handleDeleteCollection } from './delete-handlers.ts';
 import type { Endpoint } from './endpoint.ts';
+import { noteDeprecation } from './note-deprecation.ts';
 import { handleGet, handleList, handleWatch } from './read-handlers.ts';
 import type { KindDeps, Served } from './served.ts';
 import { scaleEndpoint } from './subresources/scale.ts';
@@ -54,7 +55,7 @@ function objectEndpoint(core: KindDeps, kind: Kind, subresource: string, verbs: 
       const handler = verbs.includes(verb) ? handlers[verb] : undefined;
       if (!handler || (verb === 'create' && name !== '') || (needsName.has(verb) && name === ''))
         throw statusErrors.methodNotSupported(kind.ref, context.info.verb);
-      if (kind.deprecation) context.warnings.push(kind.deprecation);
+      noteDeprecation(core.metrics, kind, context);
       return handler(served, context);
     },
   };

@@ -1,7 +1,48 @@
 import type { Histogram, Metrics } from '@trireme/base/metrics';
-import type { AdmissionPlugin, AdmissionRequest } from '../admission/admission.ts';
+import type { Admission, AdmissionPlugin, AdmissionRequest } from '../admission/admission.ts';
 
 const buckets = [0.005, 0.025, 0.1, 0.5, 1, 2.5];
+
+type Measure = <T>(request: AdmissionRequest, work: () => Promise<T>) => Promise<T>;
+
+/** `seriesOf` is called once for each operation that is admitted, and for each refusal. */
+function createMeasure(monotonic: () => number, seriesOf: (operation: string, rejected: string) => Histogram): Measure {
+  const admitted = new Map<string, Histogram>();
+  const admittedBy = (operation: string): Histogram => {
+    const series = admitted.get(operation) ?? seriesOf(operation, 'false');
+    admitted.set(operation, series);
+    return series;
+  };
+  return async ({ operation }, work) => {
+    const startedMs = monotonic();
+    const seconds = (): number => (monotonic() - startedMs) / 1000;
+    try {
+      const done = await work();
+      admittedBy(operation).observe(seconds());
+      return done;
+    } catch (error) {
+      seriesOf(operation, 'true').observe(seconds());
+      throw error;
+    }
+  };
+}
+
+/** Wraps admission so that the time of all mutating and of all validating plugins together is measured. */
+export function measureSteps(metrics: Metrics, monotonic: () => number, admission: Admission): Admission {
+  const durations = metrics.histogram(
+    'apiserver_admission_step_admission_duration_seconds',
+    'Time of all mutating or all validating admission plugins for a request.',
+    { buckets, labels: ['operation', 'rejected', 'type'] },
+  );
+  const measureAs = (type: 'admit' | 'validate'): Measure =>
+    createMeasure(monotonic, (operation, rejected) => durations.of(operation, rejected, type));
+  const [admit, check] = [measureAs('admit'), measureAs('validate')];
+  return {
+    ...admission,
+    mutate: (request) => admit(request, () => admission.mutate(request)),
+    validate: (request, writes) => check(request, () => admission.validate(request, writes)),
+  };
+}
 
 /** Wraps the plugins so that the time of each request is measured. */
 export function measurePlugins(
@@ -14,27 +55,8 @@ export function measurePlugins(
     'Time of an admission plugin for a request.',
     { buckets, labels: ['name', 'operation', 'rejected', 'type'] },
   );
-  /** Returns a function that measures one of the plugin's methods. */
-  const measureAs = ({ name }: AdmissionPlugin, type: 'admit' | 'validate') => {
-    const admitted = new Map<string, Histogram>();
-    const admittedBy = (operation: string): Histogram => {
-      const series = admitted.get(operation) ?? durations.of(name, operation, 'false', type);
-      admitted.set(operation, series);
-      return series;
-    };
-    return async <T>({ operation }: AdmissionRequest, work: () => Promise<T>): Promise<T> => {
-      const startedMs = monotonic();
-      const seconds = (): number => (monotonic() - startedMs) / 1000;
-      try {
-        const done = await work();
-        admittedBy(operation).observe(seconds());
-        return done;
-      } catch (error) {
-        durations.of(name, operation, 'true', type).observe(seconds());
-        throw error;
-      }
-    };
-  };
+  const measureAs = ({ name }: AdmissionPlugin, type: 'admit' | 'validate'): Measure =>
+    createMeasure(monotonic, (operation, rejected) => durations.of(name, operation, rejected, type));
   return plugins.map((plugin) => {
     const { mutate, allocate, validate, release } = plugin;
     const [admit, check] = [measureAs(plugin, 'admit'), measureAs(plugin, 'validate')];

@@ -31,6 +31,9 @@ export function observeServer(
   reading('apiserver_watch_cache_resource_version', 'Revision of the last change by resource.', 'gauge', () =>
     objects().map((ref) => [feed.cache(ref).changeRevision, { group: ref.group, resource: ref.resource }]),
   );
+  reading('apiserver_storage_events_received_total', 'Changes in the store by resource.', 'counter', () =>
+    objects().map((ref) => [feed.cache(ref).eventCount, { group: ref.group, resource: ref.resource }]),
+  );
   // The older name of the metric. Most dashboards still use it.
   reading('apiserver_storage_objects', 'Objects in the store by resource.', 'gauge', () =>
     objects().map((ref) => [

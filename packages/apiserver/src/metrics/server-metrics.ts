@@ -1,7 +1,8 @@
 import { createMetrics, exponentialBuckets, type Metrics } from '@trireme/base/metrics';
-import type { Time } from '@trireme/ports';
+import type { Peer, Time } from '@trireme/ports';
 import type { AdmissionPlugin } from '../admission/admission.ts';
 import type { UserInfo } from '../auth/user-info.ts';
+import type { RequestInfo } from '../request/request-info.ts';
 import { measurePlugins } from './admission-metrics.ts';
 import { createRequestMetrics, type RequestMetrics } from './request-metrics.ts';
 
@@ -9,7 +10,8 @@ import { createRequestMetrics, type RequestMetrics } from './request-metrics.ts'
 export interface ServerMetrics {
   readonly all: Metrics;
   readonly requests: RequestMetrics;
-  authenticated(startedMs: number, user: UserInfo | undefined): void;
+  authenticated(startedMs: number, user: UserInfo | undefined, peer: Peer): void;
+  requestedDeprecated(info: RequestInfo, removedRelease: string): void;
   authorized(startedMs: number, allowed: boolean): void;
   /** Wraps the plugins so that their time is measured. */
   measurePlugins(plugins: readonly AdmissionPlugin[]): readonly AdmissionPlugin[];
@@ -22,8 +24,13 @@ export interface ServerMetrics {
 }
 
 const accessBuckets = exponentialBuckets(0.001, 2, 15);
+/** Upstream's, from half an hour to a year. */
+const lifetimeBuckets = [0, 0.5, 1, 2, 6, 12, 24, 48, 96, 168, 720, 2160, 4320, 8640].map((hours) => hours * 3600);
 
-export function createServerMetrics({ monotonic }: Pick<Time, 'monotonic'>, given?: Metrics): ServerMetrics {
+export function createServerMetrics(
+  { monotonic, now }: Pick<Time, 'monotonic' | 'now'>,
+  given?: Metrics,
+): ServerMetrics {
   const all = given ?? createMetrics();
   const secondsSince = (startedMs: number): number => (monotonic() - startedMs) / 1000;
   const result = { buckets: accessBuckets, labels: ['result'] };
@@ -32,7 +39,21 @@ export function createServerMetrics({ monotonic }: Pick<Time, 'monotonic'>, give
   const users = all.counter('authenticated_user_requests', 'Authenticated requests by type of user.', ['username']);
   const authorization = all.histogram('authorization_duration_seconds', 'Duration of authorization.', result);
   const verdicts = all.counter('authorization_attempts_total', 'Authorization attempts by result.', ['result']);
+  const lifetimes = all
+    .histogram(
+      'apiserver_client_certificate_expiration_seconds',
+      'Time until the client certificate of a request ends.',
+      {
+        buckets: lifetimeBuckets,
+      },
+    )
+    .of();
   const place = ['group', 'version', 'resource'];
+  const deprecated = all.gauge(
+    'apiserver_requested_deprecated_apis',
+    '1 for each deprecated API that a client has used.',
+    [...place, 'subresource', 'removed_release'],
+  );
   const sent = all.counter('apiserver_watch_events_total', 'Events sent to watches.', place);
   const sizes = all.histogram('apiserver_watch_events_sizes', 'Size of events sent to watches in bytes.', {
     buckets: exponentialBuckets(1024, 2, 8),
@@ -41,11 +62,15 @@ export function createServerMetrics({ monotonic }: Pick<Time, 'monotonic'>, give
   return {
     all,
     requests: createRequestMetrics(all, monotonic),
-    authenticated(startedMs, user) {
+    authenticated(startedMs, user, { certificate }) {
+      if (certificate?.notAfterMs !== undefined) lifetimes.observe((certificate.notAfterMs - now()) / 1000);
       const outcome = user ? 'success' : 'failure';
       attempts.of(outcome).add(1);
       authentication.of(outcome).observe(secondsSince(startedMs));
       if (user) users.of(kindOfUser(user)).add(1);
+    },
+    requestedDeprecated({ group, version, resource, subresource }, removedRelease) {
+      deprecated.of(group, version, resource, subresource, removedRelease).set(1);
     },
     authorized(startedMs, allowed) {
       const outcome = allowed ? 'allowed' : 'no-opinion';

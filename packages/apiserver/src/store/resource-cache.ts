@@ -12,6 +12,8 @@ export interface ResourceCache {
   readonly sizeBytes: number;
   /** Grows with every change. If it is equal, the content is equal. */
   readonly changeRevision: number;
+  /** The changes that the watch of the store has delivered. */
+  readonly eventCount: number;
   get(key: string): StoredObject | undefined;
   /**
    * The objects whose keys start with `prefix`, in key order, from the key `from` on, which has the same prefix. A copy, so the
@@ -55,6 +57,7 @@ export function createResourceCache(prefix: string, historySize: number): Writab
   let historyBytes = 0;
   let changeRevision = 0;
   let sizeBytes = 0;
+  let eventCount = 0;
   /** The history may lack events up to this revision, included. */
   let floor = 0;
   const subscriptions = new Subscriptions();
@@ -75,6 +78,7 @@ export function createResourceCache(prefix: string, historySize: number): Writab
   };
 
   const publish = (event: CacheEvent): void => {
+    eventCount += 1;
     // Listeners cannot read such an object. Clients list again, and get the error.
     if (!event.stored.isReadable || event.before?.isReadable === false) {
       startOver(event.revision);
@@ -102,6 +106,9 @@ export function createResourceCache(prefix: string, historySize: number): Writab
     },
     get changeRevision() {
       return changeRevision;
+    },
+    get eventCount() {
+      return eventCount;
     },
     get: (key) => slots.get(key)?.stored,
     list(wanted, from = wanted, limit = Number.POSITIVE_INFINITY) {

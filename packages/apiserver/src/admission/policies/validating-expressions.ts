@@ -53,9 +53,11 @@ export interface ValidatingResult {
   readonly annotations: readonly { readonly key: string; readonly value: string }[];
   /** Errors of annotations, which refuse the request whatever the actions of the binding are. */
   readonly annotationErrors: readonly string[];
+  /** Errors of conditions and validations that have no effect because of the failurePolicy. */
+  readonly ignoredErrors: readonly string[];
 }
 
-const nothing: ValidatingResult = { objections: [], annotations: [], annotationErrors: [] };
+const nothing: ValidatingResult = { objections: [], annotations: [], annotationErrors: [], ignoredErrors: [] };
 
 /** Evaluates a policy for one request and one parameter object. With `ignoresErrors`, expressions with errors have no effect. */
 export function validateWith(
@@ -64,13 +66,15 @@ export function validateWith(
   ignoresErrors: boolean,
 ): ValidatingResult {
   const failed = (message: string): ValidatingResult =>
-    ignoresErrors ? nothing : { ...nothing, objections: [{ index: 0, message, reason: '' }] };
+    ignoresErrors
+      ? { ...nothing, ignoredErrors: [message] }
+      : { ...nothing, objections: [{ index: 0, message, reason: '' }] };
   const matched = evaluateConditions(policy.conditions, data, policy.variables);
   if (matched.type === 'excluded') return nothing;
   if (matched.type === 'failed') return failed(joinErrors(matched.errors));
   try {
-    const objections = findObjections(policy, data, ignoresErrors);
-    return { ...annotate(policy, data, ignoresErrors), objections };
+    const found = findObjections(policy, data, ignoresErrors);
+    return { ...annotate(policy, data, ignoresErrors), ...found };
   } catch (error) {
     if (!(error instanceof BudgetExceeded)) throw error;
     return failed(error.message);
@@ -81,20 +85,25 @@ function findObjections(
   policy: ValidatingExpressions,
   data: RequestData,
   ignoresErrors: boolean,
-): readonly Objection[] {
+): Pick<ValidatingResult, 'objections' | 'ignoredErrors'> {
   const { validations, messages, variables } = policy;
   const compiled = validations.map((validation) => validation.compiled);
   const { outcomes, remainingBudget } = evaluateExpressions(compiled, data, variables, runtimeCostBudget);
   const objecting = outcomes.map((outcome) => !outcome || 'error' in outcome || outcome.value !== true);
-  if (!objecting.includes(true)) return [];
+  if (!objecting.includes(true)) return { objections: [], ignoredErrors: [] };
   const wanted = messages.map((message, i) => (objecting[i] ? message : undefined));
   const texts = evaluateExpressions(wanted, data, variables, remainingBudget).outcomes;
-  return validations.flatMap((validation, index): readonly Objection[] => {
+  const objections = validations.flatMap((validation, index): readonly Objection[] => {
     const outcome = outcomes[index];
     if (!objecting[index]) return [];
     if (outcome && 'error' in outcome) return ignoresErrors ? [] : [{ index, message: outcome.error, reason: '' }];
     return [{ index, message: messageOf(validation, texts[index]), reason: validation.reason ?? '' }];
   });
+  return { objections, ignoredErrors: ignoresErrors ? errorsOf(outcomes) : [] };
+}
+
+function errorsOf(outcomes: readonly (Outcome | undefined)[]): readonly string[] {
+  return outcomes.flatMap((outcome) => (outcome && 'error' in outcome ? [outcome.error] : []));
 }
 
 const longestMessage = 5 * 1024;
@@ -111,16 +120,15 @@ function annotate(
   { annotations, variables }: ValidatingExpressions,
   data: RequestData,
   ignoresErrors: boolean,
-): Omit<ValidatingResult, 'objections'> {
+): Pick<ValidatingResult, 'annotations' | 'annotationErrors'> {
   const compiled = annotations.map((annotation) => annotation.compiled);
   const { outcomes } = evaluateExpressions(compiled, data, variables, runtimeCostBudget);
-  const errors = outcomes.flatMap((outcome) => (outcome && 'error' in outcome ? [outcome.error] : []));
   return {
     annotations: annotations.flatMap(({ key }, i) => {
       const value = textOf(outcomes[i]);
       return value === '' ? [] : [{ key, value }];
     }),
-    annotationErrors: ignoresErrors ? [] : errors,
+    annotationErrors: ignoresErrors ? [] : errorsOf(outcomes),
   };
 }
 

@@ -221,3 +221,22 @@ describe('a ValidatingAdmissionPolicy', () => {
     });
   });
 });
+
+it('counts failed validations and ignored errors', async () => {
+  const resourceRules = [{ apiGroups: [''], apiVersions: ['v1'], operations: ['CREATE'], resources: ['configmaps'] }];
+  const validations = ['true', 'false', 'object.data.absent == "x"'].map((expression) => ({ expression }));
+  await create('ValidatingAdmissionPolicy', 'counted', {
+    matchConstraints: { resourceRules },
+    validations,
+    failurePolicy: 'Ignore',
+  });
+  await create('ValidatingAdmissionPolicyBinding', 'b', {
+    policyName: 'counted',
+    validationActions: ['Warn', 'Audit'],
+  });
+  await test.ask('POST', configMaps, configMap('a'));
+  const { text } = await test.ask('GET', '/metrics');
+  const counted =
+    /check_total\{policy="counted",policy_binding="b",error_type="invalid_error",enforcement_action="(\w+)"\} 1\n/g;
+  expect([...text.matchAll(counted)].map(([, action]) => action).sort()).toEqual(['allow', 'audit', 'warn']);
+});

@@ -9,6 +9,7 @@ import { asSubresource } from '../webhooks/as-subresource.ts';
 import { isExempt } from '../webhooks/find-calls.ts';
 import { withAnswers } from './access-answers.ts';
 import { findInvocations, type PolicyDeps } from './find-invocations.ts';
+import type { PolicyMetrics } from './policy-metrics.ts';
 import { createPolicyTable } from './policy-table.ts';
 import { compileValidating, type ValidatingResult, validateWith } from './validating-expressions.ts';
 
@@ -35,7 +36,7 @@ interface Findings {
 }
 
 /** Evaluates ValidatingAdmissionPolicies. */
-export function validatingPolicies(deps: PolicyDeps): AdmissionPlugin {
+export function validatingPolicies(deps: PolicyDeps, metrics: PolicyMetrics): AdmissionPlugin {
   const refs = { policies: validatingadmissionpolicies, bindings: validatingadmissionpolicybindings };
   const table = createPolicyTable<
     ValidatingAdmissionPolicy,
@@ -55,7 +56,9 @@ export function validatingPolicies(deps: PolicyDeps): AdmissionPlugin {
         }
         const ignoresErrors = entry.policy.spec.failurePolicy === 'Ignore';
         for (const { binding, data } of invocations) {
+          const measured = metrics.start(binding.binding);
           const result = await withAnswers(data, () => validateWith(entry.compiled, data, ignoresErrors));
+          measured(result);
           collect(findings, entry.name, binding.binding, result, request);
         }
       }
