@@ -269,7 +269,7 @@ export const cases: Readonly<Record<string, Case>> = {
   'missing storage class': {
     objects: [claim({ storageClassName: 'gp2' }), pod({}, withClaim)],
     chain: 'VolumesPending > Unbound > NotFound',
-    says: 'existing classes: standard',
+    says: 'existing classes: lvm, standard',
   },
   'missing driver': {
     objects: [
@@ -278,6 +278,21 @@ export const cases: Readonly<Record<string, Case>> = {
     ],
     chain: 'Provisioning',
     says: 'example.com/disk',
+  },
+  'full storage': {
+    objects: [
+      object('storage.k8s.io/v1', 'CSIDriver', { spec: { storageCapacity: true } }, { name: 'lvm' }),
+      object(
+        'storage.k8s.io/v1',
+        'StorageClass',
+        { provisioner: 'lvm', volumeBindingMode: 'WaitForFirstConsumer' },
+        { name: 'lvm' },
+      ),
+      claim({ storageClassName: 'lvm' }),
+      pod({}, withClaim),
+    ],
+    chain: 'Unschedulable',
+    says: 'did not have enough free storage',
   },
   'unsupported claim': {
     objects: [pod({}, withClaim), claim({ volumeMode: 'Block' })],

@@ -26,6 +26,8 @@ export type ClusterChange =
 
 type ChangeOf<Type extends ClusterChange['type']> = Extract<ClusterChange, { readonly type: Type }>;
 
+export type ObjectChange = ChangeOf<'object'>;
+
 /** By the type of a change: whether a pod that the plugin refused may fit now. A type that is absent never helps. */
 export type RetryHints = {
   readonly [Type in ClusterChange['type']]?: (pod: Pod, change: ChangeOf<Type>) => boolean;

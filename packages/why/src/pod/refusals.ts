@@ -23,7 +23,9 @@ const filters: Readonly<Record<string, Filter>> = {
   },
   VolumeRestrictions: { next: 'Stop the other pod that uses the volume, or give this pod its own.' },
   NodeVolumeLimits: { next: 'Move pods with volumes away from a node, or add a node.' },
-  VolumeBinding: { next: 'Let the pod run on a node that can reach its volumes, or create a volume for another node.' },
+  VolumeBinding: {
+    next: 'Let the pod run on a node that can reach its volumes, or provide a volume or free storage on another node.',
+  },
   PodTopologySpread: {
     next: 'Relax topologySpreadConstraints, or add a node that has the label of their topologyKey.',
   },

@@ -12,7 +12,7 @@ import {
   withPod,
 } from '@trireme/scheduler';
 import type { ApiObject, ResourceRef } from '@trireme/schema';
-import { nodes, persistentvolumeclaims, pods } from '@trireme/schema/resources';
+import { csistoragecapacities, nodes, persistentvolumeclaims, pods } from '@trireme/schema/resources';
 import type { Pod } from '@trireme/schema/types/core/v1';
 import type { NodeVerdict } from '../finding.ts';
 import type { Inquiry } from '../inquiry.ts';
@@ -82,11 +82,13 @@ function costOf(pod: Pod, nodeCount: number, podCount: number): number {
   return (1 + rules) * (10 * nodeCount + podCount);
 }
 
+/** All claims count against a node's limit of volumes, and a driver reports capacities in its own namespace. */
+const ofAllNamespaces = new Set<ResourceRef<ApiObject>>([persistentvolumeclaims, csistoragecapacities]);
+
 function* pluginInputs(pod: Pod): Reading<ObjectReader | undefined> {
   const stored = new Map<string, ReadonlyMap<string, ApiObject>>();
   for (const ref of new Set(plugins.flatMap(({ reads = [] }) => reads))) {
-    // Claims of all namespaces count against a node's limit of volumes.
-    const namespace = ref.namespaced && ref !== persistentvolumeclaims ? pod.metadata.namespace : undefined;
+    const namespace = ref.namespaced && !ofAllNamespaces.has(ref) ? pod.metadata.namespace : undefined;
     const found = yield* list(ref, { namespace });
     if (!found) return undefined;
     stored.set(ref.resource, new Map(found.map((object) => [objectKey(object), object])));

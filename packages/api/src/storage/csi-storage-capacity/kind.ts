@@ -41,5 +41,4 @@ export const csiStorageCapacityKind = defineKind({
     },
     { name: 'Capacity', description: 'The free capacity.', cell: ({ capacity }) => capacity ?? unsetText },
   ],
-  doesNotYet: 'place pods by storage capacity',
 });

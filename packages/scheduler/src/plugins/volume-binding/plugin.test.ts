@@ -1,7 +1,14 @@
-import { persistentvolumeclaims, persistentvolumes, storageclasses } from '@trireme/schema/resources';
+import {
+  csidrivers,
+  csistoragecapacities,
+  persistentvolumeclaims,
+  persistentvolumes,
+  storageclasses,
+} from '@trireme/schema/resources';
 import type { Node, PersistentVolume, PersistentVolumeClaim, Pod } from '@trireme/schema/types/core/v1';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { mayHelp } from '../../framework/cluster-change.ts';
 import { schedule } from '../../framework/schedule.ts';
 import { randomPod, snapshotOf } from '../../testing/random-cluster.ts';
 import { volumeBinding } from './plugin.ts';
@@ -123,6 +130,72 @@ describe('claims of pods', () => {
     const annotations = { 'volume.kubernetes.io/selected-node': 'n2' };
     const decision = decide(podWith('c'), [{ ...made, metadata: { ...made.metadata, annotations } }]);
     expect(decision).toMatchObject({ node: 'n2', reserved: [] });
+  });
+});
+
+describe('the capacity that a driver reports', () => {
+  const driver = (storageCapacity: boolean) => ({
+    apiVersion: 'storage.k8s.io/v1',
+    kind: 'CSIDriver',
+    metadata: { name: 'example.com/disks' },
+    spec: { storageCapacity },
+  });
+  const onN1 = (fields: object) => ({
+    apiVersion: 'storage.k8s.io/v1',
+    kind: 'CSIStorageCapacity',
+    metadata: { name: 'room', namespace: 'driver' },
+    storageClassName: 'dynamic',
+    nodeTopology: { matchLabels: { [hostname]: 'n1' } },
+    ...fields,
+  });
+  const enough = { capacity: '2Gi' };
+  const notN1 = { matchExpressions: [{ key: hostname, operator: 'NotIn', values: ['n1'] }] };
+
+  function decideWith(fields: object, isReported = true, volumes: readonly PersistentVolume[] = []) {
+    const snapshot = snapshotOf({ nodes, placed: [] }, [
+      [persistentvolumeclaims, [claim('c', { storageClassName: 'dynamic' }, 2)]],
+      [persistentvolumes, volumes],
+      [storageclasses, classes],
+      [csidrivers, [driver(isReported)]],
+      [csistoragecapacities, [onN1(fields)]],
+    ]);
+    return schedule(podWith('c'), snapshot, [volumeBinding.create({})], 0);
+  }
+
+  it.each<[string, object, readonly string[]]>([
+    ['enough on one node', enough, ['n0', 'n2']],
+    ['too little', { capacity: '2047Mi' }, ['n0', 'n1', 'n2']],
+    ['no size', {}, ['n0', 'n1', 'n2']],
+    ['enough, but in small pieces', { capacity: '9Gi', maximumVolumeSize: '1Gi' }, ['n0', 'n1', 'n2']],
+    ['a thin pool', { capacity: '1Gi', maximumVolumeSize: '9Gi' }, ['n0', 'n2']],
+    ['another class', { ...enough, storageClassName: 'other' }, ['n0', 'n1', 'n2']],
+    ['no topology', { ...enough, nodeTopology: undefined }, ['n0', 'n1', 'n2']],
+    ['an empty topology', { ...enough, nodeTopology: {} }, []],
+    ['a topology of expressions', { ...enough, nodeTopology: notN1 }, ['n1']],
+  ])('%s', (_, fields, refused) => {
+    const reasons = ['node(s) did not have enough free storage'];
+    expect(decideWith(fields).refusals).toMatchObject(refused.map((node) => ({ node, reasons })));
+  });
+
+  it('counts only if the CSIDriver says so', () => {
+    expect(decideWith({}, false).refusals).toEqual([]);
+  });
+
+  it('does not count for a volume that exists', () => {
+    const { spec, ...rest } = volume('v', ['n2'], 2);
+    const existing = { ...rest, spec: { ...spec, storageClassName: 'dynamic' } };
+    expect(decideWith({}, true, [existing])).toMatchObject({ node: 'n2' });
+  });
+
+  it.each([
+    ['a new capacity', csistoragecapacities, onN1(enough), undefined, true],
+    ['a larger capacity', csistoragecapacities, onN1(enough), onN1({ capacity: '1Gi' }), true],
+    ['a smaller capacity', csistoragecapacities, onN1(enough), onN1({ capacity: '3Gi' }), false],
+    ['a driver that stops reporting', csidrivers, driver(false), driver(true), true],
+    ['a deleted driver', csidrivers, undefined, driver(true), true],
+    ['a driver that starts reporting', csidrivers, driver(true), driver(false), false],
+  ])('retry after %s', (_, ref, object, old, helps) => {
+    expect(mayHelp(volumeBinding.create({}).retryOn, podWith('c'), { type: 'object', ref, object, old })).toBe(helps);
   });
 });
 

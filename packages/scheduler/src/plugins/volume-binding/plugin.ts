@@ -1,9 +1,16 @@
 import { semanticEqual, withAnnotations } from '@trireme/api-machinery';
 import { bindingAnnotations, claimNamesOf, isReservedFor, isUsableOn, reserveVolume } from '@trireme/pod';
-import { persistentvolumeclaims, persistentvolumes, storageclasses } from '@trireme/schema/resources';
+import {
+  csidrivers,
+  csistoragecapacities,
+  persistentvolumeclaims,
+  persistentvolumes,
+  storageclasses,
+} from '@trireme/schema/resources';
 import type { PersistentVolume, PersistentVolumeClaim, Pod } from '@trireme/schema/types/core/v1';
+import type { CSIDriver } from '@trireme/schema/types/storage/v1';
 import { integer, record } from '../../config/schema-terms.ts';
-import { anyHint, objectHint } from '../../framework/cluster-change.ts';
+import { anyHint, type ObjectChange, objectHint } from '../../framework/cluster-change.ts';
 import type { NodeInfo } from '../../framework/node-info.ts';
 import { definePlugin, type PreBind } from '../../framework/plugin.ts';
 import { definePluginFactory } from '../../framework/plugin-factory.ts';
@@ -11,6 +18,7 @@ import type { ObjectReader, ReservedObject } from '../../framework/reserved-obje
 import { usesClaim } from '../../framework/uses-claim.ts';
 import { type ClaimOptions, chooseVolumes, optionsOf, type VolumeChoice } from './choose-volumes.ts';
 import { claimsOf, isBound, volumeOf } from './pod-claims.ts';
+import { hasGrown } from './storage-capacity.ts';
 
 interface State {
   readonly bound: readonly PersistentVolumeClaim[];
@@ -28,13 +36,15 @@ export const volumeBinding = definePluginFactory<{ readonly bindTimeoutSeconds?:
   create: ({ bindTimeoutSeconds = 600 }) =>
     definePlugin<State>({
       name: 'VolumeBinding',
-      reads: [persistentvolumeclaims, persistentvolumes, storageclasses],
+      reads: [persistentvolumeclaims, persistentvolumes, storageclasses, csidrivers, csistoragecapacities],
       retryOn: {
         node: (_, { node, old }) => !old || !semanticEqual(node.metadata.labels, old.metadata.labels),
         object: anyHint(
           objectHint(persistentvolumeclaims, usesClaim),
           objectHint(persistentvolumes, mayServe),
-          objectHint(storageclasses, (pod) => claimNamesOf(pod).length > 0),
+          objectHint(storageclasses, hasClaims),
+          objectHint(csistoragecapacities, (pod, capacity, old) => hasClaims(pod) && hasGrown(capacity, old)),
+          endsCapacityChecks,
         ),
       },
       preFilter(pod, { objects }) {
@@ -51,13 +61,14 @@ export const volumeBinding = definePluginFactory<{ readonly bindTimeoutSeconds?:
             : 'node(s) unavailable due to one or more pvc(s) bound to non-existent pv(s)';
           if (reason) return { reasons: [reason], unresolvable: true };
         }
-        if (waiting.length === 0 || chooseVolumes(waiting, node, objects)) return undefined;
-        return { reasons: ["node(s) didn't find available persistent volumes to bind"], unresolvable: true };
+        const choices = waiting.length > 0 && chooseVolumes(waiting, node);
+        return typeof choices === 'string' ? { reasons: [choices], unresolvable: true } : undefined;
       },
       reserve(pod, { node, name }, { objects }) {
         const claims = claimsOf(pod, objects);
         if (typeof claims === 'string') return { refusal: { reasons: [claims], unresolvable: true } };
-        const choices = chooseVolumes(optionsOf(claims.waiting, objects), node, objects) ?? [];
+        const choices = chooseVolumes(optionsOf(claims.waiting, objects), node);
+        if (typeof choices === 'string') return { refusal: { reasons: [choices], unresolvable: true } };
         return { objects: choices.flatMap((choice) => reservationOf(choice, name)) };
       },
       preBind(pod, node, { objects }) {
@@ -76,6 +87,17 @@ export const volumeBinding = definePluginFactory<{ readonly bindTimeoutSeconds?:
       },
     }),
 });
+
+function hasClaims(pod: Pod): boolean {
+  return claimNamesOf(pod).length > 0;
+}
+
+/** True if a driver that reported its capacity was deleted, or reports it no more. */
+function endsCapacityChecks(pod: Pod, { ref, object, old }: ObjectChange): boolean {
+  // The reference says the type of the objects.
+  const reports = (driver: unknown) => (driver as CSIDriver | undefined)?.spec.storageCapacity === true;
+  return ref.resource === csidrivers.resource && reports(old) && !reports(object) && hasClaims(pod);
+}
 
 /** True if the volume is free, or belongs to a claim of the pod. */
 function mayServe(pod: Pod, { spec }: PersistentVolume): boolean {
