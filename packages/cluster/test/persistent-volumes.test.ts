@@ -1,4 +1,4 @@
-import { persistentvolumeclaims, persistentvolumes, pods } from '@trireme/schema/resources';
+import { persistentvolumeclaims, persistentvolumes, pods, volumeattributesclasses } from '@trireme/schema/resources';
 import { expect, it } from 'vitest';
 import { createCluster } from '../src/node/index.ts';
 
@@ -47,4 +47,55 @@ it('provisions, binds, resizes and deletes volumes without any set-up', async ()
   expect((await claims.get({ name: 'data', namespace })).status?.phase).toBe('Bound');
   await claims.delete({ name: 'data', namespace });
   await cluster.waitFor('the deletion of the volume', async () => (await volumes.list()).items.length === 0);
+});
+
+const tiers = `
+apiVersion: storage.k8s.io/v1
+kind: VolumeAttributesClass
+metadata: { name: silver }
+driverName: example.com
+parameters: { iops: "100" }
+---
+apiVersion: v1
+kind: PersistentVolume
+metadata: { name: data }
+spec:
+  accessModes: [ReadWriteOnce]
+  capacity: { storage: 1Gi }
+  csi: { driver: example.com, volumeHandle: data }
+  volumeAttributesClassName: silver
+---
+apiVersion: v1
+kind: PersistentVolumeClaim
+metadata: { name: data }
+spec:
+  accessModes: [ReadWriteOnce]
+  resources: { requests: { storage: 1Gi } }
+  storageClassName: ""
+  volumeAttributesClassName: silver
+`;
+
+it('keeps a claim bound and its former attributes class until the driver has modified the volume', async () => {
+  await using cluster = await createCluster({ members: 1, nodes: 0, time: 'virtual' });
+  const target = { name: 'data', namespace: 'default' };
+  const claims = cluster.client.resource(persistentvolumeclaims);
+  const classes = cluster.client.resource(volumeattributesclasses);
+  await cluster.apply(tiers);
+  await cluster.waitFor('the binding', async () => (await claims.get(target)).status?.phase === 'Bound');
+
+  const toGold = { type: 'merge', body: { spec: { volumeAttributesClassName: 'gold' } } } as const;
+  await claims.patch(target, toGold);
+  await classes.delete({ name: 'silver' });
+  // The remaining writes are those of an external-resizer.
+  await cluster.client.resource(persistentvolumes).patch({ name: 'data' }, toGold);
+  await cluster.sleep(2000);
+  expect((await claims.get(target)).status).toMatchObject({
+    phase: 'Bound',
+    currentVolumeAttributesClassName: 'silver',
+  });
+  expect((await classes.list()).items).toHaveLength(1);
+
+  const body = { status: { currentVolumeAttributesClassName: 'gold' } };
+  await claims.patch(target, { type: 'merge', body }, { subresource: 'status' });
+  await cluster.waitFor('the deletion of the class', async () => (await classes.list()).items.length === 0);
 });

@@ -10,6 +10,7 @@ export function provisioningProblem(
   if (spec.selector) return 'claim.Spec.Selector is not supported';
   if (spec.volumeMode === 'Block') return `${localPathProvisioner} does not support block volume provisioning`;
   if (spec.dataSource || spec.dataSourceRef) return `${localPathProvisioner} does not support data sources`;
+  if (spec.volumeAttributesClassName) return `${localPathProvisioner} does not support volume attributes classes`;
   return mountOptions.length > 0 ? `${localPathProvisioner} does not support mount options` : undefined;
 }
 

@@ -93,6 +93,11 @@ it.each<[string, readonly ApiObject[], readonly string[]]>([
     [claim(onNode, { volumeMode: 'Block' }), standard, n1],
     [failed('trireme.dev/local-path does not support block volume provisioning')],
   ],
+  [
+    'refuses volume attributes classes',
+    [claim(onNode, { volumeAttributesClassName: 'gold' }), standard, n1],
+    [failed('trireme.dev/local-path does not support volume attributes classes')],
+  ],
 ])('%s', (_, objects, expected) => {
   expect(describePlan(plan('a/data', objects))).toEqual(expected);
 });

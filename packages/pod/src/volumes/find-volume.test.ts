@@ -48,6 +48,12 @@ it.each<[string, readonly PersistentVolume[], string | undefined, PersistentVolu
     { selector: { matchLabels: { disk: 'ssd' } } },
   ],
   ['the reserved one', [volume('a'), volume('b', { ...size('90Gi'), ...reserved('data') })], 'b'],
+  [
+    'no reserved volume of another attributes class',
+    [volume('a', reserved('data'))],
+    undefined,
+    { volumeAttributesClassName: 'gold' },
+  ],
   ['no volume for another claim', [volume('a', reserved('other'))], undefined],
   ['no volume for a former claim of the name', [volume('a', reserved('data', '0'))], undefined],
   ['only a reserved one if asked', [volume('a')], undefined, {}, { onlyReserved: true }],

@@ -39,7 +39,6 @@ export function findVolume(
         !volume.spec.claimRef &&
         volume.status?.phase === 'Available' &&
         (storageClassName(volume) ?? '') === (storageClassName(claim) ?? '') &&
-        (volume.spec.volumeAttributesClassName ?? '') === (claim.spec.volumeAttributesClassName ?? '') &&
         (selector?.matches(volume.metadata.labels) ?? true) &&
         isUsableOn(volume, node),
     )
@@ -54,13 +53,10 @@ export function isUsableOn({ spec }: PersistentVolume, node: Node | undefined): 
 
 /** Why a volume cannot be bound to a claim that names it, in upstream's words. Undefined if it can. */
 export function volumeMismatch(volume: PersistentVolume, claim: PersistentVolumeClaim): string | undefined {
-  const [{ spec }, wanted] = [volume, claim.spec];
   if (volume.metadata.deletionTimestamp) return `the volume is marked for deletion "${volume.metadata.name}"`;
   if (!isLargeEnough(volume, claim)) return 'requested PV is too small';
   if ((storageClassName(volume) ?? '') !== (storageClassName(claim) ?? '')) return 'storageClassName does not match';
-  if ((spec.volumeAttributesClassName ?? '') !== (wanted.volumeAttributesClassName ?? '')) {
-    return 'volumeAttributesClassName does not match';
-  }
+  if (!hasSameAttributesClass(volume, claim)) return 'volumeAttributesClassName does not match';
   if (!hasSameMode(volume, claim)) return 'incompatible volumeMode';
   return hasAccessModes(volume, claim) ? undefined : 'incompatible accessMode';
 }
@@ -73,9 +69,14 @@ function suits(volume: PersistentVolume, claim: PersistentVolumeClaim): boolean 
   return (
     !volume.metadata.deletionTimestamp &&
     hasSameMode(volume, claim) &&
+    hasSameAttributesClass(volume, claim) &&
     hasAccessModes(volume, claim) &&
     isLargeEnough(volume, claim)
   );
+}
+
+function hasSameAttributesClass(volume: PersistentVolume, claim: PersistentVolumeClaim): boolean {
+  return (volume.spec.volumeAttributesClassName ?? '') === (claim.spec.volumeAttributesClassName ?? '');
 }
 
 function hasAccessModes({ spec }: PersistentVolume, claim: PersistentVolumeClaim): boolean {

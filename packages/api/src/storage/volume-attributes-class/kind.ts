@@ -33,5 +33,4 @@ export const volumeAttributesClassKind = defineKind({
     ageColumn,
   ],
   returnsDeleted: true,
-  doesNotYet: 'modify volumes',
 });
