@@ -158,6 +158,7 @@ export {
 export { protectionFinalizer } from './object/protection-finalizers.ts';
 export { semanticEqual } from './object/semantic-equal.ts';
 export { canonicalJson, fnv32a, safeEncode, templateHash } from './object/template-hash.ts';
+export { dayText, tokenTracking } from './object/token-tracking.ts';
 export {
   applyJsonPatch,
   type JsonPatchOperation,

@@ -153,6 +153,19 @@ describe('service account tokens', () => {
     expect(json.message).toBe('pods "p" not found');
   });
 
+  it('bound to a Secret are invalid while the token cleaner marks it', async () => {
+    const secrets = '/api/v1/namespaces/default/secrets';
+    await test.ask('POST', secrets, { metadata: { name: 's' } });
+    const token = await issue({ boundObjectRef: { kind: 'Secret', apiVersion: 'v1', name: 's' } });
+    const statusWithLabels = async (labels: Record<string, string>): Promise<number> => {
+      await test.ask('PUT', `${secrets}/s`, { metadata: { name: 's', labels } });
+      await test.time.settle();
+      return statusWith(token);
+    };
+    expect(await statusWithLabels({ 'kubernetes.io/legacy-token-invalid-since': '2026-01-01' })).toBe(401);
+    expect(await statusWithLabels({})).toBe(200);
+  });
+
   it('that a kube-controller-manager keeps in a Secret are valid as long as the Secret', async () => {
     const { json } = await test.ask('GET', `${accounts}/default`);
     const claim = (name: string): string => `kubernetes.io/serviceaccount/${name}`;

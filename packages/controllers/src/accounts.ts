@@ -26,6 +26,7 @@ const accounts: Readonly<Record<string, string | undefined>> = {
   'root-ca-certificate-publisher': 'root-ca-cert-publisher',
   'service-cidr': 'service-cidrs-controller',
   'taint-eviction': 'node-controller',
+  'token-cleaner': 'legacy-service-account-token-cleaner',
   tokens: undefined,
   'vac-protection': 'volumeattributesclass-protection-controller',
   'volume-expand': 'expand-controller',

@@ -42,6 +42,7 @@ import { createServiceLoadBalancerController, type LoadBalancerAddresses } from 
 import { createStatefulSetController } from './statefulset/reconcile.ts';
 import { createStorageProtectionControllers } from './storage-protection/reconcile.ts';
 import { createTaintEvictionController } from './taint-eviction/reconcile.ts';
+import { createTokenCleaner } from './token-cleaner/reconcile.ts';
 import { createTtlAfterFinishedController } from './ttl-after-finished/reconcile.ts';
 import { createVolumeExpandController } from './volume-expand/reconcile.ts';
 
@@ -79,6 +80,7 @@ export function createControllers(options: ControllersOptions): readonly Control
     createNamespaceController(),
     createServiceAccountController(),
     createServiceAccountTokenController({ rootCa: options.rootCa }),
+    createTokenCleaner(),
     createRootCaController({ rootCa: options.rootCa }),
     createClusterRoleAggregationController(),
     createEndpointsController(),

@@ -1,3 +1,4 @@
+import { tokenTracking } from '@trireme/api-machinery';
 import { type JsonObject, toBase64, utf8 } from '@trireme/base';
 import type { ApiObject } from '@trireme/schema';
 import type { Secret } from '@trireme/schema/types/core/v1';
@@ -6,8 +7,6 @@ import type { UserInfo } from './user-info.ts';
 
 /** The issuer of tokens that a kube-controller-manager signs itself and stores in Secrets. They do not expire. */
 export const secretTokenIssuer = 'kubernetes/serviceaccount';
-
-const invalidSince = 'kubernetes.io/legacy-token-invalid-since';
 
 export interface SecretTokenDeps {
   readonly store: ObjectStore;
@@ -29,8 +28,13 @@ export async function userOfSecretToken(
   const secret = await findObject(store, 'secrets', namespace, claim('secret.name'), holdsToken);
   if (!secret || !(await findObject(store, 'serviceaccounts', namespace, account, hasUid(uid)))) return undefined;
   onSecretUse?.(secret);
-  if (secret.metadata.labels?.[invalidSince]) return undefined;
+  if (isInvalidated(secret)) return undefined;
   return { name, uid, groups: ['system:serviceaccounts', `system:serviceaccounts:${namespace}`] };
+}
+
+/** True if the token cleaner has marked the token of this Secret as unused. */
+export function isInvalidated({ metadata }: ApiObject): boolean {
+  return Boolean(metadata.labels?.[tokenTracking.invalidSinceLabel]);
 }
 
 /** Looks for an object in the cache first, and asks the store only if `accepts` refuses the cached one. */

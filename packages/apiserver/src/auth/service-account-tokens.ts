@@ -4,7 +4,7 @@ import type { ApiObject } from '@trireme/schema';
 import type { ObjectStore } from '../store/object-store.ts';
 import { type Authenticator, bearerToken } from './authenticator.ts';
 import { readJwt, signJwt, verifyJwt } from './jwt.ts';
-import { findObject, hasUid, secretTokenIssuer, userOfSecretToken } from './secret-tokens.ts';
+import { findObject, hasUid, isInvalidated, secretTokenIssuer, userOfSecretToken } from './secret-tokens.ts';
 import type { VerifiedToken } from './token-reviewer.ts';
 import type { TokenSigner } from './token-signer.ts';
 import type { UserInfo } from './user-info.ts';
@@ -162,6 +162,7 @@ async function userOf(
   const stored = secret && (await findObject(store, 'secrets', namespace, secret.name, hasUid(secret.uid)));
   if (secret && !stored) return undefined;
   if (stored) onSecretUse?.(stored);
+  if (stored && isInvalidated(stored)) return undefined;
   const node = namedIn(own.node);
   // In the token of a pod, the node is informational: the token ends with the pod.
   if (node && !pod && !(await isThere('nodes', undefined, node))) return undefined;

@@ -1,4 +1,4 @@
-import { timeText, withLabels } from '@trireme/api-machinery';
+import { dayText, tokenTracking, withLabels } from '@trireme/api-machinery';
 import { messageOf } from '@trireme/base';
 import type { Logger, Time } from '@trireme/ports';
 import type { ApiObject } from '@trireme/schema';
@@ -7,7 +7,7 @@ import { bootstrapContext } from '../bootstrap/bootstrap.ts';
 import type { ApiCatalogue } from '../catalogue/api-catalogue.ts';
 import type { Registry } from '../registry/registry.ts';
 
-const lastUsed = 'kubernetes.io/legacy-token-last-used';
+const lastUsed = tokenTracking.lastUsedLabel;
 
 export interface TrackDeps {
   readonly registry: Registry;
@@ -17,13 +17,13 @@ export interface TrackDeps {
 }
 
 /**
- * Records in a label of the Secret the last day on which its token was used. A kube-controller-manager deletes generated
+ * Records in a label of the Secret the last day on which its token was used. The token cleaner retires generated
  * tokens that were not used for a year.
  */
 export function createSecretUseTracker({ registry, catalogue, time, logger }: TrackDeps): (secret: ApiObject) => void {
   const writing = new Set<string>();
   return ({ metadata: { name, namespace = '', uid = '', labels } }) => {
-    const today = timeText(time.now()).slice(0, 10);
+    const today = dayText(time.now());
     const kind = catalogue.kinds.find(({ ref }) => ref.resource === secrets.resource && ref.group === secrets.group);
     if (!kind || labels?.[lastUsed] === today || writing.has(uid)) return;
     writing.add(uid);

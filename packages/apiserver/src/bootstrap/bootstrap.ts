@@ -1,5 +1,5 @@
 import { defaultFlowControl, type Kind, standardStorageClass, systemPriorityClasses } from '@trireme/api';
-import { isStatus, timeText } from '@trireme/api-machinery';
+import { dayText, isStatus, tokenTracking } from '@trireme/api-machinery';
 import { cidrAddressAt, ipFamilyOf, messageOf, parseCidr, splitRanges } from '@trireme/base';
 import { type Logger, sleep, type Time } from '@trireme/ports';
 import { type ApiObject, apiVersionOf } from '@trireme/schema';
@@ -48,7 +48,7 @@ export async function bootstrap(deps: BootstrapDeps, options: BootstrapOptions):
     ...rbacObjects([...bootstrapRoles, ...namespaceRoles]),
     ...systemPriorityClasses,
     standardStorageClass,
-    tokenTracking(deps.time),
+    trackingConfigMap(deps.time),
     ...defaultFlowControl,
     serviceCidr,
   ]);
@@ -115,13 +115,12 @@ function namespaceObject(name: string): ApiObject {
 }
 
 /** Tells since when the server records the use of tokens in Secrets. */
-function tokenTracking(time: Time): ApiObject {
-  const metadata = { name: 'kube-apiserver-legacy-service-account-token-tracking', namespace: 'kube-system' };
+function trackingConfigMap(time: Time): ApiObject {
   return {
     apiVersion: 'v1',
     kind: 'ConfigMap',
-    metadata,
-    data: { since: timeText(time.now()).slice(0, 10) },
+    metadata: { ...tokenTracking.configMap },
+    data: { since: dayText(time.now()) },
   } as ApiObject;
 }
 

@@ -6,10 +6,7 @@ import type { TokenRequest } from '@trireme/schema/types/authentication/v1';
 import type { Secret, ServiceAccount } from '@trireme/schema/types/core/v1';
 import { targetOf, unchangedTargetOf } from '../actions.ts';
 import { type Action, type Controller, nothing, type Plan, type View, watchOf } from '../controller.ts';
-
-const tokenType = 'kubernetes.io/service-account-token';
-const nameAnnotation = 'kubernetes.io/service-account.name';
-const uidAnnotation = 'kubernetes.io/service-account.uid';
+import { accountNameOf, liveAccountOf, tokenType, uidAnnotation } from './token-secret.ts';
 
 /** The longest lifetime that the API accepts: 136 years. The token becomes invalid earlier if its Secret or account is deleted. */
 const expirationSeconds = 2 ** 32;
@@ -31,7 +28,9 @@ export function createServiceAccountTokenController({ rootCa }: ServiceAccountTo
       watchOf(secrets, (secret) => (secret.type === tokenType ? [objectKey(secret)] : [])),
       watchOf(serviceaccounts, ({ metadata }, view) => {
         const all = view.list(secrets, metadata.namespace);
-        return all.filter((secret) => secret.type === tokenType && accountOf(secret) === metadata.name).map(objectKey);
+        return all
+          .filter((secret) => secret.type === tokenType && accountNameOf(secret) === metadata.name)
+          .map(objectKey);
       }),
     ],
     reconcile: (key, view) => reconcileSecret(rootCa, key, view),
@@ -40,17 +39,13 @@ export function createServiceAccountTokenController({ rootCa }: ServiceAccountTo
 
 const base64 = (text: string): string => toBase64(utf8(text));
 
-function accountOf({ metadata }: Secret): string {
-  return metadata.annotations?.[nameAnnotation] ?? '';
-}
-
 function reconcileSecret(rootCa: string, key: string, view: View): Plan {
   const { name, namespace } = splitObjectKey(key);
   const secret = view.get(secrets, name, namespace);
   if (secret?.type !== tokenType || secret.metadata.deletionTimestamp) return nothing;
-  const account = view.get(serviceaccounts, accountOf(secret), namespace);
+  const account = liveAccountOf(secret, view);
   const uid = secret.metadata.annotations?.[uidAnnotation];
-  if (!account || (uid && uid !== account.metadata.uid)) return { actions: [deleteSecret(secret, uid)] };
+  if (!account) return { actions: [deleteSecret(secret, uid)] };
   const known = {
     'ca.crt': base64(rootCa),
     namespace: base64(namespace ?? ''),
@@ -63,7 +58,7 @@ function reconcileSecret(rootCa: string, key: string, view: View): Plan {
 /** The server confirms that the account is gone, because the view can show a Secret before the account created with it. */
 function deleteSecret(secret: Secret, accountUid: string | undefined): Action {
   const { namespace } = secret.metadata;
-  const gone = { ref: serviceaccounts, name: accountOf(secret), namespace, uid: accountUid };
+  const gone = { ref: serviceaccounts, name: accountNameOf(secret), namespace, uid: accountUid };
   return { type: 'delete', ref: secrets, target: targetOf(secret), onlyIfGone: [gone] };
 }
 
