@@ -21,6 +21,8 @@ export const annotations = {
   terminationMessageHostPath: 'trireme.dev/termination-message-host-path',
   /** Not upstream's. The resources of the container at its creation, as JSON. */
   containerResources: 'trireme.dev/container-resources',
+  /** Not upstream's. The `spec.resources` of the pod at the creation of the container, as JSON. */
+  podResources: 'trireme.dev/pod-resources',
   podTerminationGracePeriod: 'io.kubernetes.pod.terminationGracePeriod',
 } as const;
 

@@ -47,6 +47,7 @@ export function containerConfig(input: ContainerConfigInput, settings: PodSettin
       [annotations.containerHash]: containerHash(container),
       [annotations.restartCount]: String(restartCount),
       [annotations.containerResources]: JSON.stringify(container.resources ?? {}),
+      ...(pod.spec.resources && { [annotations.podResources]: JSON.stringify(pod.spec.resources) }),
       [annotations.terminationMessagePath]: container.terminationMessagePath ?? '/dev/termination-log',
       [annotations.terminationMessagePolicy]: container.terminationMessagePolicy ?? 'File',
       [annotations.terminationMessageHostPath]: input.messagePath,

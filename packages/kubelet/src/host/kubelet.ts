@@ -29,6 +29,7 @@ import { createPodFencing } from './node/pod-fencing.ts';
 import { createPodIsolation } from './node/pod-isolation.ts';
 import { createPressureGauge } from './node/pressure-gauge.ts';
 import { createObjectReader } from './object-reader.ts';
+import { createPodAllocations } from './pods/pod-allocations.ts';
 import { createPodManager } from './pods/pod-manager.ts';
 import { createStatusWriter } from './pods/status-writer.ts';
 import { createProbeMetrics } from './probes/probe-metrics.ts';
@@ -106,8 +107,11 @@ export function createKubelet(deps: KubeletDeps, options: KubeletOptions): Kubel
   const growth = createClaimGrowth({ client, drivers, time, recorder });
   const readStaticPods = createStaticPodFiles({ files, logger }, { directory: options.staticPodPath, nodeName });
   const nodePods = createNodePods(informer, readStaticPods);
+  const allocations = createPodAllocations(time);
+  const allocatedPods = () => nodePods.list().map(allocations.allocated);
   const parts = {
     nodePods,
+    allocations,
     client,
     runtime,
     files,
@@ -142,7 +146,7 @@ export function createKubelet(deps: KubeletDeps, options: KubeletOptions): Kubel
       deps.imitation,
     ),
     storage,
-    cgroups: createCgroupKeeper({ files, logger, pods: nodePods.list }, settings, facts),
+    cgroups: createCgroupKeeper({ files, logger, pods: allocatedPods }, settings, facts),
     volumeGauge: createVolumeGauge({ files, drivers }, settings, registry),
     isolation: createPodIsolation({ objects, files, paths: settings, features }),
     statuses: createStatusWriter({ client, lister: informer.lister, time, logger }),
@@ -193,7 +197,7 @@ export function createKubelet(deps: KubeletDeps, options: KubeletOptions): Kubel
       // The first renewal may not have known the pods.
       if (fencing) node.lease.renew();
       running = Promise.all([
-        parts.cgroups.adopt(nodePods.list().filter((pod) => view.has(podUid(pod)))),
+        parts.cgroups.adopt(allocatedPods().filter((pod) => view.has(podUid(pod)))),
         runChores(parts, chores, signal),
         followEvents(parts, manager.relist, signal),
       ]);

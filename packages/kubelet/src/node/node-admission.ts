@@ -8,23 +8,6 @@ import type { Reason } from '../sync/memory.ts';
 const requestsOf = remember(podRequests);
 
 /**
- * Returns the reason and message of the condition PodResizePending if running containers of a pod cannot get the resources of
- * its new spec. `active`: the other pods that hold resources.
- */
-export function resizeProblem(pod: Pod, active: readonly Pod[], node: Node): Reason | undefined {
-  const allocatable = validResources(node.status?.allocatable);
-  const requests = podRequests(pod);
-  for (const resource of ['cpu', 'memory']) {
-    const [requested, capacity] = [resourceCount(requests, resource), resourceCount(allocatable, resource)];
-    if (requested <= capacity) continue;
-    const amounts = `requested: ${requested}, capacity: ${capacity}`;
-    return { reason: 'Infeasible', message: `Node didn't have enough capacity: ${resource}, ${amounts}` };
-  }
-  const shortage = admissionProblem(pod, active, node);
-  return shortage?.reason.startsWith('OutOf') ? { reason: 'Deferred', message: shortage.message } : undefined;
-}
-
-/**
  * Returns upstream's reason and message if the node has too few resources for a pod, does not match its node affinity, or lacks
  * a free host port. The scheduler checks the same, but other pods can have arrived since. `active`: the other pods that hold resources.
  */

@@ -26,8 +26,10 @@ export interface ConditionInput {
   readonly previous: readonly PodCondition[];
   /** The reason for people, if the node ended the pod for its own sake. */
   readonly disruption?: string | undefined;
-  /** Set if running containers have other resources than their spec. `problem`: why the node cannot resize them yet. */
-  readonly resize?: { readonly problem: Reason | undefined } | undefined;
+  /** Why the node cannot grant a resize yet. */
+  readonly pendingResize?: Reason | undefined;
+  /** Set until the pod has the resources that the node has granted. `error`: why the last attempt failed. */
+  readonly runningResize?: { readonly error: string | undefined } | undefined;
   readonly nowMs: number;
 }
 
@@ -41,7 +43,7 @@ export function podConditions(input: ConditionInput): readonly PodCondition[] {
     containersReady,
     { type: 'PodScheduled', status: 'True' },
     ...disruptionVerdict(input),
-    ...resizeVerdict(input),
+    ...resizeVerdicts(input),
   ];
   const generation = input.pod.metadata.generation;
   const own = verdicts.map((verdict): PodCondition => {
@@ -71,14 +73,18 @@ function disruptionVerdict({ disruption: message }: ConditionInput): readonly Ve
   return message === undefined ? [] : [{ type: disruption, status: 'True', reason: byKubelet, message }];
 }
 
-function resizeVerdict({ resize }: ConditionInput): readonly Verdict[] {
-  if (!resize) return [];
-  const { problem } = resize;
-  return [
-    problem
-      ? { type: 'PodResizePending', status: 'True', ...problem }
-      : { type: 'PodResizeInProgress', status: 'True' },
-  ];
+/** A pod has both conditions if a second resize waits while the first is not complete. */
+function resizeVerdicts({ pendingResize, runningResize }: ConditionInput): readonly Verdict[] {
+  const verdicts: Verdict[] = [];
+  if (pendingResize) {
+    const { reason, message } = pendingResize;
+    verdicts.push({ type: 'PodResizePending', status: 'True', reason, message });
+  }
+  if (runningResize) {
+    const { error } = runningResize;
+    verdicts.push({ type: 'PodResizeInProgress', status: 'True', ...(error && { reason: 'Error', message: error }) });
+  }
+  return verdicts;
 }
 
 function withoutEmpty({ type, status, reason, message }: Verdict): Verdict {

@@ -1,9 +1,9 @@
-import { timeText } from '@trireme/api-machinery';
-import { isPodTerminal, storedQosClass } from '@trireme/pod';
+import { formatResources, timeText } from '@trireme/api-machinery';
+import { isPodTerminal, podRequests, storedQosClass } from '@trireme/pod';
 import type { PodStatus } from '@trireme/schema/types/core/v1';
 import type { Reason } from '../sync/memory.ts';
 import { podIpsOf } from '../sync/observed.ts';
-import { needsResize } from '../sync/resize.ts';
+import { actualPodResources, needsResize } from '../sync/resize.ts';
 import { containerStatuses, type StatusInput } from './container-statuses.ts';
 import { podConditions } from './pod-conditions.ts';
 import { type PodPhase, phaseOf } from './pod-phase.ts';
@@ -11,7 +11,7 @@ import { type PodPhase, phaseOf } from './pod-phase.ts';
 export interface PodStatusInput extends StatusInput {
   readonly nowMs: number;
   readonly hostIps: readonly string[];
-  readonly resizeProblem?: Reason | undefined;
+  readonly pendingResize?: Reason | undefined;
 }
 
 /** Computes the complete status of a pod. */
@@ -36,7 +36,8 @@ export function podStatus(input: PodStatusInput): PodStatus {
     initStatuses,
     previous: previous?.conditions ?? [],
     disruption: memory.failure?.maxGraceSeconds === undefined ? undefined : memory.failure.message,
-    resize: needsResize(pod, input.observed, memory) ? { problem: input.resizeProblem } : undefined,
+    pendingResize: input.pendingResize,
+    runningResize: needsResize(pod, input.observed, memory) ? { error: memory.resizeError?.message } : undefined,
     nowMs,
   });
   const podIps = addressesOf(input);
@@ -52,7 +53,14 @@ export function podStatus(input: PodStatusInput): PodStatus {
     ...(statuses.length > 0 ? { containerStatuses: statuses } : {}),
     ...(ephemeral.length > 0 ? { ephemeralContainerStatuses: ephemeral } : {}),
     qosClass: storedQosClass(pod),
+    ...sharedResources(input),
   };
+}
+
+/** For a pod with `spec.resources`: the requests that the node has granted, and the resources of its control group. */
+function sharedResources({ pod, memory }: PodStatusInput): Pick<PodStatus, 'allocatedResources' | 'resources'> {
+  if (!pod.spec.resources) return {};
+  return { allocatedResources: formatResources(podRequests(pod)), resources: actualPodResources(pod, memory) ?? {} };
 }
 
 /** A pod never leaves a terminal phase, and a pod that has ended always has one. */

@@ -4,7 +4,7 @@ import type { PodMemory } from './memory.ts';
 import { containerIn, latestContainer, type ObservedContainer, type ObservedSandbox } from './observed.ts';
 import type { PodAction } from './pod-action.ts';
 import { hasStarted, probeOf } from './probe-state.ts';
-import { actualResources, resizeWay } from './resize.ts';
+import { resizeWay } from './resize.ts';
 import { restartsAfter, wantsStart } from './restart-policy.ts';
 import { type Step, startOrWait, step } from './start-decision.ts';
 import type { SyncInput } from './sync-input.ts';
@@ -80,9 +80,7 @@ function appStep(input: SyncInput, memory: PodMemory, entry: PodContainer, sandb
   return startOrWait(input, memory, entry, sandbox, latest);
 }
 
-const resizeRetryMs = 30_000;
-
-/** Kills or resizes a running container if its spec has changed, and kills it if a startup or liveness probe has failed. */
+/** Kills a running container if its spec has changed in a way that needs a restart, or if a startup or liveness probe has failed. */
 function killIfUnwell(input: SyncInput, memory: PodMemory, entry: PodContainer, running: ObservedContainer): Step {
   const { kind, container } = entry;
   const verdicts = memory.verdicts[running.id];
@@ -103,12 +101,7 @@ function killIfUnwell(input: SyncInput, memory: PodMemory, entry: PodContainer, 
     const message = `Container ${container.name} failed ${probe} probe${restart}`;
     return step(memory, [kill(message, probeOf(container, probe)?.terminationGracePeriodSeconds)]);
   }
-  const way = kind === 'ephemeral' ? 'none' : resizeWay(container, actualResources(memory, running, container));
-  if (way === 'none') return step(memory);
-  // Other pods may leave the node.
-  if (input.resizeProblem) return step(memory, [], input.nowMs + resizeRetryMs);
-  if (way === 'in-place')
-    return step(memory, [{ type: 'resize-container', containerId: running.id, name: container.name }]);
+  if (resizeWay(input.pod, memory, entry, running) !== 'restart') return step(memory);
   const replaced = [...memory.replaced, running.id];
   return step({ ...memory, replaced }, [kill(`Container ${container.name} resize requires restart`)]);
 }

@@ -1,5 +1,6 @@
 import { backoffMs } from '@trireme/base';
 import type { PodStatus, ResourceRequirements } from '@trireme/schema/types/core/v1';
+import type { Allocation } from './allocation.ts';
 import type { Backoff } from './backoff.ts';
 import type { ProbeVerdicts } from './probe-state.ts';
 
@@ -20,7 +21,13 @@ export interface PodMemory {
   /** Ids of containers that were killed because their spec changed. They are started again under any restart policy. */
   readonly replaced: readonly string[];
   /** The resources of containers that were resized while they ran, by container id. */
-  readonly resized: Readonly<Record<string, ResourceRequirements>>;
+  readonly resized: Readonly<Record<string, ContainerSize>>;
+  /** The resources that the control group of the pod was set for. Undefined: those of the spec. */
+  readonly actuated: Allocation | undefined;
+  /** The last failure of a resize that is not complete. A new `generation` of the spec is tried before `retryAtMs`. */
+  readonly resizeError:
+    | { readonly message: string; readonly generation: number | undefined; readonly retryAtMs: number }
+    | undefined;
   /** The last reported step of a resize that is not complete. `generation`: that of the pod's spec. */
   readonly resize: { readonly phase: string; readonly generation: number } | undefined;
   /** Set if the kubelet ends the pod: refused, past its deadline, or evicted. */
@@ -34,6 +41,12 @@ export interface PodMemory {
   readonly removed: boolean;
   /** As last computed. Conditions take their transition times from it. */
   readonly status: PodStatus | undefined;
+}
+
+export interface ContainerSize {
+  readonly own: ResourceRequirements;
+  /** Those of the whole pod, whose limits apply where `own` has none. */
+  readonly shared: ResourceRequirements;
 }
 
 export interface Reason {
@@ -63,6 +76,8 @@ export const emptyMemory: PodMemory = {
   verdicts: {},
   replaced: [],
   resized: {},
+  actuated: undefined,
+  resizeError: undefined,
   resize: undefined,
   failure: undefined,
   sandboxRetryAtMs: 0,
@@ -88,8 +103,8 @@ export function withSandboxFailure(memory: PodMemory, nowMs: number): PodMemory 
   return { ...memory, sandboxFailures, sandboxRetryAtMs: nowMs + delayMs };
 }
 
-export function withSandbox(memory: PodMemory): PodMemory {
-  return { ...memory, sandboxFailures: 0, sandboxRetryAtMs: 0 };
+export function withSandbox(memory: PodMemory, actuated: Allocation): PodMemory {
+  return { ...memory, actuated, sandboxFailures: 0, sandboxRetryAtMs: 0 };
 }
 
 export function withVerdicts(memory: PodMemory, containerId: string, verdicts: ProbeVerdicts): PodMemory {

@@ -41,6 +41,8 @@ export interface ObservedContainer {
   readonly restartCount: number;
   /** Its resources at creation. Undefined for a container of an older kubelet. */
   readonly resources?: ResourceRequirements | undefined;
+  /** The `spec.resources` of its pod at creation, if it had any. */
+  readonly podResources?: ResourceRequirements | undefined;
   readonly logPath: string;
 }
 

@@ -24,8 +24,8 @@ export type PodAction =
       readonly stages: readonly (readonly ContainerKill[])[];
       readonly gracePeriodSeconds: number;
     }
-  /** Gives a running container the resources of its spec. */
-  | { readonly type: 'resize-container'; readonly containerId: string; readonly name: string }
+  /** Gives the control group of the pod and its running containers the resources of the spec. */
+  | { readonly type: 'resize-pod' }
   | { readonly type: 'remove-container'; readonly containerId: string }
   | { readonly type: 'unmount-volumes' }
   /** Deletes the API object, after the last status is written. */

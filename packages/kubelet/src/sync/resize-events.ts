@@ -8,14 +8,14 @@ import type { SyncInput } from './sync-input.ts';
 
 /** Plans an event when a resize of the pod starts, has to wait, or is complete in all containers. */
 export function resizeEvents(input: SyncInput, memory: PodMemory): Step {
-  const { pod, observed, resizeProblem: problem } = input;
+  const { pod, observed, pendingResize: problem } = input;
   const generation = pod.metadata.generation ?? 0;
   const before = memory.resize;
-  if (needsResize(pod, observed, memory)) {
+  if (problem || needsResize(pod, observed, memory)) {
     const phase = problem?.reason ?? 'Started';
     if (before?.phase === phase && before.generation === generation) return step(memory);
     const event = problem
-      ? resizeEvent('Warning', `Resize${phase}`, resizeMessage(`Pod resize ${phase}`, pod, problem.message))
+      ? resizeEvent('Warning', `Resize${phase}`, resizeMessage(`Pod resize ${phase}`, problem.wanted, problem.message))
       : resizeEvent('Normal', 'ResizeStarted', resizeMessage('Pod resize started', pod));
     return step({ ...memory, resize: { phase, generation } }, [event]);
   }

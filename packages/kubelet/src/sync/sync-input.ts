@@ -5,7 +5,7 @@ import type { ObservedPod } from './observed.ts';
 
 /** Everything that `syncPod` depends on. */
 export interface SyncInput {
-  /** The newest known version of the API object. */
+  /** The newest known version of the API object, with the resources that the node has allocated to it. */
   readonly pod: Pod;
   /** The API object no longer exists. */
   readonly gone: boolean;
@@ -15,7 +15,12 @@ export interface SyncInput {
   readonly nowMs: number;
   readonly runtimeName: string;
   readonly hostIps: readonly string[];
-  /** Why the node cannot give running containers the resources of their spec: 'Deferred' or 'Infeasible'. */
-  readonly resizeProblem?: Reason | undefined;
+  readonly pendingResize?: PendingResize | undefined;
   readonly fence?: Fence | undefined;
+}
+
+/** A resize that the node cannot grant, with the reason 'Deferred' or 'Infeasible'. */
+export interface PendingResize extends Reason {
+  /** The pod as it is in the API. */
+  readonly wanted: Pod;
 }

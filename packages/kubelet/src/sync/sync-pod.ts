@@ -9,6 +9,7 @@ import type { PodMemory } from './memory.ts';
 import { type ObservedPod, type ObservedSandbox, runningContainers } from './observed.ts';
 import type { PodAction } from './pod-action.ts';
 import { resizeEvents } from './resize-events.ts';
+import { resizePlan } from './resize-plan.ts';
 import { type Step, step } from './start-decision.ts';
 import type { SyncInput } from './sync-input.ts';
 
@@ -81,8 +82,10 @@ function runningPlan(input: SyncInput, memory: PodMemory): Step {
   const [sandbox] = input.observed.sandboxes;
   if (!sandbox || !isUsable(input, sandbox)) return newSandboxPlan(input, memory, sandbox);
   const told = resizeEvents(input, memory);
-  const plan = containerPlan(input, told.memory, sandbox);
-  return { ...plan, actions: [...told.actions, ...plan.actions, ...removals(input.observed)] };
+  const resize = resizePlan(input, told.memory);
+  const plan = containerPlan(input, resize.memory, sandbox);
+  const actions = [...told.actions, ...resize.actions, ...plan.actions, ...removals(input.observed)];
+  return step(plan.memory, actions, Math.min(resize.wakeAtMs, plan.wakeAtMs));
 }
 
 function isUsable({ pod, observed }: SyncInput, sandbox: ObservedSandbox): boolean {

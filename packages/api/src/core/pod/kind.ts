@@ -7,14 +7,13 @@ import type { DeleteOptions } from '@trireme/schema/types/meta/v1';
 import { defineKind } from '../../define-kind.ts';
 import type { Findings } from '../../field-rules.ts';
 import type { GracefulDeletion } from '../../kind.ts';
-import { notYetWarning } from '../../not-yet.ts';
 import { validatePodAnnotations } from '../../pod-template/validate-pod-annotations.ts';
 import { validatePodSpec } from '../../pod-template/validate-pod-spec.ts';
 import { hostnameWarning, podSpecWarnings } from '../../pod-template/warnings/pod-spec-warnings.ts';
 import { podColumns } from './columns.ts';
 import { defaultPod } from './defaults.ts';
 import { mergeLabelKeys, validateMergedKeys } from './merge-label-keys.ts';
-import { isPodResized, prepareResize, validateResize } from './resize.ts';
+import { prepareResize, validateResize } from './resize.ts';
 import { validatePodStatusUpdate } from './validate-status.ts';
 import { validatePodUpdate } from './validate-update.ts';
 import { validatePodVolumes } from './validate-volumes.ts';
@@ -87,9 +86,9 @@ function graceful(pod: Pod, options: DeleteOptions): GracefulDeletion {
   return seconds === 0 ? { type: 'now' } : { type: 'mark', gracePeriodSeconds: seconds };
 }
 
-/** Besides the creation of a pod, only a resize causes a warning. */
+/** Only the creation of a pod causes warnings. */
 function warnings(pod: Pod, old: Pod | undefined): readonly string[] {
-  if (old) return isPodResized(pod, old) ? [notYetWarning(fieldPath('spec', 'resources'), 'resize whole pods')] : [];
+  if (old) return [];
   const name = pod.metadata.name ?? '';
   const problems = name === '' ? [] : dnsLabelErrors(name);
   const hostname = problems.length === 0 ? [] : [hostnameWarning("the Pod's hostname", problems)];

@@ -30,7 +30,7 @@ describe('a resize', () => {
     expect(resized).toEqual(withChange(pod, [`${resources}/requests/cpu`, '200m']));
     expect(podKind.warnings?.(resized, pod)).toEqual([]);
     const shared = { ...pod, spec: { ...pod.spec, resources: { requests: { cpu: '2' } } } };
-    expect(podKind.warnings?.(shared, pod)).toEqual(['spec.resources: Trireme does not resize whole pods yet']);
+    expect(podKind.warnings?.(shared, pod)).toEqual([]);
   });
 
   test.each<[Change, ...string[]]>([

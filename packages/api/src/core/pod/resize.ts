@@ -133,9 +133,3 @@ export function* validateResize(pod: Pod, old: Pod): Findings {
     yield* validateInitContainer(container, before, path.child('initContainers').index(i));
   }
 }
-
-/** True if an update has changed the resources of the whole pod, which its containers share. */
-export function isPodResized({ spec }: Pod, old: Pod): boolean {
-  const [now, before] = [spec.resources ?? {}, old.spec.resources ?? {}];
-  return !equalAsType(builtinTypes, 'api.core.v1.ResourceRequirements', now, before);
-}

@@ -3,6 +3,7 @@ import type { EventRecorder } from '@trireme/client';
 import type { CancelSignal, ContainerRuntime, NodeFiles, Time } from '@trireme/ports';
 import type { Pod } from '@trireme/schema/types/core/v1';
 import { type PodSettings, sandboxConfig } from '../../sandbox/sandbox-config.ts';
+import { allocationOf } from '../../sync/allocation.ts';
 import { withSandbox, withSandboxFailure } from '../../sync/memory.ts';
 import type { CgroupKeeper } from '../node/cgroup-keeper.ts';
 import type { PodIsolation } from '../node/pod-isolation.ts';
@@ -36,7 +37,7 @@ export async function createSandbox(
     if (problem !== undefined) return failed('FailedCreatePodContainer', problem);
     await files.makeDirectory(config.logDirectory, { mode: 0o755 });
     await runtime.runPodSandbox(config, { signal });
-    return withSandbox;
+    return (memory) => withSandbox(memory, allocationOf(pod));
   } catch (error) {
     if (signal.aborted) return unchanged;
     return failed('FailedCreatePodSandBox', `Failed to create pod sandbox: ${messageOf(error)}`);

@@ -2,6 +2,7 @@ import { messageOf } from '@trireme/base';
 import type { CancelSignal } from '@trireme/ports';
 import type { Pod } from '@trireme/schema/types/core/v1';
 import { containerReference, podUid } from '../../identity.ts';
+import type { PodMemory } from '../../sync/memory.ts';
 import { type ObservedPod, podIpsOf } from '../../sync/observed.ts';
 import type { PodAction } from '../../sync/pod-action.ts';
 import { downwardFacts } from '../node/local-node.ts';
@@ -10,7 +11,7 @@ import { createSandbox, type SandboxDeps } from './create-sandbox.ts';
 import { type KillDeps, killContainer, killPod } from './kill-container.ts';
 import { type MemoryChange, unchanged } from './memory-change.ts';
 import { deletePod, type RemoveDeps, removeContainer, removePod } from './remove-pod.ts';
-import { resizeContainer } from './resize-container.ts';
+import { resizePod } from './resize-pod.ts';
 import { type StartDeps, startContainer } from './start-container.ts';
 
 export interface ActionDeps extends StartDeps, KillDeps, SandboxDeps, RemoveDeps {
@@ -20,6 +21,7 @@ export interface ActionDeps extends StartDeps, KillDeps, SandboxDeps, RemoveDeps
 export interface ActionInput {
   readonly pod: Pod;
   readonly observed: ObservedPod;
+  readonly memory: PodMemory;
   /** Ends an action early: an image pull, a hook, or waiting for a container to stop. */
   readonly signal: CancelSignal;
   /** Containers that have begun to stop. */
@@ -55,8 +57,8 @@ export async function performAction(deps: ActionDeps, input: ActionInput, action
     case 'kill-pod':
       await killPod(deps, kill, action.stages, action.gracePeriodSeconds);
       return unchanged;
-    case 'resize-container':
-      return resizeContainer(deps, pod, action);
+    case 'resize-pod':
+      return resizePod(deps, input);
     case 'remove-container':
       await removeContainer(deps, observed, action.containerId);
       return unchanged;

@@ -3,12 +3,13 @@ import { isPodTerminal } from '@trireme/pod';
 import type { Pod } from '@trireme/schema/types/core/v1';
 import { podUid } from '../../identity.ts';
 import { type IsolationPolicy, isolationProblem } from '../../node/isolation-admission.ts';
-import { admissionProblem, resizeProblem } from '../../node/node-admission.ts';
+import { admissionProblem } from '../../node/node-admission.ts';
 import { pressureProblem } from '../../node/pressure-admission.ts';
 import type { Reason } from '../../sync/memory.ts';
 import type { PressureGauge } from '../node/pressure-gauge.ts';
 import type { PodIdentity } from '../runtime/runtime-view.ts';
 import type { NodePods } from '../static-pods/node-pods.ts';
+import type { PodAllocations } from './pod-allocations.ts';
 import { createPodWorker, type PodWorker, type PodWorkerDeps } from './pod-worker.ts';
 
 /** The workers of a node: one for each pod that the API binds to the node or that the runtime still has. */
@@ -17,21 +18,22 @@ export interface PodManager {
   start(): void;
   find(namespace: string, name: string, uid?: string): PodWorker | undefined;
   list(): readonly PodWorker[];
-  /** Lists the runtime, and wakes the workers of pods that changed in it. */
+  /** Lists the runtime, and wakes the workers of pods that changed in it. Retries the resizes that wait. */
   relist(): Promise<void>;
   /** Ends pods that were deleted while no kubelet ran. */
   adoptOrphans(): void;
   stop(): Promise<void>;
 }
 
-export interface PodManagerDeps extends Omit<PodWorkerDeps, 'resizeProblem'> {
+export interface PodManagerDeps extends PodWorkerDeps {
+  readonly allocations: PodAllocations;
   readonly nodePods: Pick<NodePods, 'list' | 'get' | 'subscribe'>;
   readonly isolationPolicy: IsolationPolicy;
   readonly gauge: Pick<PressureGauge, 'pressure'>;
 }
 
 export function createPodManager(deps: PodManagerDeps): PodManager {
-  const { nodePods, view, node } = deps;
+  const { nodePods, view, node, allocations } = deps;
   const workers = new Map<string, PodWorker>();
   /** Uids of pods that will be checked again with a fresh Node object before they are refused. */
   const rechecking = new Set<string>();
@@ -39,11 +41,13 @@ export function createPodManager(deps: PodManagerDeps): PodManager {
 
   const startWorker = (pod: Pod, options: { readonly gone?: boolean; readonly failure?: Reason } = {}): void => {
     const uid = podUid(pod);
-    const onRemoved = (): void => void workers.delete(uid);
-    const worker = createPodWorker(
-      { ...deps, resizeProblem: resizeProblemOf },
-      { pod, gone: options.gone ?? false, failure: options.failure, onRemoved },
-    );
+    const { gone = false, failure } = options;
+    const onRemoved = (): void => {
+      workers.delete(uid);
+      allocations.forget(uid);
+    };
+    allocations.keep(pod);
+    const worker = createPodWorker(deps, { pod: allocations.allocated(pod), gone, failure, onRemoved });
     workers.set(uid, worker);
     worker.wake();
   };
@@ -55,7 +59,10 @@ export function createPodManager(deps: PodManagerDeps): PodManager {
     workers.get(podUid(pod))?.active ?? (wasAdmitted(pod) && !isPodTerminal(pod));
 
   const othersOf = (pod: Pod): readonly Pod[] =>
-    nodePods.list().filter((other) => podUid(other) !== podUid(pod) && holdsResources(other));
+    nodePods
+      .list()
+      .filter((other) => podUid(other) !== podUid(pod) && holdsResources(other))
+      .map(allocations.allocated);
 
   const refusalOf = (pod: Pod): Reason | undefined => {
     const current = node.current();
@@ -70,9 +77,14 @@ export function createPodManager(deps: PodManagerDeps): PodManager {
     );
   };
 
-  const resizeProblemOf = (pod: Pod): Reason | undefined => {
+  const reviewResizes = (): void => {
     const current = node.current();
-    return current && resizeProblem(pod, othersOf(pod), current);
+    if (!current) return;
+    for (const pod of allocations.review(nodePods.list().filter(holdsResources), current)) {
+      const worker = workers.get(podUid(pod));
+      worker?.update(allocations.allocated(pod), false);
+      worker?.wake();
+    }
   };
 
   /** A refusal is final, and the scheduler may know newer labels of the node. So the node is read again before. */
@@ -95,13 +107,15 @@ export function createPodManager(deps: PodManagerDeps): PodManager {
   const onPod = (pod: Pod): void => {
     const uid = podUid(pod);
     const worker = workers.get(uid);
-    if (worker) worker.update(pod, false);
+    const allocated = allocations.allocated(pod);
+    if (worker) worker.update(allocated, false);
     // `recheck` takes the newest version.
     else if (rechecking.has(uid)) return;
     else if (refusalOf(pod)) {
       rechecking.add(uid);
       void recheck(pod);
     } else startWorker(pod);
+    if (allocated !== pod || allocations.pendingResize(uid)) reviewResizes();
   };
 
   const adoptOrphans = (): void => {
@@ -111,7 +125,7 @@ export function createPodManager(deps: PodManagerDeps): PodManager {
 
   return {
     start() {
-      const onDeleted = (pod: Pod): void => workers.get(podUid(pod))?.update(pod, true);
+      const onDeleted = (pod: Pod): void => workers.get(podUid(pod))?.update(allocations.allocated(pod), true);
       unsubscribe = nodePods.subscribe({ added: onPod, updated: onPod, deleted: onDeleted });
       adoptOrphans();
     },
@@ -124,6 +138,7 @@ export function createPodManager(deps: PodManagerDeps): PodManager {
     list: () => [...workers.values()],
     async relist() {
       for (const uid of await view.relist()) workers.get(uid)?.wake();
+      if (allocations.hasPending) reviewResizes();
     },
     adoptOrphans,
     async stop() {

@@ -1,21 +1,21 @@
 import type { CancelSignal } from '@trireme/ports';
 import type { Pod } from '@trireme/schema/types/core/v1';
 import { podUid } from '../../identity.ts';
-import type { PodMemory, Reason } from '../../sync/memory.ts';
+import type { PodMemory } from '../../sync/memory.ts';
 import { emptyObservation, type ObservedPod, podIpsOf } from '../../sync/observed.ts';
 import type { PodAction } from '../../sync/pod-action.ts';
-import { needsResize } from '../../sync/resize.ts';
 import type { SyncInput } from '../../sync/sync-input.ts';
 import { type SyncPlan, statusOnly, syncPod } from '../../sync/sync-pod.ts';
 import { type ActionDeps, performAction } from '../actions/perform-action.ts';
 import type { PodFencing } from '../node/pod-fencing.ts';
 import type { ProbeRunner } from '../probes/probe-runner.ts';
 import type { RuntimeView } from '../runtime/runtime-view.ts';
+import type { PodAllocations } from './pod-allocations.ts';
 import type { NextRun } from './repeated-task.ts';
 
 /** The state of a worker. */
 export interface PodState {
-  /** The newest version of the API object. */
+  /** The newest version of the API object, with the resources that the node has allocated to it. */
   pod: Pod;
   /** The API object no longer exists. */
   gone: boolean;
@@ -30,16 +30,15 @@ export interface PodState {
 export interface TurnDeps extends ActionDeps {
   readonly view: RuntimeView;
   readonly fencing: Pick<PodFencing, 'fenceOf'> | undefined;
-  /** Why the node cannot give a running pod the resources of its spec. */
-  resizeProblem(pod: Pod): Reason | undefined;
+  readonly allocations: Pick<PodAllocations, 'pendingResize'>;
 }
 
 export function syncInput(deps: TurnDeps, { pod, gone, observed, memory }: PodState): SyncInput {
   const { time, view, node } = deps;
   const { runtimeName } = view;
-  const resizeProblem = needsResize(pod, observed, memory) ? deps.resizeProblem(pod) : undefined;
+  const pendingResize = deps.allocations.pendingResize(podUid(pod));
   const fence = deps.fencing?.fenceOf(pod);
-  return { pod, gone, observed, memory, nowMs: time.now(), runtimeName, hostIps: node.hostIps, resizeProblem, fence };
+  return { pod, gone, observed, memory, nowMs: time.now(), runtimeName, hostIps: node.hostIps, pendingResize, fence };
 }
 
 /** Observes the pod in the runtime, plans the next actions and performs them. Resolves to the time of the next turn. */

@@ -8,7 +8,7 @@ import { endingOf } from '../../sync/ending.ts';
 import { emptyMemory, type Failure, withVerdicts } from '../../sync/memory.ts';
 import { emptyObservation, podIpsOf } from '../../sync/observed.ts';
 import { reportedVerdicts } from '../../sync/probe-state.ts';
-import { reportedResources } from '../../sync/resize.ts';
+import { reportedSizes } from '../../sync/resize.ts';
 import { downwardFacts } from '../node/local-node.ts';
 import { createProbeRunner, type ProbeDeps } from '../probes/probe-runner.ts';
 import { type PodState, reportStatus, syncInput, type TurnDeps, takeTurn } from './pod-turn.ts';
@@ -58,7 +58,7 @@ export function createPodWorker(deps: PodWorkerDeps, options: PodWorkerOptions):
     ...emptyMemory,
     failure,
     verdicts: reportedVerdicts(pod.status),
-    resized: reportedResources(pod.status),
+    ...reportedSizes(pod),
   };
   const state: PodState = { pod, gone, observed: emptyObservation(pod), memory, stopping: new Set() };
   const measureStart = startTimer(deps, pod);

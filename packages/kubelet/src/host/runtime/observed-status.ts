@@ -8,8 +8,8 @@ export function observedSandbox(summary: PodSandboxSummary, status: PodSandboxSt
   return { id, attempt, ready: status.ready, createdAtMs, ips: status.ips, hostNetwork: status.networkMode === 'node' };
 }
 
-function resourcesOf(json: string | undefined): Pick<ObservedContainer, 'resources'> {
-  return json === undefined ? {} : { resources: JSON.parse(json) as ResourceRequirements };
+function resourcesOf(json: string | undefined): ResourceRequirements | undefined {
+  return json === undefined ? undefined : (JSON.parse(json) as ResourceRequirements);
 }
 
 export function observedContainer(status: ContainerStatus, terminationMessage: string): ObservedContainer {
@@ -30,6 +30,7 @@ export function observedContainer(status: ContainerStatus, terminationMessage: s
     hash: status.annotations[annotations.containerHash] ?? '',
     restartCount: Number(status.annotations[annotations.restartCount] ?? status.attempt),
     logPath: status.logPath,
-    ...resourcesOf(status.annotations[annotations.containerResources]),
+    resources: resourcesOf(status.annotations[annotations.containerResources]),
+    podResources: resourcesOf(status.annotations[annotations.podResources]),
   };
 }
