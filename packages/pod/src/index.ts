@@ -33,6 +33,7 @@ export {
   containerLimits,
   containerRequests,
   hasPodResources,
+  heldRequests,
   isPodLevelResource,
   podLimits,
   podRequests,

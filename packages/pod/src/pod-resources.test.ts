@@ -2,7 +2,7 @@ import { formatResources, type ResourceList } from '@trireme/api-machinery';
 import type { Pod } from '@trireme/schema/types/core/v1';
 import { describe, expect, it } from 'vitest';
 import { makeContainer, makePod } from '../test/make-pod.ts';
-import { hasPodResources, podLimits, podRequests } from './pod-resources.ts';
+import { hasPodResources, heldRequests, podLimits, podRequests } from './pod-resources.ts';
 
 describe('podRequests and podLimits', () => {
   const rows: readonly [string, Pod, requests: ResourceList, limits: ResourceList][] = [
@@ -65,4 +65,18 @@ describe('podRequests and podLimits', () => {
 it('claims do not make spec.resources apply', () => {
   expect(hasPodResources(makePod([], { resources: { requests: { 'example.com/gpu': '1' } } }))).toBe(false);
   expect(hasPodResources(makePod([], { resources: { limits: { 'hugepages-2Mi': '4Mi' } } }))).toBe(true);
+});
+
+it.each([
+  ['Ready', undefined, { cpu: '4', memory: '1Gi' }],
+  ['PodResizeInProgress', undefined, { cpu: '4', memory: '2Gi' }],
+  ['PodResizePending', 'Deferred', { cpu: '4', memory: '2Gi' }],
+  ['PodResizePending', 'Infeasible', { cpu: '1', memory: '2Gi' }],
+])('heldRequests with the condition %s %s', (type, reason, expected) => {
+  const resources = { requests: { cpu: '1', memory: '2Gi' } };
+  const container = { name: 'c', image: '', imageID: '', ready: true, restartCount: 0, resources };
+  const status = { conditions: [{ type, status: 'True', reason }], containerStatuses: [container] };
+  expect(formatResources(heldRequests({ ...makePod([makeContainer({ cpu: '4', memory: '1Gi' })]), status }))).toEqual(
+    expected,
+  );
 });

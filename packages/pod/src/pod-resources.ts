@@ -1,5 +1,5 @@
-import { addResources, maxResources, type Resources, validResources } from '@trireme/api-machinery';
-import type { Pod, PodSpec, ResourceRequirements } from '@trireme/schema/types/core/v1';
+import { addResources, getCondition, maxResources, type Resources, validResources } from '@trireme/api-machinery';
+import type { Container, Pod, PodSpec, ResourceRequirements } from '@trireme/schema/types/core/v1';
 import { isSidecar } from './containers.ts';
 
 type WithSpec = Pick<Pod, 'spec'>;
@@ -11,6 +11,27 @@ type WithSpec = Pick<Pod, 'spec'>;
 export function podRequests({ spec }: WithSpec): Resources {
   const requests = withPodLevel(containerRequests(spec), spec.resources?.requests);
   return addResources(requests, validResources(spec.overhead));
+}
+
+/**
+ * The resources that a pod holds on its node. During a resize these are the larger of the wanted and the reported requests,
+ * and only the reported ones if the resize is infeasible.
+ */
+export function heldRequests(pod: Pod): Resources {
+  const pending = getCondition(pod.status?.conditions, 'PodResizePending');
+  if (!pending && !getCondition(pod.status?.conditions, 'PodResizeInProgress')) return podRequests(pod);
+  const reported = podRequests({ spec: reportedSpec(pod) });
+  return pending?.reason === 'Infeasible' ? reported : maxResources(podRequests(pod), reported);
+}
+
+function reportedSpec({ spec, status = {} }: Pod): PodSpec {
+  const statuses = [...(status.initContainerStatuses ?? []), ...(status.containerStatuses ?? [])];
+  const reported = (container: Container): Container => ({
+    ...container,
+    resources: statuses.find(({ name }) => name === container.name)?.resources ?? container.resources,
+  });
+  const [containers, initContainers] = [spec.containers.map(reported), spec.initContainers?.map(reported)];
+  return { ...spec, containers, initContainers, resources: status.resources };
 }
 
 /** The most that a pod may use. A resource that is absent has no limit. Overhead raises only the limits that are set. */

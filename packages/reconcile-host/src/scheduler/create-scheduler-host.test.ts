@@ -132,6 +132,24 @@ describe('scheduler host', () => {
     expect(await placed()).toEqual({ second: 'a' });
   });
 
+  it('gives away the room of a resize once the kubelet calls it infeasible', async () => {
+    const { time, api, host, placed } = await raise();
+    await api.resource(nodes).create(node('a', '2'));
+    const huge = pod('resized', '9');
+    const resized = await api.resource(pods).create({ ...huge, spec: { ...huge.spec, nodeName: 'a' } });
+    await api.resource(pods).create(pod('new'));
+    await Promise.all([host.start(), time.advance(2000)]);
+    expect(await placed()).toMatchObject({ new: undefined });
+    const resources = { requests: { cpu: '1' } };
+    const status = {
+      conditions: [{ type: 'PodResizePending', status: 'True', reason: 'Infeasible' }],
+      containerStatuses: [{ name: 'c', image: '', imageID: '', ready: true, restartCount: 0, resources }],
+    };
+    await api.resource(pods).update({ ...resized, status }, { subresource: 'status' });
+    await time.advance(1000);
+    expect(await placed()).toMatchObject({ new: 'a' });
+  });
+
   it('ignores pods with scheduling gates and pods of other schedulers', async () => {
     const { time, api, host, placed } = await raise();
     await api.resource(nodes).create(node('a'));

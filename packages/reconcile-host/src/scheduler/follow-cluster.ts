@@ -102,5 +102,10 @@ export function followCluster(followed: Followed, reads: readonly ResourceRef<Ap
   };
 }
 
-const factsOfPod = ({ metadata, spec }: Pod) => [metadata.labels, spec];
+/** The state of a resize decides which requests count. */
+const factsOfPod = ({ metadata, spec, status }: Pod) => [
+  metadata.labels,
+  spec,
+  status?.conditions?.flatMap(({ type, reason }) => (type.startsWith('PodResize') ? [type, reason] : [])) ?? [],
+];
 const factsOfNode = ({ metadata, spec, status }: Node) => [metadata.labels, spec, status?.allocatable];

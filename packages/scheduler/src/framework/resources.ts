@@ -1,5 +1,5 @@
 import { parseResources, type Resources, resourceUnits } from '@trireme/api-machinery';
-import { podRequests } from '@trireme/pod';
+import { heldRequests } from '@trireme/pod';
 import type { Pod } from '@trireme/schema/types/core/v1';
 
 /** Amounts by resource name: 'cpu' in thousandths, everything else in its own unit (bytes, counts). */
@@ -36,7 +36,7 @@ const computedRequests = new WeakMap<Pod, Amounts>();
 export function requestsOfPod(pod: Pod): Amounts {
   const known = computedRequests.get(pod);
   if (known) return known;
-  const requests = amountsIn(podRequests(pod));
+  const requests = amountsIn(heldRequests(pod));
   computedRequests.set(pod, requests);
   return requests;
 }

@@ -1,5 +1,5 @@
 import { resourceCount, untoleratedTaint, validResources } from '@trireme/api-machinery';
-import { hostPortKeys, hostPortsOf, isHostPortUsed, podRequests } from '@trireme/pod';
+import { heldRequests, hostPortKeys, hostPortsOf, isHostPortUsed } from '@trireme/pod';
 import type { NodeRefusal } from '@trireme/scheduler';
 import type { Node, Pod } from '@trireme/schema/types/core/v1';
 import type { RefusedNode } from '../finding.ts';
@@ -77,7 +77,7 @@ function portUser(pod: Pod, _: Node, neighbours: readonly Pod[]): string | undef
 function shortage(pod: Pod, { status }: Node, neighbours: readonly Pod[], reason: string): string | undefined {
   const [, resource] = /^Insufficient (.+)/.exec(reason) ?? [];
   if (!resource) return undefined;
-  const requestOf = (each: Pod): number => resourceCount(podRequests(each), resource);
+  const requestOf = (each: Pod): number => resourceCount(heldRequests(each), resource);
   const total = resourceCount(validResources(status?.allocatable), resource);
   const free = Math.max(
     0,
