@@ -15,6 +15,7 @@ export { createSetup, pluginPackagesOf, type SchedulerSetup } from './config/cre
 export type { Action, ActionTarget } from './framework/action.ts';
 export { bindingActions, permitBinding, prepareBinding } from './framework/bind.ts';
 export type { ClusterChange, RetryHints } from './framework/cluster-change.ts';
+export { decideGang, gangOf } from './framework/decide-gang.ts';
 export { refusalMessage } from './framework/explain.ts';
 export {
   bindingCall,
@@ -29,6 +30,7 @@ export type { NodeInfo } from './framework/node-info.ts';
 export { defineNodeSum, type NodeSum } from './framework/node-sum.ts';
 export {
   definePlugin,
+  type Gang,
   type NodeRefusal,
   type Permission,
   type Plugin,

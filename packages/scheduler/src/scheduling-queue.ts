@@ -20,6 +20,8 @@ export interface SchedulingQueue {
   update(pod: Pod, old: Pod, nowMs: number): void;
   /** Takes the next pod. `refused`, `failed` or `remove` must follow. */
   pop(nowMs: number): TakenPod | undefined;
+  /** Takes the other pods of a taken pod's gang, also those that rest. Returns them with that pod, in the order of the queue. */
+  takeGang(taken: Pod, includes: (pod: Pod) => boolean): readonly TakenPod[];
   /** No node suits the taken pod, according to these plugins; none of them if there is no node. */
   refused(pod: Pod, plugins: Iterable<string>, nowMs: number): void;
   /** Scheduling the taken pod met an error: it is tried again after its backoff, even if the cluster does not change. */
@@ -100,6 +102,12 @@ export function createSchedulingQueue(
     if (entry.state === 'active') active.push(entry);
     else if (entry.state === 'backoff' || entry.state === 'unschedulable') resting.push(entry);
   };
+  const take = (entry: Entry): Entry => {
+    const taken: Entry = { ...entry, state: 'taken', attempts: entry.attempts + 1, seen: latest };
+    waiting.delete(podKey(entry.pod));
+    put(taken);
+    return taken;
+  };
   const isHelped = (pod: Pod, plugin: string, change: ClusterChange): boolean => {
     const isOwn = 'pod' in change && podKey(change.pod) === podKey(pod);
     return !isOwn && mayHelp(hints.of(pod, plugin), pod, change);
@@ -145,10 +153,14 @@ export function createSchedulingQueue(
         put({ ...entry, state: 'active' });
       }
       const next = top(active);
-      if (!next) return undefined;
-      const taken: Entry = { ...next, state: 'taken', attempts: next.attempts + 1, seen: latest };
-      put(taken);
-      return taken;
+      return next && take(next);
+    },
+    takeGang(taken, includes) {
+      const own = entries.get(podKey(taken));
+      const others = [...entries.values()].filter(
+        ({ pod, state }) => state !== 'taken' && state !== 'gated' && includes(pod),
+      );
+      return [...(own ? [own] : []), ...others.map(take)].sort(compare);
     },
     refused(pod, plugins, nowMs) {
       const key = podKey(pod);

@@ -1,11 +1,5 @@
 import { type JsonValue, messageOf } from '@trireme/base';
-import {
-  type Decision,
-  type ExtenderAnswer,
-  type ExtenderCall,
-  type ExtenderTls,
-  timeoutMsOf,
-} from '@trireme/scheduler';
+import { type ExtenderAnswer, type ExtenderCall, type ExtenderTls, timeoutMsOf } from '@trireme/scheduler';
 
 /** Sends JSON with POST and returns the JSON of the answer. Rejects if there is none within the time, or no status 2xx. */
 export type CallExtender = (request: ExtenderRequest) => Promise<JsonValue>;
@@ -33,11 +27,11 @@ export async function askExtender(
 }
 
 /** Asks all extenders that a decision needs, one after the other. */
-export async function answerAll(
-  steps: Generator<ExtenderCall, Decision, ExtenderAnswer>,
+export async function answerAll<Result>(
+  steps: Generator<ExtenderCall, Result, ExtenderAnswer>,
   first: ExtenderCall,
   ask: (call: ExtenderCall) => Promise<ExtenderAnswer>,
-): Promise<Decision> {
+): Promise<Result> {
   let step = steps.next(await ask(first));
   while (!step.done) step = steps.next(await ask(step.value));
   return step.value;

@@ -375,3 +375,87 @@ it('keeps pods in the queue while many bindings have no answer', async () => {
   await time.advance(2000);
   expect(Object.values(await placed()).filter(Boolean)).toHaveLength(150);
 });
+
+describe('gangs', () => {
+  const names = (gang: string, count: number): string[] => Array.from({ length: count }, (_, i) => `${gang}${i}`);
+
+  /** Nodes with room for one pod each. A pod belongs to the gang that its first letter names, if there is one. */
+  async function raiseGangs(nodeCount: number, minCounts: Readonly<Record<string, number>>) {
+    const { time, api, host, placed } = await raise([...defaultPlugins, gangScheduling]);
+    for (const name of names('node', nodeCount)) await api.resource(nodes).create(node(name, '1'));
+    for (const [name, minCount] of Object.entries(minCounts)) {
+      await api.resource(podgroups).create({
+        apiVersion: 'scheduling.k8s.io/v1alpha2',
+        kind: 'PodGroup',
+        metadata: { name, namespace: 'default' },
+        spec: { schedulingPolicy: { gang: { minCount } } },
+      });
+    }
+    const target = (name: string) => ({ name, namespace: 'default' });
+    return {
+      start: () => Promise.all([host.start(), time.advance(1000)]),
+      time,
+      async add(all: readonly string[], priority = 0): Promise<void> {
+        for (const name of all) {
+          const [made, podGroupName] = [pod(name), name.charAt(0)];
+          const group = podGroupName in minCounts && { schedulingGroup: { podGroupName } };
+          await api.resource(pods).create({ ...made, spec: { ...made.spec, ...group, priority } });
+        }
+      },
+      get: (name: string) => api.resource(pods).get(target(name)),
+      remove: (name: string) => api.resource(pods).delete(target(name), { gracePeriodSeconds: 0 }),
+      /** The pods that have a node after the longest backoff. */
+      async bound(): Promise<readonly string[]> {
+        await time.advance(11_000);
+        return Object.entries(await placed())
+          .flatMap(([name, nodeName]) => (nodeName ? [name] : []))
+          .sort();
+      },
+    };
+  }
+
+  it('get their nodes one after the other if they do not fit together', async () => {
+    const { add, start, bound, remove } = await raiseGangs(4, { a: 3, b: 3 });
+    await add(['a0', 'b0', 'a1', 'b1', 'a2', 'b2']);
+    await start();
+    expect(await bound()).toEqual(names('a', 3));
+    for (const name of ['a0', 'a1']) await remove(name);
+    expect(await bound()).toEqual(['a2', ...names('b', 3)]);
+  });
+
+  it('hold no room while they do not fit', async () => {
+    const { add, start, bound, get } = await raiseGangs(2, { a: 3 });
+    await add([...names('a', 3), 'x0']);
+    await start();
+    expect(await bound()).toEqual(['x0']);
+    expect((await get('a0')).status?.conditions).toMatchObject([{ message: 'pod group is unschedulable' }]);
+  });
+
+  it('start without the pods that they do not need', async () => {
+    const { add, start, bound, get } = await raiseGangs(2, { a: 2 });
+    await add(names('a', 3));
+    await start();
+    expect(await bound()).toEqual(names('a', 2));
+    expect((await get('a2')).status?.conditions?.[0]?.message).toContain('2 Insufficient cpu');
+  });
+
+  it('preempt only if that makes enough room, and keep the room until the victims have left', async () => {
+    const { add, start, bound, get, remove, time } = await raiseGangs(3, { a: 4, b: 3 });
+    const leaving = async () =>
+      (await Promise.all(['x0', 'x1'].map(get))).filter(({ metadata }) => metadata.deletionTimestamp);
+    await add(['x0', 'x1']);
+    await start();
+    await add(names('a', 4), 1);
+    expect(await bound()).toEqual(['x0', 'x1']);
+    expect(await leaving()).toEqual([]);
+
+    await add(names('b', 3), 1);
+    await time.advance(1000);
+    await add(['y0'], 1);
+    expect(await leaving()).toHaveLength(2);
+    await remove('x0');
+    expect(await bound()).toEqual(['x1']);
+    await remove('x1');
+    expect(await bound()).toEqual(names('b', 3));
+  });
+});

@@ -7,18 +7,21 @@ import {
   createSchedulingQueue,
   type Decision,
   decide,
+  decideGang,
   defaultProfile,
   type ExtenderAnswer,
   type ExtenderCall,
   type ExtenderConfiguration,
   errorOf,
   findNode,
+  gangOf,
   isInterested,
   type Placed,
   type Plugin,
   type Profile,
   podKey,
   profileOf,
+  type Rules,
   refusalMessage,
   type SchedulerSetup,
   type TakenPod,
@@ -37,7 +40,7 @@ import { followCluster } from './follow-cluster.ts';
 import { reportUnschedulable } from './report-unschedulable.ts';
 import { type AttemptResult, createSchedulerMetrics, type SchedulerMetrics } from './scheduler-metrics.ts';
 
-/** Places the pods of a cluster: chooses a node for one pod at a time, and binds several at once. */
+/** Places the pods of a cluster: chooses a node for one pod or gang at a time, and binds several at once. */
 export interface SchedulerHost {
   /** Resolves once the nodes, the pods and the objects that plugins read are known. */
   start(): Promise<void>;
@@ -120,29 +123,46 @@ export function createSchedulerHost(deps: SchedulerHostDeps, options: SchedulerH
   const pluginsOf = (pod: Pod): readonly Plugin[] => profileOf(pod, profiles)?.plugins ?? [];
   const ask = (call: ExtenderCall): Promise<ExtenderAnswer> => askExtender(deps.callExtender, call);
 
-  /** Resolves once a node is chosen or refused. Undefined if no extender had to be asked. */
-  const attempt = (taken: TakenPod): Promise<void> | undefined => {
-    const startedMs = time.monotonic();
-    const profile = profileOf(taken.pod, profiles) ?? defaultProfile;
-    const end = (result: AttemptResult): void => {
-      metrics.attempts(result, profile.schedulerName).add(1);
-      metrics.attemptSeconds(result, profile.schedulerName).observe((time.monotonic() - startedMs) / 1000);
+  const rulesOf = (pod: Pod): Rules => ({ ...(profileOf(pod, profiles) ?? defaultProfile), extenders });
+  const endOf = (pod: Pod, startedMs: number): End => {
+    const { schedulerName } = profileOf(pod, profiles) ?? defaultProfile;
+    return (result) => {
+      metrics.attempts(result, schedulerName).add(1);
+      metrics.attemptSeconds(result, schedulerName).observe((time.monotonic() - startedMs) / 1000);
     };
-    const conclude = (decision: Decision): void => {
+  };
+
+  /** Resolves once a node is chosen or refused, for the pod and its gang. Undefined if no extender had to be asked. */
+  const attempt = (first: TakenPod): Promise<void> | undefined => {
+    const startedMs = time.monotonic();
+    let members: readonly TakenPod[] = [first];
+    function* decideAll(): Generator<ExtenderCall, Decisions, ExtenderAnswer> {
+      const { snapshot } = state;
+      const gang = gangOf(first.pod, snapshot, pluginsOf(first.pod));
+      if (!gang) return [yield* decide(first.pod, snapshot, rulesOf(first.pod), random.float())];
+      members = queue.takeGang(first.pod, gang.includes);
+      const waiting = members.map(({ pod }) => pod);
+      return yield* decideGang(gang, waiting, snapshot, rulesOf, random.float());
+    }
+    const conclude = (decisions: Decisions): void => {
       metrics.algorithmSeconds.observe((time.monotonic() - startedMs) / 1000);
-      if (decision.type === 'placed') void bind(taken, decision, end);
-      else refuse(taken.pod, decision, end);
+      for (const [at, taken] of members.entries()) {
+        const decision = decisions[at];
+        if (!decision) queue.failed(taken.pod, time.monotonic());
+        else if (decision.type === 'placed') void bind(taken, decision, endOf(taken.pod, startedMs));
+        else refuse(taken.pod, decision, endOf(taken.pod, startedMs));
+      }
+    };
+    const failAll = (error: unknown): void => {
+      for (const { pod } of members) fail(pod, messageOf(error), endOf(pod, startedMs));
     };
     try {
-      const rules = { ...profile, extenders };
-      const steps = decide(taken.pod, state.snapshot, rules, random.float());
-      const first = steps.next();
-      if (!first.done) {
-        return answerAll(steps, first.value, ask).then(conclude, (error) => fail(taken.pod, messageOf(error), end));
-      }
-      conclude(first.value);
+      const steps = decideAll();
+      const step = steps.next();
+      if (!step.done) return answerAll(steps, step.value, ask).then(conclude, failAll);
+      conclude(step.value);
     } catch (error) {
-      fail(taken.pod, messageOf(error), end);
+      failAll(error);
     }
     return undefined;
   };
@@ -250,5 +270,6 @@ export function createSchedulerHost(deps: SchedulerHostDeps, options: SchedulerH
   };
 }
 
+type Decisions = readonly (Decision | undefined)[];
 type End = (result: AttemptResult) => void;
 type Refused = Pick<Unschedulable, 'message'> & Partial<Unschedulable>;

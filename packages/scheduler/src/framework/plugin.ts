@@ -61,6 +61,11 @@ export interface Plugin<State = unknown> {
   reserve?(pod: Pod, node: NodeInfo, snapshot: Snapshot): Reservation;
   /** Holds back the binding. Called again after each change of the cluster until it allows or refuses. */
   permit?(pod: Pod, node: NodeInfo, snapshot: Snapshot): Permission;
+  /**
+   * For a plugin whose `permit` would wait for other pods. The scheduler then decides for all of them in one step, and places none
+   * unless enough fit.
+   */
+  gang?(pod: Pod, snapshot: Snapshot): Gang | undefined;
   /** Prepares the binding. Called again after each change of the cluster for as long as it waits. */
   preBind?(pod: Pod, node: NodeInfo, snapshot: Snapshot): PreBind;
   /** Binds the pod to the node. The first plugin with an answer decides. */
@@ -73,6 +78,13 @@ export interface QueuedPod {
   readonly pod: Pod;
   /** Grows with each pod that enters the queue, and stays when the pod is retried. */
   readonly order: number;
+}
+
+/** Pods that get their nodes together. */
+export interface Gang {
+  includes(pod: Pod): boolean;
+  /** How many more of them need a node. */
+  readonly missing: number;
 }
 
 export interface Refusal {

@@ -38,6 +38,8 @@ export interface Unschedulable {
 /** Everything besides the cluster that a decision depends on. */
 export interface Rules extends Pick<Profile, 'plugins' | 'percentageOfNodesToScore'> {
   readonly extenders?: readonly ExtenderConfiguration[];
+  /** False skips PostFilter. */
+  readonly mayPreempt?: boolean;
 }
 
 /**
@@ -102,11 +104,11 @@ function findSuitable(pod: Pod, snapshot: Snapshot, prepared: Prepared, search: 
 function* postFilter(
   pod: Pod,
   snapshot: Snapshot,
-  { plugins, extenders = [] }: Rules,
+  { plugins, extenders = [], mayPreempt = true }: Rules,
   refusals: readonly NodeRefusal[],
   tryOn: (node: NodeInfo) => Trial,
 ): Asking<Unschedulable> {
-  for (const plugin of plugins) {
+  for (const plugin of mayPreempt ? plugins : []) {
     const answer = plugin.postFilter?.(pod, snapshot, refusals, tryOn);
     if (!answer) continue;
     const { options, ...own } = answer;

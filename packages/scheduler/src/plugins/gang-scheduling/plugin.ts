@@ -8,7 +8,7 @@ import type { Snapshot } from '../../framework/snapshot.ts';
 const permitTimeoutMs = 300_000;
 
 /**
- * Binds the pods of a PodGroup with the policy `gang` only once as many as the group needs have a node. Not a default plugin: it
+ * Places the pods of a PodGroup with the policy `gang` only if as many as the group needs find a node. Not a default plugin: it
  * needs the API version scheduling.k8s.io/v1alpha2.
  */
 export const gangScheduling = definePlugin({
@@ -33,13 +33,20 @@ export const gangScheduling = definePlugin({
       ? 'waiting for minCount pods from a gang to appear in scheduling queue'
       : undefined;
   },
-  permit(pod, _, snapshot) {
-    const name = pod.spec.schedulingGroup?.podGroupName;
-    const gang = name && snapshot.objects.get(podgroups, name, pod.metadata.namespace)?.spec.schedulingPolicy.gang;
-    if (!gang || placedMembers(pod, snapshot) >= gang.minCount) return { type: 'allow' };
-    return { type: 'wait', timeoutMs: permitTimeoutMs };
+  gang(pod, snapshot) {
+    const missing = missingMembers(pod, snapshot);
+    return missing > 0 ? { missing, includes: (other) => isMember(pod, other) } : undefined;
   },
+  // Waits for long only if a member has left between the decision and the bindings.
+  permit: (pod, _, snapshot) =>
+    missingMembers(pod, snapshot) > 0 ? { type: 'wait', timeoutMs: permitTimeoutMs } : { type: 'allow' },
 });
+
+function missingMembers(pod: Pod, snapshot: Snapshot): number {
+  const name = pod.spec.schedulingGroup?.podGroupName;
+  const gang = name && snapshot.objects.get(podgroups, name, pod.metadata.namespace)?.spec.schedulingPolicy.gang;
+  return gang ? gang.minCount - placedMembers(pod, snapshot) : 0;
+}
 
 function placedMembers(pod: Pod, { nodes }: Snapshot): number {
   return nodes.reduce((sum, node) => sum + node.pods.filter((other) => isMember(pod, other)).length, 0);
