@@ -156,7 +156,8 @@ function objectsOf(
   });
 }
 
-function followDeleted(objects: readonly ApiObject[], inquiry: Inquiry): Reading<readonly Finding[]> {
+/** The findings about those of the objects that are being deleted. */
+export function followDeleted(objects: readonly ApiObject[], inquiry: Inquiry): Reading<readonly Finding[]> {
   const deleted = objects.filter(({ metadata }) => metadata.deletionTimestamp);
   return followGroups(inquiry, deleted, ({ kind, metadata }) => `${kind} ${metadata.finalizers}`);
 }

@@ -1,19 +1,19 @@
 import type { ApiObject } from '@trireme/schema';
-import { apiservices, namespaces, nodes, pods } from '@trireme/schema/resources';
+import { apiservices, cronjobs, events, namespaces, nodes, pods } from '@trireme/schema/resources';
 import { expect, it } from 'vitest';
 import { explain } from './explain.ts';
-import { firstCauses, named } from './finding.ts';
+import { type Finding, firstCauses, named } from './finding.ts';
 
 // States that a cluster in one process does not reach. The tests of @trireme/cluster provoke all others.
 
-function firstReasons(subject: ApiObject, others: readonly ApiObject[]): readonly string[] {
-  const reading = explain(subject, { nowMs: 0 });
+function causesOf(subject: ApiObject, others: readonly ApiObject[], nowMs = 0): readonly Finding[] {
+  const reading = explain(subject, { nowMs });
   let step = reading.next();
   while (!step.done) {
     const read = step.value;
     step = reading.next(read.type === 'list' ? others.filter(({ kind }) => kind === read.ref.kind) : undefined);
   }
-  return firstCauses(step.value).map(({ reason }) => reason);
+  return firstCauses(step.value);
 }
 
 const withStatus = (object: ApiObject, status: unknown, spec: object = {}) => ({ ...object, spec, status });
@@ -48,9 +48,31 @@ it.each<[string, ApiObject, ...ApiObject[]]>([
     withStatus(named(apiservices, 'a'), conditions('False', 'Available')),
     withStatus(named(apiservices, 'b'), conditions('True', 'Available')),
   ],
+  [
+    'SandboxFailed',
+    withStatus(named(pods, 'a'), { phase: 'Pending' }, { nodeName: 'a', containers: [] }),
+    { ...named(events, 'a'), reason: 'FailedCreatePodContainer' } as ApiObject,
+  ],
   ['ConditionUnmet', withStatus(widget, conditions('False', 'Ready'))],
   ['Exists', withStatus(widget, { conditions: [null, 'Ready'] })],
   ['Exists', withStatus(widget, 'fine')],
 ])('finds %s', (reason, subject, ...others) => {
-  expect(firstReasons(subject, others)).toEqual([reason]);
+  expect(causesOf(subject, others).map((cause) => cause.reason)).toEqual([reason]);
+});
+
+it.each([
+  ['01:05', undefined, 'run of', 'Check that the controllers'],
+  ['02:05', undefined, 'runs since', 'Check that the controllers'],
+  ['02:05', 600, 'runs since', 'Check that the controllers'],
+  ['02:05', 60, 'runs since', 'Raise startingDeadlineSeconds'],
+])('explains an hourly CronJob at %s with the deadline %s', (now, startingDeadlineSeconds, runs, next) => {
+  const spec = { schedule: '0 * * * *', startingDeadlineSeconds };
+  const cronJob = withStatus(named(cronjobs, 'a'), { lastScheduleTime: '2026-01-01T00:00:00Z' }, spec);
+  expect(causesOf(cronJob, [], Date.parse(`2026-01-01T${now}:00Z`))).toMatchObject([
+    {
+      reason: 'RunMissed',
+      message: `has missed its ${runs} 2026-01-01T01:00:00Z`,
+      next: expect.stringContaining(next),
+    },
+  ]);
 });

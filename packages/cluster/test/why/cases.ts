@@ -38,6 +38,7 @@ export const images: Readonly<Record<string, ImageBehaviour>> = {
   crashes: { program: [...logLines('cannot reach the database'), ...exitAfter(100, 3)] },
   flaky: { program: ({ attempt }) => (attempt === 0 ? exitAfter(100, 139) : []) },
   ends: { program: exitAfter(100, 0) },
+  stubborn: { ignoresTerm: true },
   root: { uid: 0 },
   sick: { serve: () => ({ status: 503, body: '' }) },
   busy: { usage: () => ({ cpuCores: 1 }) },

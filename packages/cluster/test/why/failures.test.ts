@@ -1,8 +1,9 @@
-import { namespaces, pods } from '@trireme/schema/resources';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { invariant } from '@trireme/base';
+import { cronjobs, namespaces, pods } from '@trireme/schema/resources';
+import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { createCluster, formatExplanation, type SimulatedCluster } from '../../src/node/index.ts';
 import { cases, images } from './cases.ts';
-import { applyIn, chainOf, object, pod, selector } from './objects.ts';
+import { applyIn, chainOf, cronJob, object, pod, selector } from './objects.ts';
 
 describe('failures of workloads', () => {
   const rows = Object.entries(cases).map(([title, row]) => ({ ...row, namespace: title.replaceAll(' ', '-') }));
@@ -64,6 +65,60 @@ it('follows a node from a blocked drain to its loss, and a namespace that waits 
   await cluster.client.resource(pods).delete({ namespace: 'shop', name: 'web' }, { gracePeriodSeconds: 0 });
   await cluster.sleep(10_000);
   expect(await chain('ns/shop')).toBe('ContentRemains > Finalizer');
+});
+
+describe('failures that need a cluster of their own', () => {
+  let cluster: SimulatedCluster;
+  beforeAll(async () => {
+    cluster = await createCluster({ time: 'virtual', capacity: { cpus: 4 }, images });
+  });
+  afterAll(() => cluster.stop());
+
+  const settle = async (...objects: Parameters<typeof applyIn>[2]): Promise<void> => {
+    await applyIn(cluster, 'default', objects);
+    await cluster.sleep(5000);
+  };
+  async function expectAnswer(subject: string, chain: string, says: string): Promise<void> {
+    const explanation = await cluster.why(subject);
+    const text = formatExplanation(explanation);
+    if (process.env.TRIREME_VERBOSE) console.log(text);
+    expect(chainOf(explanation), text).toBe(chain);
+    expect(text).toContain(says);
+  }
+
+  it('a sandbox that fails, for a new pod and for one that has run', async () => {
+    const node = cluster.nodes[0];
+    invariant(node !== undefined, 'the cluster has a node');
+    await settle(pod({}, {}, { name: 'old' }));
+    const broken = vi.spyOn(node.runtime, 'runPodSandbox').mockRejectedValue(new Error('no IP addresses available'));
+    node.kill();
+    node.runtime.killAll();
+    await node.start();
+    await settle(pod({}, {}, { name: 'new' }));
+    for (const name of ['new', 'old']) await expectAnswer(`pod/${name}`, 'SandboxFailed', 'no IP addresses available');
+    broken.mockRestore();
+    await cluster.sleep(10_000);
+    await expectAnswer('pod/new', 'Ready', 'is ready');
+  });
+
+  it('a nominated pod, whose victim takes its time', async () => {
+    const large = { resources: { requests: { cpu: '3' } } };
+    await settle(
+      object('scheduling.k8s.io/v1', 'PriorityClass', { value: 10 }, { name: 'high' }),
+      pod({ ...large, image: 'stubborn' }, { terminationGracePeriodSeconds: 600 }, { name: 'victim' }),
+    );
+    await settle(pod(large, { priorityClassName: 'high' }, { name: 'urgent' }));
+    await expectAnswer('pod/urgent', 'Nominated > Terminating', 'pod/victim is deleted');
+  });
+
+  it('a CronJob that has missed runs', async () => {
+    await settle(cronJob('ends', { schedule: '0 0 1 7 *', startingDeadlineSeconds: 60 }));
+    const body = { status: { lastScheduleTime: '2020-07-01T00:00:00Z' } };
+    const target = { name: 'web', namespace: 'default' };
+    await cluster.client.resource(cronjobs).patch(target, { type: 'merge', body }, { subresource: 'status' });
+    await cluster.sleep(1000);
+    await expectAnswer('cronjob/web', 'RunMissed', 'startingDeadlineSeconds is 60; the next run is at');
+  });
 });
 
 it('scores nodes as the scheduler did', async () => {

@@ -22,10 +22,14 @@ export function* explainPod(pod: Pod, inquiry: Inquiry): Reading<Finding> {
   // Without a kubelet, the statuses of the containers are out of date.
   const causes = isPodReady(pod) ? [] : yield* lostNodeOf(pod);
   if (causes.length > 0) return failing(pod, 'NodeLost', 'is on a node that does not work', { causes });
+  // After a reboot of the node, the exits of the containers are no cause: the pod cannot be set up again.
+  const hasNoSandbox = getCondition(pod.status?.conditions, 'PodReadyToStartContainers')?.status === 'False';
+  const setUp = hasNoSandbox ? yield* starting(pod) : undefined;
+  if (setUp?.state === 'failing') return setUp;
   const problem = yield* containerProblem(pod, inquiry);
   if (problem) return problem;
   if (isPodReady(pod)) return yield* ready(pod, inquiry);
-  return pod.status?.phase === 'Running' ? notReady(pod) : yield* starting(pod);
+  return pod.status?.phase === 'Running' ? notReady(pod) : (setUp ?? (yield* starting(pod)));
 }
 
 function* ready(pod: Pod, inquiry: Inquiry): Reading<Finding> {
@@ -53,9 +57,9 @@ function notReady(pod: Pod): Finding {
 }
 
 const volumeEvents = ['FailedMount', 'FailedMapVolume', 'FailedAttachVolume'];
-const sandboxEvents = ['FailedCreatePodSandBox', 'NetworkNotReady'];
+const sandboxEvents = ['FailedCreatePodContainer', 'FailedCreatePodSandBox', 'NetworkNotReady'];
 
-/** Before the first container is created, only events tell what the kubelet does. */
+/** Until the sandbox has containers, only events tell what the kubelet does. */
 function* starting(pod: Pod): Reading<Finding> {
   const { nodeName } = pod.spec;
   const steps = [...volumeEvents, ...sandboxEvents, 'Pulling', 'Pulled'];

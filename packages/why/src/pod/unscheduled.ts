@@ -1,11 +1,12 @@
 import { getCondition, parseTime } from '@trireme/api-machinery';
-import { claimNamesOf } from '@trireme/pod';
+import { claimNamesOf, isPodTerminal } from '@trireme/pod';
 import { defaultSchedulerName } from '@trireme/scheduler';
-import { nodes, persistentvolumeclaims } from '@trireme/schema/resources';
+import { nodes, persistentvolumeclaims, pods } from '@trireme/schema/resources';
 import type { Pod } from '@trireme/schema/types/core/v1';
+import { followDeleted } from '../deletion.ts';
 import { type Finding, failing, type RefusedNode, waiting } from '../finding.ts';
 import { followName, type Inquiry } from '../inquiry.ts';
-import { collect, type Reading } from '../reads.ts';
+import { collect, list, type Reading } from '../reads.ts';
 import { listed, present } from '../wording.ts';
 import { adviceFor } from './refusals.ts';
 import { tryNodes } from './try-nodes.ts';
@@ -25,8 +26,18 @@ export function* explainUnscheduled(pod: Pod, inquiry: Inquiry): Reading<Finding
   const causes = claims.filter(({ reason }) => reason !== 'WaitForFirstConsumer');
   if (causes.length > 0) return waiting(pod, 'VolumesPending', 'gets no node without its volumes', { causes });
   const nominated = pod.status?.nominatedNodeName;
-  if (nominated) return waiting(pod, 'Nominated', `waits until ${nominated} has room for it`);
-  return yield* refusedOrUnseen(pod, inquiry);
+  return nominated ? yield* awaitedRoom(pod, nominated, inquiry) : yield* refusedOrUnseen(pod, inquiry);
+}
+
+function* awaitedRoom(pod: Pod, nodeName: string, inquiry: Inquiry): Reading<Finding> {
+  const onNode = (yield* list(pods, { fieldSelector: `spec.nodeName=${nodeName}` })) ?? [];
+  return waiting(pod, 'Nominated', `waits until ${nodeName} has room for it`, {
+    causes: yield* followDeleted(
+      onNode.filter((other) => !isPodTerminal(other)),
+      inquiry,
+    ),
+    next: `Wait until the preempted pods have left ${nodeName}, or make room on another node.`,
+  });
 }
 
 /** A scheduler that runs has looked at a new pod after this time. */

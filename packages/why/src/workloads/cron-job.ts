@@ -1,11 +1,11 @@
 import { newestFirst, nextScheduleTime, parseSchedule, parseTime, timeText } from '@trireme/api-machinery';
 import { jobs } from '@trireme/schema/resources';
 import type { CronJob } from '@trireme/schema/types/batch/v1';
-import { lastWarning } from '../events.ts';
+import { lastWarning, occurredSince } from '../events.ts';
 import { type Finding, failing, ok, waiting } from '../finding.ts';
 import type { Inquiry } from '../inquiry.ts';
 import { collect, type Reading } from '../reads.ts';
-import { present } from '../wording.ts';
+import { kubectl, present } from '../wording.ts';
 import { suspended } from './job.ts';
 import { ownedBy } from './owned.ts';
 import { lastRefusal } from './refused-creation.ts';
@@ -34,18 +34,40 @@ export function* explainCronJob(cronJob: CronJob, inquiry: Inquiry): Reading<Fin
       next: 'Wait for the Job or delete it. With activeDeadlineSeconds, a Job cannot block later runs for ever.',
     });
   }
-  return (
-    (yield* lastRefusal(cronJob, inquiry)) ??
-    failing(cronJob, 'RunMissed', `has missed its run of ${due}`, {
-      details: present((yield* lastWarning(cronJob))?.message),
-      next: 'Check that the controllers of the cluster run, and that startingDeadlineSeconds is not too short.',
-    })
-  );
+  return (yield* lastRefusal(cronJob, inquiry)) ?? (yield* missedRun(cronJob, dueMs, inquiry));
+}
+
+function* missedRun(cronJob: CronJob, dueMs: number, { nowMs }: Inquiry): Reading<Finding> {
+  const isOverdue = (ms: number | undefined): boolean => ms !== undefined && ms + patienceMs <= nowMs;
+  const message = `has missed its ${isOverdue(runAfter(cronJob, dueMs)) ? 'runs since' : 'run of'} ${timeText(dueMs)}`;
+  const { startingDeadlineSeconds: deadline } = cronJob.spec;
+  // The controller skips runs whose deadline has passed, and starts any other.
+  const nextMs = deadline === undefined ? undefined : runAfter(cronJob, Math.max(dueMs - 1, nowMs - deadline * 1000));
+  if (nextMs !== undefined && !isOverdue(nextMs)) {
+    return failing(cronJob, 'RunMissed', message, {
+      details: [`startingDeadlineSeconds is ${deadline}; the next run is at ${timeText(nextMs)}`],
+      next: 'Raise startingDeadlineSeconds if late runs are wanted, or start one now.',
+      command: kubectl(
+        cronJob,
+        'create job',
+        `${cronJob.metadata.name}-late`,
+        `--from=cronjob/${cronJob.metadata.name}`,
+      ),
+    });
+  }
+  const warning = yield* lastWarning(cronJob);
+  return failing(cronJob, 'RunMissed', message, {
+    details: present(warning && occurredSince(warning, timeText(dueMs)) && warning.message),
+    next: 'Check that the controllers of the cluster run.',
+  });
 }
 
 /** The time of the first run that has not started. */
-function dueTime({ metadata, spec, status }: CronJob): number | undefined {
+function dueTime(cronJob: CronJob): number | undefined {
+  return runAfter(cronJob, parseTime(cronJob.status?.lastScheduleTime ?? cronJob.metadata.creationTimestamp) ?? 0);
+}
+
+function runAfter({ spec }: CronJob, afterMs: number): number | undefined {
   const schedule = parseSchedule(spec.schedule);
-  const lastMs = parseTime(status?.lastScheduleTime ?? metadata.creationTimestamp) ?? 0;
-  return 'error' in schedule ? undefined : nextScheduleTime(schedule, lastMs, spec.timeZone ?? 'UTC');
+  return 'error' in schedule ? undefined : nextScheduleTime(schedule, afterMs, spec.timeZone ?? 'UTC');
 }
