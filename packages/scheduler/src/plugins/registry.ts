@@ -19,6 +19,7 @@ import { schedulingGates } from './scheduling-gates/plugin.ts';
 import { taintToleration } from './taint-toleration/plugin.ts';
 import { volumeBinding } from './volume-binding/plugin.ts';
 import { volumeRestrictions } from './volume-restrictions/plugin.ts';
+import { volumeZone } from './volume-zone/plugin.ts';
 
 /** The plugins of the default scheduler. In each stage they run in this order, so cheap filters come first. */
 export const defaultFactories: readonly (Plugin | PluginFactory)[] = [
@@ -33,6 +34,7 @@ export const defaultFactories: readonly (Plugin | PluginFactory)[] = [
   volumeRestrictions,
   nodeVolumeLimits,
   volumeBinding,
+  volumeZone,
   podTopologySpread,
   interPodAffinity,
   nodeResourcesBalanced,

@@ -26,6 +26,7 @@ const filters: Readonly<Record<string, Filter>> = {
   VolumeBinding: {
     next: 'Let the pod run on a node that can reach its volumes, or provide a volume or free storage on another node.',
   },
+  VolumeZone: { next: 'Let the pod run in the zone that the labels of its volumes name, or add a node there.' },
   PodTopologySpread: {
     next: 'Relax topologySpreadConstraints, or add a node that has the label of their topologyKey.',
   },
