@@ -160,6 +160,8 @@ describe('the life of a pod', () => {
     await node.time.advance(3000);
     const logs = await node.files.list(`/var/log/pods/default_web_${metadata.uid}/app`);
     expect(logs).toEqual(['4.log', '5.log']);
+    const link = expect.stringMatching(/^web_default_app-\w+\.log$/);
+    expect(await node.files.list('/var/log/containers')).toEqual([link, link]);
   });
 
   it('continues after an API call without an answer', async () => {

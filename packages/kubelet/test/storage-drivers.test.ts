@@ -169,6 +169,21 @@ it('mounts a volume that the driver creates for the pod, with facts and tokens o
   expect(disks.calls.length, 'published again').toBeGreaterThan(before);
 });
 
+it.each([
+  ['None', 'ReadWriteOnce', false],
+  ['ReadWriteOnceWithFSType', 'ReadWriteMany', false],
+  ['File', 'ReadWriteMany', true],
+] as const)('follows the fsGroupPolicy %s for a volume that is %s', async (fsGroupPolicy, mode, isGiven) => {
+  const node = await createTestNode();
+  node.drivers.start(driver, { capabilities: [] });
+  await settings(node, { attachRequired: false, fsGroupPolicy });
+  await bind(node, { accessModes: [mode] });
+  const web = await node.run('web', { volumes, containers, securityContext: { fsGroup: 7 } });
+  await node.until('web', ({ status }) => status?.phase === 'Running', 60_000, 'web runs');
+  const stat = await node.files.stat(`/var/lib/kubelet/pods/${web.metadata.uid}/volumes/kubernetes.io~csi/pvc-1/mount`);
+  expect(stat?.gid === 7).toBe(isGiven);
+});
+
 it('gives the files of a volume to the group of the pod, and reports its space', async () => {
   const node = await createTestNode();
   node.drivers.start(driver, { capabilities: ['GET_VOLUME_STATS'] });

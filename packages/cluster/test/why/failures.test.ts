@@ -1,5 +1,5 @@
 import { invariant } from '@trireme/base';
-import { cronjobs, namespaces, pods } from '@trireme/schema/resources';
+import { cronjobs, namespaces, nodes, pods } from '@trireme/schema/resources';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { createCluster, formatExplanation, type SimulatedCluster } from '../../src/node/index.ts';
 import { cases, images } from './cases.ts';
@@ -67,7 +67,7 @@ it('follows a node from a blocked drain to its loss, and a namespace that waits 
   expect(await chain('ns/shop')).toBe('ContentRemains > Finalizer');
 });
 
-describe('failures that need a cluster of their own', () => {
+describe('failures that need a cluster of their own', { shuffle: false }, () => {
   let cluster: SimulatedCluster;
   beforeAll(async () => {
     cluster = await createCluster({ time: 'virtual', capacity: { cpus: 4 }, images });
@@ -118,6 +118,18 @@ describe('failures that need a cluster of their own', () => {
     await cluster.client.resource(cronjobs).patch(target, { type: 'merge', body }, { subresource: 'status' });
     await cluster.sleep(1000);
     await expectAnswer('cronjob/web', 'RunMissed', 'startingDeadlineSeconds is 60; the next run is at');
+  });
+
+  it('a node whose disk is full', async () => {
+    // The test reports in place of the kubelet.
+    await cluster.nodes[0]?.stop();
+    const body = { status: { conditions: [{ type: 'DiskPressure', status: 'True' }] } };
+    await cluster.client
+      .resource(nodes)
+      .patch({ name: 'node-1' }, { type: 'strategic', body }, { subresource: 'status' });
+    await cluster.sleep(5000);
+    await settle(pod({}, {}, { name: 'late' }));
+    await expectAnswer('pod/late', 'Unschedulable > DiskPressure', 'Next: Free disk space');
   });
 });
 

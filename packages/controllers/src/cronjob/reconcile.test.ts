@@ -64,6 +64,13 @@ test.each<[string, CronJob, readonly Job[], readonly string[]]>([
   ['done for this time', cronJob({}, { lastScheduleTime: '2026-01-01T05:00:00Z' }), [], []],
   ['after its deadline', cronJob({ startingDeadlineSeconds: 5, schedule: '0 5 * * *' }), [], []],
   [
+    'after a crash between the job and the status',
+    cronJob(),
+    [job(`c-${at('05:00:00') / 60_000}`)],
+    ['update-status cronjobs c'],
+  ],
+  ['after missed times, of which only the last counts', cronJob(), [], [`create jobs c-${at('05:00:00') / 60_000}`]],
+  [
     'with a running job and the policy Forbid',
     cronJob({ concurrencyPolicy: 'Forbid' }, { active }),
     [job('c-1')],

@@ -25,7 +25,7 @@ const jobOf = (spec: Partial<JobSpec> = {}, status: JobStatus = {}): Job => ({
 });
 
 /** The objects of a cluster in which only the job controller acts, and the test decides how pods end. */
-function createWorld(job: Job) {
+function createWorld(job: Job, { crashAfterActions = Number.POSITIVE_INFINITY } = {}) {
   const objects = new Map<string, ApiObject>([['pi', job]]);
   let nowMs = startMs;
   let created = 0;
@@ -65,7 +65,7 @@ function createWorld(job: Job) {
     for (let round = 0; round < 20; round++) {
       const plan = createJobController().reconcile('ns/pi', createView([...objects.values()]), nowMs);
       if (plan.actions.length === 0) return plan.requeueAfterMs;
-      for (const action of plan.actions) perform(action);
+      for (const action of plan.actions.slice(0, crashAfterActions)) perform(action);
     }
     throw new Error('the job does not settle');
   };
@@ -105,6 +105,20 @@ describe('a job', () => {
     expect(world.conditions()).toEqual(['SuccessCriteriaMet=True', 'Complete=True']);
     expect(world.pods().flatMap(({ metadata }) => metadata.finalizers)).toEqual([]);
     expect(world.events).toEqual(['Completed: Job completed']);
+  });
+
+  it.each([1, 2, 3])('counts each pod once if the controller crashes after every %i actions', (crashAfterActions) => {
+    const world = createWorld(jobOf({ completions: 3, parallelism: 3 }), { crashAfterActions });
+    world.settle();
+    world.end('pi-0', 'Failed');
+    for (const name of ['pi-1', 'pi-2']) world.end(name, 'Succeeded');
+    world.settle();
+    world.sleep(60_000);
+    world.settle();
+    world.end('pi-3', 'Succeeded');
+    world.settle();
+    expect(world.status()).toMatchObject({ succeeded: 3, failed: 1, active: 0 });
+    expect([world.pods().length, world.conditions().at(-1)]).toEqual([4, 'Complete=True']);
   });
 
   it('retries a failed pod later and later, until it reaches its limit', () => {
