@@ -1,9 +1,6 @@
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { clusterName, kubectl, mustKubectl, startKubectl, trireme } from './run.ts';
 
-/** The setting of the encryption is not yet at /flagz. */
-const notYet = ['1.2.27'];
-
 describe.skipIf(process.env.E2E_SKIP)('looking at the cluster', () => {
   it('cluster-info names the control plane', async () => {
     expect(await mustKubectl(['cluster-info'])).toMatch(
@@ -86,8 +83,7 @@ describe.skipIf(process.env.E2E_SKIP)('looking at the cluster', () => {
   it('check security passes on a new cluster', async () => {
     const { stdout } = await trireme(['check', 'security', '--json', '--name', clusterName]);
     const { checks } = JSON.parse(stdout) as { checks: { id: string; result: string; found?: string }[] };
-    const failed = checks.filter(({ id, result }) => result === 'fail' && !notYet.includes(id));
-    expect(failed).toEqual([]);
+    expect(checks.filter(({ result }) => result === 'fail')).toEqual([]);
     expect(checks.length).toBeGreaterThan(130);
   });
 
