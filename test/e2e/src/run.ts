@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto';
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { type Done, type Running, type RunOptions, run, start } from '@trireme/programs';
 
 export const root = join(import.meta.dirname, '../../..');
@@ -45,13 +46,16 @@ export async function getJson<T>(...args: readonly string[]): Promise<T> {
 /** A busy machine may need this long for any step. */
 const leastLimitMs = 120_000;
 
+/** Most attempts start kubectl, which takes 60 ms of CPU. So the pause between them grows with the time waited. */
+const pauseAfter = (waitedMs: number): number => Math.min(Math.max(waitedMs / 4, 100), 1000);
+
 /**
  * Retries until `ask` succeeds, and fails with its last error. The limit only ends a test that hangs, so it is at least
  * two minutes.
  */
 export async function eventually<T>(what: string, limitMs: number, ask: () => Promise<T | undefined>): Promise<T> {
   const mostMs = Math.max(limitMs, leastLimitMs);
-  const deadlineMs = performance.now() + mostMs;
+  const startedMs = performance.now();
   let last: unknown;
   for (;;) {
     try {
@@ -61,8 +65,9 @@ export async function eventually<T>(what: string, limitMs: number, ask: () => Pr
     } catch (error) {
       last = error;
     }
-    if (performance.now() > deadlineMs) throw new Error(`${what}: not within ${mostMs} ms`, { cause: last });
-    await new Promise((resolve) => setTimeout(resolve, 100));
+    const waitedMs = performance.now() - startedMs;
+    if (waitedMs > mostMs) throw new Error(`${what}: not within ${mostMs} ms`, { cause: last });
+    await sleep(pauseAfter(waitedMs));
   }
 }
 
