@@ -4,6 +4,7 @@ import {
   type HttpListener,
   nodePortOf,
   type PortState,
+  type ServicePort,
   servicePortKey,
 } from '@trireme/http-routing';
 import type { Logger } from '@trireme/ports';
@@ -37,6 +38,15 @@ export function createHttpProxy({ logger }: { readonly logger: Logger }, options
     backends.set(key, created);
     return created;
   };
+  /** Saves each request the making of a key. */
+  const backendsByPort = new WeakMap<ServicePort, Backend>();
+  const backendAt = (port: ServicePort): Backend => {
+    const known = backendsByPort.get(port);
+    if (known) return known;
+    const found = backendOf(servicePortKey(port));
+    backendsByPort.set(port, found);
+    return found;
+  };
   const close = async (port: number): Promise<void> => {
     const server = servers.get(port);
     servers.delete(port);
@@ -45,10 +55,7 @@ export function createHttpProxy({ logger }: { readonly logger: Logger }, options
   };
   const open = async (port: number, usesTls: boolean): Promise<PortState> => {
     const routing = (): PortRouting => routings.get(port) as PortRouting;
-    const context = {
-      routing,
-      backend: (each: Parameters<typeof servicePortKey>[0]) => backendOf(servicePortKey(each)),
-    };
+    const context = { routing, backend: backendAt };
     try {
       const server = await listenOn(host, nodePort(port), {
         deadlines,

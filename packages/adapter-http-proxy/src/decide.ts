@@ -36,7 +36,8 @@ export function decide(routing: PortRouting, request: ClientRequest, place: Clie
   const host = hostOf(request.authority);
   const rule = routing.findRule(host, {
     method: request.method,
-    ...target,
+    path: target.path,
+    query: target.query,
     header: (name) => fieldOf(request.fields, name),
   });
   if (!rule) return noRule;
@@ -50,9 +51,14 @@ export function decide(routing: PortRouting, request: ClientRequest, place: Clie
   if (!destination) return { type: 'answer', status: 500, text: noDestination };
   if (!('backend' in destination)) return { type: 'answer', status: destination.status, text: noDestination };
   const all = destination.filters ? [...filters, ...destination.filters] : filters;
-  const changed = applyFilters(all, rule, { target, fields: forwardedFields(request, place) });
+  const {
+    target: newTarget,
+    fields,
+    answerChanges,
+    mirrors,
+  } = applyFilters(all, rule, { target, fields: forwardedFields(request, place) });
   const { backend, protocol } = destination;
-  return { type: 'forward', backend, protocol, ...changed, timeouts };
+  return { type: 'forward', backend, protocol, target: newTarget, fields, answerChanges, mirrors, timeouts };
 }
 
 function applyFilters(

@@ -1,6 +1,6 @@
-import { randomUUID } from 'node:crypto';
 import type { ClientPlace, ClientRequest } from './client/client-stream.ts';
 import { type Fields, fieldOf } from './http1/fields.ts';
+import { createRequestId } from './request-id.ts';
 
 /** A client could pretend to be a proxy with these. `expect` is answered here. */
 const replaced: ReadonlySet<string> = new Set([
@@ -25,7 +25,7 @@ export function forwardedFields({ fields, authority }: ClientRequest, place: Cli
   const original = fieldOf(fields, 'x-forwarded-for');
   const result: (readonly [string, string])[] = [
     ['host', authority],
-    ['x-request-id', fieldOf(fields, 'x-request-id') ?? randomUUID()],
+    ['x-request-id', fieldOf(fields, 'x-request-id') ?? createRequestId()],
     ['x-real-ip', address],
     ['x-forwarded-for', address],
     ['x-forwarded-host', authority],

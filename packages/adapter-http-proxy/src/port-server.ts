@@ -2,7 +2,7 @@ import { createServer as createTcpServer, type Server, type Socket } from 'node:
 import { createServer as createTlsServer, type TLSSocket, Server as TlsServer } from 'node:tls';
 import { serveSocket } from '@trireme/http2';
 import type { ClientListener, ClientPlace, ClientStream } from './client/client-stream.ts';
-import { Http1Connection } from './client/http1-connection.ts';
+import { Http1Connection, type Http1ServerContext } from './client/http1-connection.ts';
 import { Http2ClientStream } from './client/http2-stream.ts';
 import type { Deadlines, Limited } from './deadlines.ts';
 import { limits } from './limits.ts';
@@ -39,12 +39,15 @@ const http2Options = {
 export async function listenOn(host: string, nodePort: number, context: PortServerContext): Promise<PortServer> {
   const sockets = new Set<Socket>();
   const drains = new Map<Socket, () => void>();
-  const state = { isDraining: false };
+  const state = { isDraining: false, onRequest: context.onRequest };
   const serve = (socket: Socket, isHttp2: boolean): void => {
     const scheme = context.usesTls ? 'https' : 'http';
     const address = (socket.remoteAddress ?? '').replace(/^::ffff:/, '');
     const place: ClientPlace = { address, scheme, port: context.port };
-    drains.set(socket, isHttp2 ? serveHttp2(socket, place, context) : serveHttp1(socket, place, context, state));
+    drains.set(
+      socket,
+      isHttp2 ? serveHttp2(socket, place, context) : serveHttp1(socket, place, context.deadlines, state),
+    );
   };
   const opened = (socket: Socket): void => {
     sockets.add(socket);
@@ -104,18 +107,8 @@ function tlsServer(context: PortServerContext, serve: (socket: Socket, isHttp2: 
   );
 }
 
-function serveHttp1(
-  socket: Socket,
-  place: ClientPlace,
-  { deadlines, onRequest }: PortServerContext,
-  state: { readonly isDraining: boolean },
-): () => void {
-  const connection = new Http1Connection(socket, place, {
-    onRequest,
-    get isDraining() {
-      return state.isDraining;
-    },
-  });
+function serveHttp1(socket: Socket, place: ClientPlace, deadlines: Deadlines, server: Http1ServerContext): () => void {
+  const connection = new Http1Connection(socket, place, server);
   deadlines.add(connection);
   socket.once('close', () => deadlines.delete(connection));
   return () => connection.drain();

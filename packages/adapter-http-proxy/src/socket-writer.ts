@@ -1,14 +1,29 @@
 import type { Socket } from 'node:net';
 
 /** Pieces above this size are sent without a copy. */
-const copiedBytes = 16 * 1024;
+const copiedBytes = 4 * 1024;
 /** The limit for data that the socket has not taken. */
 const maxWaitingBytes = 256 * 1024;
 
-/** Sends all pieces of one turn of the event loop in one write. */
+/** The writers that have received pieces in this turn of the event loop. */
+let due: SocketWriter[] = [];
+
+function flushDue(): void {
+  const writers = due;
+  due = [];
+  for (const writer of writers) writer.flush();
+}
+
+/**
+ * Sends all pieces of one turn of the event loop in one write, after all sockets were read. Reads and writes in batches take less
+ * CPU than by turns: their code stays in the caches, and the other side wakes up once.
+ */
 export class SocketWriter {
   readonly #socket: Socket;
-  #pieces: (string | Buffer)[] = [];
+  /** Large pieces, and the texts before them. */
+  readonly #pieces: (string | Buffer)[] = [];
+  /** The small pieces after `#pieces`, in latin1. */
+  #text = '';
   #bytes = 0;
   #isFull = false;
 
@@ -23,46 +38,41 @@ export class SocketWriter {
 
   /** Strings are latin1. Returns false if the other side should read no more for now. */
   write(piece: string | Buffer): boolean {
-    if (this.#pieces.length === 0) process.nextTick(this.#flush);
-    this.#pieces.push(piece);
+    if (this.#bytes === 0 && due.push(this) === 1) setImmediate(flushDue);
+    if (typeof piece === 'string') this.#text += piece;
+    else if (piece.length <= copiedBytes) this.#text += piece.toString('latin1');
+    else {
+      if (this.#text !== '') this.#pieces.push(this.#text);
+      this.#pieces.push(piece);
+      this.#text = '';
+    }
     this.#bytes += piece.length;
-    if (this.#bytes > maxWaitingBytes) this.#flush();
+    if (this.#bytes > maxWaitingBytes) this.flush();
     return !this.#isFull;
+  }
+
+  /** Sends the pieces now. Call it before other code writes to the socket or closes it. */
+  flush(): void {
+    const text = this.#text;
+    this.#text = '';
+    this.#bytes = 0;
+    if (this.#pieces.length === 0) {
+      this.#send(text);
+      return;
+    }
+    this.#socket.cork();
+    for (const piece of this.#pieces.splice(0)) this.#send(piece);
+    this.#send(text);
+    this.#socket.uncork();
   }
 
   /** Sends the remaining pieces, then closes this direction. */
   end(): void {
-    this.#flush();
+    this.flush();
     this.#socket.end();
   }
 
-  readonly #flush = (): void => {
-    const pieces = this.#pieces;
-    if (pieces.length === 0) return;
-    const bytes = this.#bytes;
-    this.#pieces = [];
-    this.#bytes = 0;
-    if (!this.#socket.writable) return;
-    const [first] = pieces;
-    if (pieces.length === 1 && first !== undefined) this.#send(first);
-    else if (bytes <= copiedBytes) this.#send(joined(pieces, bytes));
-    else {
-      this.#socket.cork();
-      for (const piece of pieces) this.#send(piece);
-      this.#socket.uncork();
-    }
-  };
-
   #send(piece: string | Buffer): void {
-    const hasRoom = typeof piece === 'string' ? this.#socket.write(piece, 'latin1') : this.#socket.write(piece);
-    if (!hasRoom) this.#isFull = true;
+    if (piece.length > 0 && this.#socket.writable && !this.#socket.write(piece, 'latin1')) this.#isFull = true;
   }
-}
-
-function joined(pieces: readonly (string | Buffer)[], bytes: number): Buffer {
-  const whole = Buffer.allocUnsafe(bytes);
-  let at = 0;
-  for (const piece of pieces)
-    at += typeof piece === 'string' ? whole.write(piece, at, 'latin1') : piece.copy(whole, at);
-  return whole;
 }

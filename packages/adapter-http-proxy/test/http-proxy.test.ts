@@ -76,6 +76,19 @@ describe('a request', () => {
     });
   });
 
+  it('gets an id of its own', async () => {
+    const pages = await Promise.all([ask('/'), ask('/')]);
+    const ids = pages.map(({ body }) => JSON.parse(body).headers['x-request-id']);
+    expect(ids.join()).toMatch(/^[0-9a-f]{32},[0-9a-f]{32}$/);
+    expect(ids[0]).not.toBe(ids[1]);
+  });
+
+  it('gets its own bytes in their order, beside other large answers', async () => {
+    const bodies = ['a', 'b', 'c'].map((name) => Array.from({ length: 50_000 }, (_, at) => `${name}${at}`).join());
+    const pages = await Promise.all(bodies.map((body) => ask('/', { method: 'PUT', body })));
+    expect(pages.map(({ body }, at) => JSON.parse(body).body === bodies[at])).toEqual([true, true, true]);
+  });
+
   it('cannot pretend to come from elsewhere', async () => {
     const { body } = await ask('/', { headers: { 'x-forwarded-for': '10.9.9.9', 'x-real-ip': '10.9.9.9' } });
     const { headers } = JSON.parse(body) as { readonly headers: Readonly<Record<string, string>> };
@@ -131,6 +144,7 @@ describe('bad input', () => {
     ['a space before the colon', `${get}Transfer-Encoding : chunked\r\n\r\n`, 400],
     ['a continued line', `${get}X: a\r\n b\r\n\r\n`, 400],
     ['a single line feed', `${get}X: a\nY: b\r\n\r\n`, 400],
+    ['a coding with a byte that looks like a space', `${get}Transfer-Encoding: chunked\xa0\r\n\r\n0\r\n\r\n`, 501],
     ['no Host', 'GET / HTTP/1.1\r\n\r\n', 400],
     ['two Hosts', `${get}Host: b\r\n\r\n`, 400],
     ['a target without a slash', 'GET a HTTP/1.1\r\nHost: a\r\n\r\n', 400],
@@ -194,6 +208,10 @@ describe('endpoints', () => {
     await expect.poll(() => received).toMatch(/^HTTP\/1.1 101 [\s\S]*upgrade: echo\r\n\r\nhi,$/);
     client.write('ping');
     await expect.poll(() => received).toMatch(/hi,ping$/);
+    // More than the buffers between the two sockets hold.
+    const before = received.length;
+    client.write('x'.repeat(4_000_000));
+    await expect.poll(() => received.length - before).toBe(4_000_000);
     client.destroy();
     echo.close();
     proxy.setEndpoints(endpoint.port);

@@ -1,4 +1,4 @@
-import { connect, type Socket } from 'node:net';
+import type { Socket } from 'node:net';
 import { messageOf } from '@trireme/base';
 import type { HttpEndpoint } from '@trireme/http-routing';
 import type { Deadlines, Limited } from '../deadlines.ts';
@@ -9,6 +9,7 @@ import { parseResponseHead, type ResponseHead } from '../http1/parse-head.ts';
 import { limits } from '../limits.ts';
 import { SocketWriter } from '../socket-writer.ts';
 import type { BackendFailure, BackendListener, BackendRequest, BackendStream } from './backend-stream.ts';
+import { connectEndpoint } from './connect-endpoint.ts';
 
 export interface Http1ConnectionOwner {
   readonly deadlines: Deadlines;
@@ -32,16 +33,21 @@ export class Http1BackendConnection implements BackendStream, Limited {
   #head: ResponseHead | undefined;
   #body: BodyReader | undefined;
   #hasSentAll = false;
+  /** The socket speaks another protocol, and its new owner reads it as a stream. */
+  #isHandedOver = false;
 
-  constructor({ address, port }: HttpEndpoint, owner: Http1ConnectionOwner) {
+  constructor(address: HttpEndpoint, owner: Http1ConnectionOwner) {
     this.#owner = owner;
-    this.#socket = connect({ host: address, port, noDelay: true, keepAlive: true, keepAliveInitialDelay: 30_000 });
+    this.#socket = connectEndpoint(address, (chunk) => {
+      if (this.#isHandedOver) return this.#socket.push(chunk);
+      this.#read(chunk);
+      return true;
+    });
     this.#writer = new SocketWriter(this.#socket, () => this.#listener?.onEndpointRoom());
     this.#socket.on('connect', () => {
       this.#isConnected = true;
       this.#touch();
     });
-    this.#socket.on('data', (chunk: Buffer) => this.#read(chunk));
     this.#socket.on('end', () => this.#ended());
     this.#socket.on('error', (error) => this.#fail(this.#isConnected ? 'broken' : 'refused', messageOf(error)));
     this.#socket.on('close', () => {
@@ -154,7 +160,7 @@ export class Http1BackendConnection implements BackendStream, Limited {
     this.#body = undefined;
     if (canServeAgain) {
       // A slow client may have paused the last part of the answer.
-      this.#socket.resume();
+      if (this.#socket.isPaused()) this.#socket.resume();
       this.idleSinceMs = performance.now();
       this.deadlineMs = this.idleSinceMs + limits.idleBackendMs;
       this.#owner.onIdle(this);
@@ -167,6 +173,8 @@ export class Http1BackendConnection implements BackendStream, Limited {
     this.#listener = undefined;
     this.#owner.deadlines.delete(this);
     this.#owner.onClose(this);
+    this.#isHandedOver = true;
+    this.#writer.flush();
     this.#socket.removeAllListeners();
     listener?.onUpgrade(head, this.#socket, first);
   }

@@ -72,7 +72,6 @@ export class Http2Session {
       const status = headers[':status'] ?? 502;
       listener.onAnswer({
         status,
-        reason: '',
         fields: fieldsOf(headers),
         framing: { type: 'chunked' },
         keepsAlive: true,

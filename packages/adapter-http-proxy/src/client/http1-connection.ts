@@ -3,7 +3,8 @@ import type { Limited } from '../deadlines.ts';
 import { BodyReader } from '../http1/body-reader.ts';
 import { endToEnd, type Fields, fieldLines, fieldOf } from '../http1/fields.ts';
 import { HeadReader, HeadTooLarge } from '../http1/head-reader.ts';
-import { MalformedHead, parseRequestHead, type RequestHead } from '../http1/parse-head.ts';
+import { MalformedHead } from '../http1/malformed-head.ts';
+import { parseRequestHead, type RequestHead } from '../http1/parse-head.ts';
 import { statusLine } from '../http1/status-line.ts';
 import { limits } from '../limits.ts';
 import { SocketWriter } from '../socket-writer.ts';
@@ -43,7 +44,11 @@ export class Http1Connection implements ClientStream, Limited {
       this.#listener?.onRoom();
     });
     socket.on('data', (chunk: Buffer) => this.#read(chunk));
-    socket.on('end', () => this.#leave());
+    socket.on('end', () => {
+      // The socket is about to close the other direction too.
+      this.#writer.flush();
+      this.#leave();
+    });
     socket.on('close', () => this.#leave());
   }
 
@@ -53,7 +58,7 @@ export class Http1Connection implements ClientStream, Limited {
 
   /** Closes the connection if no request is open; otherwise after the request. */
   drain(): void {
-    if (!this.#head && !this.#heads.isOpen) this.#socket.end();
+    if (!this.#head && !this.#heads.isOpen) this.#writer.end();
   }
 
   respond(answer: Answer): void {
@@ -87,7 +92,7 @@ export class Http1Connection implements ClientStream, Limited {
     }
     this.#head = undefined;
     this.deadlineMs = performance.now() + limits.idleClientMs;
-    this.#socket.resume();
+    if (this.#socket.isPaused()) this.#socket.resume();
     const held = this.#held;
     this.#held = undefined;
     // Not recursively: a client can send thousands of requests at once.
@@ -96,6 +101,7 @@ export class Http1Connection implements ClientStream, Limited {
 
   breakOff(): void {
     this.#listener = undefined;
+    this.#writer.flush();
     this.#socket.destroy();
   }
 
@@ -114,7 +120,8 @@ export class Http1Connection implements ClientStream, Limited {
     this.#listener = undefined;
     this.deadlineMs = Number.POSITIVE_INFINITY;
     this.#socket.removeAllListeners('data');
-    this.#socket.write(`${statusLine(101)}${fieldLines(fields)}connection: upgrade\r\nupgrade: ${upgrade}\r\n\r\n`);
+    this.#writer.write(`${statusLine(101)}${fieldLines(fields)}connection: upgrade\r\nupgrade: ${upgrade}\r\n\r\n`);
+    this.#writer.flush();
     joinSockets(this.#socket, endpoint, { toClient: first, toEndpoint: this.#held });
   }
 
@@ -154,9 +161,12 @@ export class Http1Connection implements ClientStream, Limited {
   }
 
   #readHead(chunk: Buffer): Buffer | undefined {
-    if (!this.#heads.isOpen) this.deadlineMs = performance.now() + limits.requestHeadMs;
+    const isFirstPart = !this.#heads.isOpen;
     const found = this.#heads.read(chunk);
-    if (!found) return undefined;
+    if (!found) {
+      if (isFirstPart) this.deadlineMs = performance.now() + limits.requestHeadMs;
+      return undefined;
+    }
     // Some clients send an empty line after the body of the last request.
     const head = parseRequestHead(found.text.startsWith('\r\n') ? found.text.slice(2) : found.text);
     const { method, target, authority, fields, framing, upgrade } = head;

@@ -2,7 +2,8 @@ import type { Socket } from 'node:net';
 import { encodeHeaders, errorCodes, type Http2Request, type RequestListener } from '@trireme/http2';
 import type { Deadlines, Limited } from '../deadlines.ts';
 import type { Fields } from '../http1/fields.ts';
-import { checkRequestParts, lengthOf, MalformedHead } from '../http1/parse-head.ts';
+import { MalformedHead } from '../http1/malformed-head.ts';
+import { checkRequestParts, lengthOf } from '../http1/parse-head.ts';
 import { limits } from '../limits.ts';
 import type { Answer, ClientListener, ClientPlace, ClientRequest, ClientStream } from './client-stream.ts';
 

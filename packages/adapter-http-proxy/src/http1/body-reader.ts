@@ -1,3 +1,5 @@
+import { bytesFrom } from './bytes-from.ts';
+
 /** Where a body ends (RFC 9112, 6.3). 'close': with the connection. */
 export type Framing =
   | { readonly type: 'none' }
@@ -35,7 +37,7 @@ export class BodyReader {
   read(chunk: Buffer): Buffer | undefined {
     if (!this.#isChunked) {
       const end = this.#readData(chunk, 0);
-      return end === undefined ? undefined : chunk.subarray(end);
+      return end === undefined ? undefined : bytesFrom(chunk, end);
     }
     let at = 0;
     while (at < chunk.length) {
@@ -48,7 +50,7 @@ export class BodyReader {
         const lineEnd = this.#readLine(chunk, at);
         if (lineEnd === undefined) return undefined;
         at = lineEnd;
-        if (this.#endLine()) return chunk.subarray(at);
+        if (this.#endLine()) return bytesFrom(chunk, at);
       }
     }
     return undefined;

@@ -1,19 +1,19 @@
+import { MalformedHead } from './malformed-head.ts';
+
 const [tab, lf, cr, space, del] = [0x09, 0x0a, 0x0d, 0x20, 0x7f];
 
 /**
- * True if a head has control characters, a single CR or LF, or continued lines. Servers read these in different ways, so they
- * could hide a request. A loop is several times as fast as a regular expression here.
+ * The position of the next CRLF, or the end of the text. Throws `MalformedHead` for control characters and for a single CR or LF.
+ * Servers read these in different ways, so they could hide a request. A loop is several times as fast as a regular expression here.
  */
-export function hasForbiddenCharacters(text: string): boolean {
-  for (let at = 0; at < text.length; at++) {
+export function endOfLine(text: string, start: number): number {
+  for (let at = start; at < text.length; at++) {
     const code = text.charCodeAt(at);
     if (code >= space ? code !== del : code === tab) continue;
-    if (code !== cr || text.charCodeAt(at + 1) !== lf) return true;
-    const next = text.charCodeAt(at + 2);
-    if (next === space || next === tab) return true;
-    at++;
+    if (code === cr && text.charCodeAt(at + 1) === lf) return at;
+    throw new MalformedHead('the head has forbidden characters');
   }
-  return false;
+  return text.length;
 }
 
 const tokenCharacters = new Uint8Array(256);
@@ -21,8 +21,10 @@ for (const character of "!#$%&'*+-.^_`|~0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcd
   tokenCharacters[character.charCodeAt(0)] = 1;
 }
 
+export const isTokenCharacter = (code: number): boolean => tokenCharacters[code] === 1;
+
 /** True for methods and names of headers. */
 export function isToken(text: string): boolean {
-  for (let at = 0; at < text.length; at++) if (tokenCharacters[text.charCodeAt(at)] !== 1) return false;
+  for (let at = 0; at < text.length; at++) if (!isTokenCharacter(text.charCodeAt(at))) return false;
   return text.length > 0;
 }

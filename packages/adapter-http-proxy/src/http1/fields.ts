@@ -29,7 +29,7 @@ export function endToEnd(fields: Fields, connection: string | undefined): Fields
   return fields.filter((field) => !ofConnection.has(field[0]) && !named?.has(field[0]));
 }
 
-const isUsual = (connection: string): boolean => /^(?:close|keep-alive|upgrade)$/i.test(connection);
+const isUsual = (connection: string): boolean => usualTokens.has(connection);
 
 /** 'Keep-Alive, Upgrade' -> 'keep-alive', 'upgrade'. */
 export function tokensOf(value: string): ReadonlySet<string> {

@@ -1,4 +1,5 @@
 import { limits } from '../limits.ts';
+import { bytesFrom } from './bytes-from.ts';
 
 const headEnd = Buffer.from('\r\n\r\n');
 
@@ -28,6 +29,6 @@ export class HeadReader {
       return undefined;
     }
     this.#held = undefined;
-    return { text: bytes.toString('latin1', 0, end), rest: bytes.subarray(end + headEnd.length) };
+    return { text: bytes.toString('latin1', 0, end), rest: bytesFrom(bytes, end + headEnd.length) };
   }
 }

@@ -1,6 +1,8 @@
 import type { Framing } from './body-reader.ts';
-import { hasForbiddenCharacters, isToken } from './characters.ts';
+import { endOfLine, isToken } from './characters.ts';
 import { type Fields, fieldOf, tokensOf } from './fields.ts';
+import { MalformedHead } from './malformed-head.ts';
+import { parseFields } from './parse-fields.ts';
 
 export interface RequestHead {
   readonly method: string;
@@ -19,24 +21,13 @@ export interface RequestHead {
 
 export interface ResponseHead {
   readonly status: number;
-  readonly reason: string;
   readonly fields: Fields;
   readonly framing: Framing;
   readonly keepsAlive: boolean;
 }
 
-/** A head that violates HTTP/1.1. `status` is the answer that a client gets. */
-export class MalformedHead extends Error {
-  override readonly name = 'MalformedHead';
-  readonly status: 400 | 501 | 505;
-
-  constructor(message: string, status: 400 | 501 | 505 = 400) {
-    super(message);
-    this.status = status;
-  }
-}
-
 const visible = /^[!-~\x80-\xff]+$/;
+const statusLineForm = /^HTTP\/1\.[01] [1-9]\d\d/;
 const digits = /^\d{1,15}$/;
 const authorityForm = /^[A-Za-z0-9.\-_~%!$&'()*+,;=:[\]]*$/;
 
@@ -54,15 +45,19 @@ export function checkRequestParts(method: string, target: string, authority: str
 
 /** `text` ends before the empty line. */
 export function parseRequestHead(text: string): RequestHead {
-  if (hasForbiddenCharacters(text)) throw new MalformedHead('the head has forbidden characters');
-  const lineEnd = text.indexOf('\r\n');
-  const line = lineEnd < 0 ? text : text.slice(0, lineEnd);
-  const [method = '', target = '', version = '', ...more] = line.split(' ');
-  if (!isToken(method) || target === '' || more.length > 0) throw new MalformedHead('the request line is malformed');
+  const lineEnd = endOfLine(text, 0);
+  const methodEnd = text.indexOf(' ');
+  const targetEnd = text.indexOf(' ', methodEnd + 1);
+  const method = text.slice(0, methodEnd);
+  const target = text.slice(methodEnd + 1, targetEnd);
+  const version = text.slice(targetEnd + 1, lineEnd);
+  if (targetEnd < 0 || targetEnd > lineEnd || !isToken(method) || target === '' || version.includes(' ')) {
+    throw new MalformedHead('the request line is malformed');
+  }
   const isHttp10 = version === 'HTTP/1.0';
   if (!isHttp10 && version !== 'HTTP/1.1')
     throw new MalformedHead('the version is not supported', version.startsWith('HTTP/') ? 505 : 400);
-  const fields = lineEnd < 0 ? [] : parseFields(text, lineEnd + 2);
+  const fields = parseFields(text, lineEnd + 2);
   const { path, authority } = parseTarget(method, target, fields, isHttp10);
   const connection = fieldOf(fields, 'connection');
   const tokens = connection === undefined ? undefined : tokensOf(connection);
@@ -80,34 +75,15 @@ export function parseRequestHead(text: string): RequestHead {
 
 /** `method` is that of the request. `text` ends before the empty line. */
 export function parseResponseHead(text: string, method: string): ResponseHead {
-  if (hasForbiddenCharacters(text)) throw new MalformedHead('the head has forbidden characters');
-  const lineEnd = text.indexOf('\r\n');
-  const line = lineEnd < 0 ? text : text.slice(0, lineEnd);
-  const status = Number(line.slice(9, 12));
-  const isHttp10 = line.startsWith('HTTP/1.0 ');
-  if ((!isHttp10 && !line.startsWith('HTTP/1.1 ')) || !(status >= 100 && status <= 999)) {
-    throw new MalformedHead('the status line is malformed');
-  }
-  const fields = lineEnd < 0 ? [] : parseFields(text, lineEnd + 2);
+  const lineEnd = endOfLine(text, 0);
+  if (!statusLineForm.test(text)) throw new MalformedHead('the status line is malformed');
+  const status = Number(text.slice(9, 12));
+  const isHttp10 = text[7] === '0';
+  const fields = parseFields(text, lineEnd + 2);
   const framing = responseFraming(status, method, fields);
   const connection = fieldOf(fields, 'connection')?.toLowerCase();
   const keepsAlive = isHttp10 ? connection === 'keep-alive' : connection !== 'close';
-  return { status, reason: line.slice(13), fields, framing, keepsAlive: keepsAlive && framing.type !== 'close' };
-}
-
-function parseFields(text: string, start: number): Fields {
-  const fields: (readonly [string, string])[] = [];
-  for (let at = start; at < text.length; ) {
-    const next = text.indexOf('\r\n', at);
-    const end = next < 0 ? text.length : next;
-    const colon = text.indexOf(':', at);
-    if (colon < 0 || colon > end) throw new MalformedHead('a header has no colon');
-    const name = text.slice(at, colon);
-    if (!isToken(name)) throw new MalformedHead('the name of a header is malformed');
-    fields.push([name.toLowerCase(), text.slice(colon + 1, end).trim()]);
-    at = end + 2;
-  }
-  return fields;
+  return { status, fields, framing, keepsAlive: keepsAlive && framing.type !== 'close' };
 }
 
 function parseTarget(
