@@ -1,6 +1,6 @@
 import { createServer as createTcpServer, type Server, type Socket } from 'node:net';
 import { createServer as createTlsServer, type TLSSocket, Server as TlsServer } from 'node:tls';
-import { serveSocket } from '@trireme/http2';
+import { type ServerConnection, serveSocket } from '@trireme/http2';
 import type { ClientListener, ClientPlace, ClientStream } from './client/client-stream.ts';
 import { Http1Connection, type Http1ServerContext } from './client/http1-connection.ts';
 import { Http2ClientStream } from './client/http2-stream.ts';
@@ -38,15 +38,23 @@ const http2Options = {
 /** Rejects if the address is taken. */
 export async function listenOn(host: string, nodePort: number, context: PortServerContext): Promise<PortServer> {
   const sockets = new Set<Socket>();
-  const drains = new Map<Socket, () => void>();
-  const state = { isDraining: false, onRequest: context.onRequest };
+  const connections = new Map<Socket, { drain(): void }>();
+  const http1 = {
+    isDraining: false,
+    onRequest: context.onRequest,
+    onHttp2(socket: Socket, place: ClientPlace, received: Buffer): void {
+      const connection = serveHttp2(socket, place, context);
+      connections.set(socket, connection);
+      connection.read(received);
+    },
+  };
   const serve = (socket: Socket, isHttp2: boolean): void => {
     const scheme = context.usesTls ? 'https' : 'http';
     const address = (socket.remoteAddress ?? '').replace(/^::ffff:/, '');
     const place: ClientPlace = { address, scheme, port: context.port };
-    drains.set(
+    connections.set(
       socket,
-      isHttp2 ? serveHttp2(socket, place, context) : serveHttp1(socket, place, context.deadlines, state),
+      isHttp2 ? serveHttp2(socket, place, context) : serveHttp1(socket, place, context.deadlines, http1),
     );
   };
   const opened = (socket: Socket): void => {
@@ -54,7 +62,7 @@ export async function listenOn(host: string, nodePort: number, context: PortServ
     socket.on('error', () => undefined);
     socket.once('close', () => {
       sockets.delete(socket);
-      drains.delete(socket);
+      connections.delete(socket);
     });
   };
   const server = context.usesTls
@@ -74,9 +82,9 @@ export async function listenOn(host: string, nodePort: number, context: PortServ
     usesTls: context.usesTls,
     refresh,
     async close() {
-      state.isDraining = true;
+      http1.isDraining = true;
       const closed = new Promise<void>((resolve) => server.close(() => resolve()));
-      for (const drain of [...drains.values()]) drain();
+      for (const connection of [...connections.values()]) connection.drain();
       const limit = setTimeout(() => {
         for (const socket of sockets) socket.destroy();
       }, limits.drainMs);
@@ -107,14 +115,19 @@ function tlsServer(context: PortServerContext, serve: (socket: Socket, isHttp2: 
   );
 }
 
-function serveHttp1(socket: Socket, place: ClientPlace, deadlines: Deadlines, server: Http1ServerContext): () => void {
+function serveHttp1(
+  socket: Socket,
+  place: ClientPlace,
+  deadlines: Deadlines,
+  server: Http1ServerContext,
+): Http1Connection {
   const connection = new Http1Connection(socket, place, server);
   deadlines.add(connection);
   socket.once('close', () => deadlines.delete(connection));
-  return () => connection.drain();
+  return connection;
 }
 
-function serveHttp2(socket: Socket, place: ClientPlace, context: PortServerContext): () => void {
+function serveHttp2(socket: Socket, place: ClientPlace, context: PortServerContext): ServerConnection {
   const { deadlines, onRequest } = context;
   const idle: Limited = {
     deadlineMs: performance.now() + limits.requestHeadMs,
@@ -134,7 +147,7 @@ function serveHttp2(socket: Socket, place: ClientPlace, context: PortServerConte
     onClose: () => deadlines.delete(idle),
   });
   deadlines.add(idle);
-  return () => connection.drain();
+  return connection;
 }
 
 function listen(server: Server, host: string, port: number): Promise<void> {

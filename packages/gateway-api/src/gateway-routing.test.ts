@@ -258,7 +258,7 @@ it('a Gateway of another controller serves nothing', () => {
 it('gRPC calls go by service and method', () => {
   const grpc = route(
     'r',
-    `{ ${main}, rules: [{ matches: [{ method: { service: shop.Cart } }], backendRefs: [{ name: a, port: 80 }] },
+    `{ ${main}, rules: [${to('c', '{ method: { method: List } }')}, ${to('a', '{ method: { service: shop.Cart } }')},
       { matches: [{ method: { service: shop.Cart, method: Add } }], backendRefs: [{ name: b, port: 80 }] }] }`,
   ).replace('HTTPRoute', 'GRPCRoute');
   check({
@@ -268,6 +268,7 @@ it('gRPC calls go by service and method', () => {
       'POST http://x/shop.Cart/List -> default/a:80',
       'POST http://x/shop.Cart/Add -> default/b:80',
       'POST http://x/shop.Carts/Add -> 404',
+      'POST http://x/shop.Carts/List -> default/c:80',
     ],
   });
 });

@@ -1,19 +1,12 @@
-import type {
-  HostPattern,
-  HttpListener,
-  HttpRule,
-  RoutingSource,
-  RoutingView,
-  VirtualHost,
-} from '@trireme/http-routing';
+import type { HostPattern, HttpListener, RoutingSource, RoutingView, VirtualHost } from '@trireme/http-routing';
 import { namespaces, services } from '@trireme/schema/resources';
 import { type AttachedListener, attachmentsOf } from './attach-route.ts';
 import { bySpecificity, covers, hostText } from './hosts.ts';
 import { gatewayclasses, gateways, grpcroutes, httproutes, referencegrants } from './kinds/resources.ts';
 import { createListenerLookup, type ListenerLookup, type ListenerState } from './listeners.ts';
 import { managedGateways, oldestFirst } from './managed-gateways.ts';
-import { byPrecedence } from './routes/match-order.ts';
-import { type AnyRoute, routeRules } from './routes/route-rules.ts';
+import { byRank } from './routes/match-order.ts';
+import { type AnyRoute, type RankedRule, routeRules } from './routes/route-rules.ts';
 
 /**
  * Translates the Gateways of this controller and their routes. All Gateways share their addresses, so listeners with the same port
@@ -34,7 +27,7 @@ export const gatewayRouting: RoutingSource = {
 
 interface HostRules {
   readonly host: HostPattern;
-  readonly rules: readonly HttpRule[];
+  readonly rules: readonly RankedRule[];
 }
 
 /** The rules of all routes by the port and host of the listener that they are attached to. */
@@ -92,8 +85,8 @@ function virtualHosts(own: HostPattern, routes: readonly HostRules[]): readonly 
     host,
     rules: routes
       .filter((route) => covers(route.host, host))
-      .flatMap((route) => route.rules.map((rule) => ({ host: route.host, rule })))
-      .sort((a, b) => bySpecificity(a.host, b.host) || byPrecedence(a.rule.match, b.rule.match))
+      .flatMap((route) => route.rules.map((ranked) => ({ host: route.host, ...ranked })))
+      .sort((a, b) => bySpecificity(a.host, b.host) || byRank(a.rank, b.rank))
       .map(({ rule }) => rule),
   }));
 }

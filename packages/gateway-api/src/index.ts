@@ -32,7 +32,7 @@ export type { GRPCRoute, HTTPRoute, Route } from './kinds/routes.ts';
 export type { ParentReference, RouteParentStatus, RouteStatus } from './kinds/shared.ts';
 export { type ListenerState, listenersOf } from './listeners.ts';
 export { defaultGatewayClass, gatewayController, isAcceptedClass, isManaged } from './managed-gateways.ts';
-export { type AnyRoute, type RouteRules, routeRules } from './routes/route-rules.ts';
+export { type AnyRoute, type RankedRule, type RouteRules, routeRules } from './routes/route-rules.ts';
 export { gatewayClassStatus } from './status/gateway-class-status.ts';
 export { gatewayStatus } from './status/gateway-status.ts';
 export { routeStatus } from './status/route-status.ts';

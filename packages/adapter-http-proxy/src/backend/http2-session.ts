@@ -1,9 +1,10 @@
-import type { ClientHttp2Session, ClientHttp2Stream, IncomingHttpHeaders } from 'node:http2';
+import type { ClientHttp2Session, OutgoingHttpHeaders } from 'node:http2';
 import { messageOf } from '@trireme/base';
 import type { HttpEndpoint } from '@trireme/http-routing';
-import type { Fields } from '../http1/fields.ts';
+import { fieldOf } from '../http1/fields.ts';
 import { limits } from '../limits.ts';
 import type { BackendListener, BackendRequest, BackendStream } from './backend-stream.ts';
+import { Http2BackendStream } from './http2-stream.ts';
 
 /** A connection to an endpoint that speaks HTTP/2 without TLS, for many requests at once. */
 export class Http2Session {
@@ -15,7 +16,7 @@ export class Http2Session {
     // Most nodes never need this module, which takes some megabytes.
     const { connect } = process.getBuiltinModule('node:http2');
     const host = address.includes(':') ? `[${address}]` : address;
-    this.#session = connect(`http://${host}:${port}`);
+    this.#session = connect(`http://${host}:${port}`, { strictSingleValueFields: false });
     this.#session.setTimeout(limits.connectMs, () => {
       if (!this.#isConnected) this.#session.destroy(new Error('the endpoint did not answer in time'));
     });
@@ -29,7 +30,7 @@ export class Http2Session {
   }
 
   get isUsable(): boolean {
-    return this.#isUsable;
+    return this.#isUsable && !this.#session.closed && !this.#session.destroyed;
   }
 
   /** Closes the connection after its requests. */
@@ -37,65 +38,32 @@ export class Http2Session {
     this.#session.close();
   }
 
-  start({ method, target, fields, body }: BackendRequest, listener: BackendListener): BackendStream {
-    const host = fields.find(([name]) => name === 'host')?.[1] ?? '';
-    const headers = Object.fromEntries(fields.filter(([name]) => name !== 'host'));
-    const stream = this.#session.request(
-      // gRPC servers refuse requests without `te`.
-      { ...headers, ':method': method, ':path': target, ':authority': host, te: 'trailers' },
-      { endStream: body === 'none' },
-    );
-    stream.setTimeout(limits.backendSilenceMs, () => stream.close());
-    this.#report(stream, listener);
-    return {
-      write: (bytes) => stream.write(bytes),
-      end: () => void stream.end(),
-      pause: () => void stream.pause(),
-      resume: () => void stream.resume(),
-      cancel() {
-        stream.removeAllListeners();
-        stream.on('error', () => undefined);
-        stream.close();
-      },
-    };
-  }
-
-  #report(stream: ClientHttp2Stream, listener: BackendListener): void {
-    let trailers: Fields = [];
-    let isOver = false;
-    const fail = (message: string): void => {
-      if (isOver) return;
-      isOver = true;
-      listener.onFailure({ type: this.#isConnected ? 'broken' : 'refused', message });
-    };
-    stream.on('response', (headers) => {
-      const status = headers[':status'] ?? 502;
-      listener.onAnswer({
-        status,
-        fields: fieldsOf(headers),
-        framing: { type: 'chunked' },
-        keepsAlive: true,
-      });
-    });
-    stream.on('trailers', (headers) => {
-      trailers = fieldsOf(headers);
-    });
-    stream.on('data', (chunk: Buffer) => listener.onAnswerBody(chunk));
-    stream.on('drain', () => listener.onEndpointRoom());
-    stream.on('error', (error) => fail(messageOf(error)));
-    stream.on('close', () => {
-      if (stream.rstCode !== 0) fail('the endpoint reset the request');
-      else if (!isOver) {
-        isOver = true;
-        listener.onAnswerEnd(trailers);
-      }
-    });
+  start(request: BackendRequest, listener: BackendListener): BackendStream {
+    try {
+      const stream = this.#session.request(headersOf(request), { endStream: request.body === 'none' });
+      return new Http2BackendStream(stream, { method: request.method, isConnected: () => this.#isConnected }, listener);
+    } catch (error) {
+      return unsent(messageOf(error), listener);
+    }
   }
 }
 
-function fieldsOf(headers: IncomingHttpHeaders): Fields {
-  return Object.entries(headers).flatMap(([name, value = '']): Fields => {
-    if (name.startsWith(':')) return [];
-    return Array.isArray(value) ? value.map((each) => [name, each] as const) : [[name, String(value)]];
-  });
+/** For a request that HTTP/2 cannot express, such as a CONNECT with a path. It fails after the return to the caller. */
+function unsent(message: string, listener: BackendListener): BackendStream {
+  const failure = setImmediate(() => listener.onFailure({ type: 'malformed', message }));
+  const ignore = (): void => undefined;
+  return { write: () => true, end: ignore, pause: ignore, resume: ignore, cancel: () => clearImmediate(failure) };
+}
+
+function headersOf({ method, target, fields }: BackendRequest): OutgoingHttpHeaders {
+  const passed = fields.filter(([name]) => name !== 'host' && name !== 'http2-settings');
+  const byName = Map.groupBy(passed, ([name]) => name);
+  return {
+    ...Object.fromEntries([...byName].map(([name, all]) => [name, all.map(([, value]) => value)])),
+    ':method': method,
+    ':path': target,
+    ':authority': fieldOf(fields, 'host') ?? '',
+    // gRPC servers refuse requests without it.
+    te: 'trailers',
+  };
 }

@@ -14,9 +14,14 @@ import { joinSockets } from './join-sockets.ts';
 export interface Http1ServerContext {
   /** Creates the listener of a request. It is called before the body. */
   onRequest(client: ClientStream): ClientListener & { start(): void };
+  /** Takes over a connection that begins with HTTP/2. `received` starts with the preface. */
+  onHttp2(socket: Socket, place: ClientPlace, received: Buffer): void;
   /** True if the connection must close after its current request. */
   readonly isDraining: boolean;
 }
+
+/** The preface of HTTP/2 begins like a head of HTTP/1.1 (RFC 9113, 3.4). */
+const http2Head = 'PRI * HTTP/2.0';
 
 /** Serves HTTP/1.1 to a client, one request after the other. */
 export class Http1Connection implements ClientStream, Limited {
@@ -117,9 +122,7 @@ export class Http1Connection implements ClientStream, Limited {
 
   switchProtocol(fields: Fields, endpoint: Socket, first: Buffer): void {
     const upgrade = this.#head?.upgrade ?? '';
-    this.#listener = undefined;
-    this.deadlineMs = Number.POSITIVE_INFINITY;
-    this.#socket.removeAllListeners('data');
+    this.#handOver();
     this.#writer.write(`${statusLine(101)}${fieldLines(fields)}connection: upgrade\r\nupgrade: ${upgrade}\r\n\r\n`);
     this.#writer.flush();
     joinSockets(this.#socket, endpoint, { toClient: first, toEndpoint: this.#held });
@@ -129,6 +132,13 @@ export class Http1Connection implements ClientStream, Limited {
     const isSlowHead = !this.#isClosing && !this.#head && this.#heads.isOpen;
     if (isSlowHead) this.#refuse(408, 'the head of the request took too long');
     else this.#socket.destroy();
+  }
+
+  /** Leaves the socket to another protocol. */
+  #handOver(): void {
+    this.#listener = undefined;
+    this.deadlineMs = Number.POSITIVE_INFINITY;
+    this.#socket.removeAllListeners('data');
   }
 
   #mayGoOn(): boolean {
@@ -165,6 +175,12 @@ export class Http1Connection implements ClientStream, Limited {
     const found = this.#heads.read(chunk);
     if (!found) {
       if (isFirstPart) this.deadlineMs = performance.now() + limits.requestHeadMs;
+      return undefined;
+    }
+    // With TLS, the handshake decides about the version.
+    if (!this.#request && found.text === http2Head && this.place.scheme === 'http') {
+      this.#handOver();
+      this.#context.onHttp2(this.#socket, this.place, Buffer.concat([Buffer.from(`${http2Head}\r\n\r\n`), found.rest]));
       return undefined;
     }
     // Some clients send an empty line after the body of the last request.

@@ -1,6 +1,7 @@
 import type { Socket } from 'node:net';
 import { encodeHeaders, errorCodes, type Http2Request, type RequestListener } from '@trireme/http2';
 import type { Deadlines, Limited } from '../deadlines.ts';
+import { noBytes } from '../http1/bytes-from.ts';
 import type { Fields } from '../http1/fields.ts';
 import { MalformedHead } from '../http1/malformed-head.ts';
 import { checkRequestParts, lengthOf } from '../http1/parse-head.ts';
@@ -126,8 +127,10 @@ export class Http2ClientStream implements ClientStream, RequestListener, Limited
     this.#context.deadlines.delete(this);
   }
 
-  respond({ status, fields }: Answer): void {
+  respond({ status, fields, body }: Answer): void {
     this.#stream.respond(encodeHeaders([[':status', String(status)], ...fields]));
+    // Headers wait for the body, but the client of a stream may wait for them before it sends anything.
+    if (body === 'chunked') queueMicrotask(() => this.#stream.write(noBytes));
   }
 
   write(bytes: Buffer): boolean {

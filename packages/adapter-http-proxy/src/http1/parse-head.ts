@@ -118,7 +118,8 @@ function requestFraming(fields: Fields, isHttp10: boolean): Framing {
   return { type: 'chunked' };
 }
 
-function responseFraming(status: number, method: string, fields: Fields): Framing {
+/** `method` is that of the request. Throws `MalformedHead`. */
+export function responseFraming(status: number, method: string, fields: Fields): Framing {
   if (method === 'HEAD' || status < 200 || status === 204 || status === 304) return { type: 'none' };
   const coding = fieldOf(fields, 'transfer-encoding');
   const length = lengthOf(fields);

@@ -28,8 +28,21 @@ export function isProblem(found: ServicePort | Finding): found is Finding {
   return 'reason' in found;
 }
 
-/** A bad reference answers its share of the requests with 500. */
-export function destination(found: ServicePort | Finding, weight: number, filters: readonly HttpFilter[]): Destination {
-  if (isProblem(found)) return { weight, status: 500 };
-  return { weight, backend: found, ...(filters.length > 0 && { filters }) };
+/** A bad reference fails its share of the requests. Clients of gRPC read 503 as UNAVAILABLE. */
+export function failing({ kind }: Route, weight: number): Destination {
+  return { weight, status: kind === 'GRPCRoute' ? 503 : 500 };
+}
+
+export function destination(
+  { kind }: Route,
+  backend: ServicePort,
+  weight: number,
+  filters: readonly HttpFilter[],
+): Destination {
+  return { weight, backend, ...(kind === 'GRPCRoute' && { protocol: 'h2c' }), ...(filters.length > 0 && { filters }) };
+}
+
+/** For a rule without backends. Clients of gRPC read 404 as UNIMPLEMENTED. */
+export function noDestinations({ kind }: Route): readonly Destination[] {
+  return kind === 'GRPCRoute' ? [{ weight: 1, status: 404 }] : [];
 }

@@ -1,24 +1,25 @@
 import type { HttpMatch } from '@trireme/http-routing';
+import type { GRPCRouteMatch } from '../kinds/routes.ts';
 
-const pathRank = { exact: 3, regex: 2, prefix: 1 } as const;
+/** Decides which of two matches has precedence: the first number that differs is greater. */
+export type Rank = readonly [kind: number, length: number, method: number, headers: number, query: number];
 
-/**
- * Orders the match with precedence first: an exact path, then a regular expression, then the longest prefix; then a method, and the
- * most headers and query parameters.
- */
-export function byPrecedence(a: HttpMatch, b: HttpMatch): number {
-  const [left, right] = [weightsOf(a), weightsOf(b)];
-  const at = left.findIndex((weight, index) => weight !== right[index]);
-  return at < 0 ? 0 : (right[at] ?? 0) - (left[at] ?? 0);
+const kinds = { call: 4, exact: 3, regex: 2, prefix: 1, any: 0 } as const;
+
+/** Orders the rank with precedence first. */
+export function byRank(a: Rank, b: Rank): number {
+  const at = a.findIndex((weight, index) => weight !== b[index]);
+  return at < 0 ? 0 : (b[at] ?? 0) - (a[at] ?? 0);
 }
 
-function weightsOf({ path, method, headers = [], query = [] }: HttpMatch): readonly number[] {
-  return [
-    path ? pathRank[path.type] : 0,
-    // Equal exact paths have the same length.
-    path?.type === 'regex' ? path.pattern.length : (path?.path.length ?? 0),
-    method ? 1 : 0,
-    headers.length,
-    query.length,
-  ];
+/** An exact path, then a regular expression, then the longest prefix; then a method, and the most headers and query parameters. */
+export function httpRank({ path, method, headers = [], query = [] }: HttpMatch): Rank {
+  // Equal exact paths have the same length.
+  const length = path?.type === 'regex' ? path.pattern.length : (path?.path.length ?? 0);
+  return [kinds[path?.type ?? 'any'], length, method ? 1 : 0, headers.length, query.length];
+}
+
+/** The longest service, then the longest method, then the most headers. */
+export function grpcRank({ method: call, headers = [] }: GRPCRouteMatch): Rank {
+  return [call ? kinds.call : kinds.any, call?.service?.length ?? 0, call?.method?.length ?? 0, headers.length, 0];
 }

@@ -1,18 +1,32 @@
 import type { Destination, HttpMatch, HttpRule, RoutingView } from '@trireme/http-routing';
 import { RE2JS } from 're2js';
 import { type Finding, fine } from '../finding.ts';
-import type { GRPCRoute, GRPCRouteRule, HTTPRoute, HTTPRouteRule, RouteFilter } from '../kinds/routes.ts';
+import type {
+  GRPCRoute,
+  GRPCRouteMatch,
+  GRPCRouteRule,
+  HTTPRoute,
+  HTTPRouteMatch,
+  HTTPRouteRule,
+  RouteFilter,
+} from '../kinds/routes.ts';
 import type { WeightedBackend } from '../kinds/shared.ts';
-import { backendOf, destination, isProblem } from './backends.ts';
+import { backendOf, destination, failing, isProblem, noDestinations } from './backends.ts';
 import { durationMs } from './duration.ts';
 import { translateFilters } from './filters.ts';
+import { grpcRank, httpRank, type Rank } from './match-order.ts';
 import { grpcMatch, httpMatch, patternsOf } from './matches.ts';
 
 export type AnyRoute = HTTPRoute | GRPCRoute;
 
+export interface RankedRule {
+  readonly rule: HttpRule;
+  readonly rank: Rank;
+}
+
 export interface RouteRules {
   /** One for each match, in the order of the route. */
-  readonly rules: readonly HttpRule[];
+  readonly rules: readonly RankedRule[];
   /** Why some rules are left out: 'rule 2: ...'. */
   readonly dropped: readonly string[];
   readonly resolvedRefs: Finding;
@@ -29,7 +43,7 @@ export function routeRules(view: RoutingView, route: AnyRoute): RouteRules {
 }
 
 interface Translated {
-  readonly rules: readonly HttpRule[];
+  readonly rules: readonly RankedRule[];
   readonly dropped?: string;
   readonly unresolved: readonly Finding[];
 }
@@ -41,15 +55,19 @@ function translate(
   position: number,
 ): Translated {
   const matches = matchesOf(route, rule);
-  const reason = unsupported(rule, matches);
+  const reason = unsupported(
+    rule,
+    matches.map(({ match }) => match),
+  );
   if (reason) return { rules: [], dropped: `rule ${position}: ${reason}`, unresolved: [] };
   const { filters, unresolved, blocked } = translateFilters(view, route, rule.filters);
   const targets = (rule.backendRefs ?? []).map((reference) => target(view, route, reference));
+  const destinations = targets.length > 0 ? targets.map((each) => each.destination) : noDestinations(route);
   const { request, backendRequest } = ('timeouts' in rule && rule.timeouts) || {};
   const common = {
     source: `${route.kind} ${route.metadata.namespace}/${route.metadata.name}`,
     ...(filters.length > 0 && !blocked && { filters }),
-    destinations: blocked ? [] : targets.map((each) => each.destination),
+    destinations: blocked ? [failing(route, 1)] : destinations,
     ...((request || backendRequest) && {
       timeouts: {
         requestMs: request && durationMs(request),
@@ -58,17 +76,20 @@ function translate(
     }),
   } as Omit<HttpRule, 'match'>;
   return {
-    rules: matches.map((match) => ({ ...common, match })),
+    rules: matches.map(({ match, rank }) => ({ rule: { ...common, match }, rank })),
     unresolved: [...targets.flatMap((each) => each.unresolved), ...unresolved],
   };
 }
 
-function matchesOf(route: AnyRoute, rule: HTTPRouteRule | GRPCRouteRule): readonly HttpMatch[] {
-  const { matches = [] } = rule;
-  if (matches.length === 0) return [{}];
-  return route.kind === 'GRPCRoute'
-    ? (matches as NonNullable<GRPCRouteRule['matches']>).map(grpcMatch)
-    : (matches as NonNullable<HTTPRouteRule['matches']>).map(httpMatch);
+function matchesOf(
+  route: AnyRoute,
+  { matches = [] }: HTTPRouteRule | GRPCRouteRule,
+): readonly { readonly match: HttpMatch; readonly rank: Rank }[] {
+  const all = matches.length > 0 ? matches : [{}];
+  if (route.kind === 'GRPCRoute') {
+    return (all as readonly GRPCRouteMatch[]).map((each) => ({ match: grpcMatch(each), rank: grpcRank(each) }));
+  }
+  return (all as readonly HTTPRouteMatch[]).map(httpMatch).map((match) => ({ match, rank: httpRank(match) }));
 }
 
 function target(
@@ -80,7 +101,7 @@ function target(
   const { filters, unresolved, blocked } = translateFilters(view, route, reference.filters);
   const { weight } = reference;
   return {
-    destination: blocked ? { weight, status: 500 } : destination(found, weight, filters),
+    destination: blocked || isProblem(found) ? failing(route, weight) : destination(route, found, weight, filters),
     unresolved: [...(isProblem(found) ? [found] : []), ...unresolved],
   };
 }

@@ -1,0 +1,104 @@
+import type { ClientHttp2Stream, IncomingHttpHeaders, IncomingHttpStatusHeader } from 'node:http2';
+import { messageOf } from '@trireme/base';
+import { errorCodes } from '@trireme/http2';
+import type { Fields } from '../http1/fields.ts';
+import { responseFraming } from '../http1/parse-head.ts';
+import { limits } from '../limits.ts';
+import type { BackendFailure, BackendListener, BackendStream } from './backend-stream.ts';
+
+export interface Http2RequestFacts {
+  readonly method: string;
+  /** True once the connection has reached the endpoint. */
+  isConnected(): boolean;
+}
+
+const endStreamFlag = 0x1;
+
+/** One request to an endpoint that speaks HTTP/2. */
+export class Http2BackendStream implements BackendStream {
+  readonly #stream: ClientHttp2Stream;
+  readonly #request: Http2RequestFacts;
+  /** Undefined after its last call. */
+  #listener: BackendListener | undefined;
+  #hasAnswer = false;
+  #trailers: Fields | undefined;
+
+  constructor(stream: ClientHttp2Stream, request: Http2RequestFacts, listener: BackendListener) {
+    this.#stream = stream;
+    this.#request = request;
+    this.#listener = listener;
+    stream.setTimeout(limits.backendSilenceMs, () => this.#fail('the endpoint did not answer in time', 'timeout'));
+    stream.on('response', (headers, flags) => this.#answer(headers, (flags & endStreamFlag) !== 0));
+    stream.on('data', (chunk: Buffer) => this.#listener?.onAnswerBody(chunk));
+    stream.on('trailers', (headers) => {
+      this.#trailers = fieldsOf(headers);
+    });
+    // The event also follows a reset. Trailers prove that the answer is whole, even if the client is still sending.
+    stream.on('end', () => {
+      if (this.#trailers) this.#complete();
+    });
+    stream.on('drain', () => this.#listener?.onEndpointRoom());
+    stream.on('error', (error) => this.#fail(messageOf(error)));
+    stream.on('close', () => {
+      if (this.#hasAnswer && stream.rstCode === errorCodes.noError) this.#complete();
+      else this.#fail('the endpoint reset the request');
+    });
+  }
+
+  write(bytes: Buffer): boolean {
+    return this.#stream.write(bytes);
+  }
+
+  end(): void {
+    this.#stream.end();
+  }
+
+  pause(): void {
+    this.#stream.pause();
+  }
+
+  resume(): void {
+    this.#stream.resume();
+  }
+
+  cancel(): void {
+    this.#listener = undefined;
+    this.#stream.close(errorCodes.cancel);
+    // Node.js frees a stream only after its data was read.
+    this.#stream.resume();
+  }
+
+  #answer(headers: IncomingHttpHeaders & IncomingHttpStatusHeader, isAll: boolean): void {
+    const status = headers[':status'] ?? 502;
+    const fields = fieldsOf(headers);
+    try {
+      const framing = responseFraming(status, this.#request.method, fields);
+      this.#hasAnswer = true;
+      this.#listener?.onAnswer({ status, fields, framing, keepsAlive: true });
+    } catch (error) {
+      this.#fail(messageOf(error), 'malformed');
+    }
+    // A gRPC error has its status in these headers, which must end the stream of the client too.
+    if (isAll) this.#complete();
+  }
+
+  #complete(): void {
+    const listener = this.#listener;
+    if (this.#stream.writableEnded) this.#listener = undefined;
+    else this.cancel();
+    listener?.onAnswerEnd(this.#trailers);
+  }
+
+  #fail(message: string, type: BackendFailure['type'] = this.#request.isConnected() ? 'broken' : 'refused'): void {
+    const listener = this.#listener;
+    this.cancel();
+    listener?.onFailure({ type, message });
+  }
+}
+
+function fieldsOf(headers: IncomingHttpHeaders): Fields {
+  return Object.entries(headers).flatMap(([name, value = '']): Fields => {
+    if (name.startsWith(':')) return [];
+    return Array.isArray(value) ? value.map((each) => [name, each] as const) : [[name, String(value)]];
+  });
+}
