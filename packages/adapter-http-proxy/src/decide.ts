@@ -1,9 +1,12 @@
 import {
   type CompiledRule,
   chooseDestination,
+  corsChanges,
   type HeaderChanges,
   type HttpFilter,
   type HttpTimeouts,
+  isPreflight,
+  type RequestFacts,
   redirectLocation,
   type ServicePort,
 } from '@trireme/http-routing';
@@ -12,67 +15,78 @@ import type { ClientPlace, ClientRequest } from './client/client-stream.ts';
 import { forwardedFields } from './forwarded-fields.ts';
 import { type Fields, fieldOf } from './http1/fields.ts';
 import type { PortRouting } from './port-routing.ts';
-import { hostOf, parseRequestTarget, type RequestTarget } from './request-target.ts';
+import { hostOf, parseRequestTarget } from './request-target.ts';
 
-/** The data path answers the request itself, or passes it on. */
-export type Decision =
-  | { readonly type: 'answer'; readonly status: number; readonly text: string; readonly location?: string }
-  | {
-      readonly type: 'forward';
-      readonly backend: ServicePort;
-      readonly protocol: 'h2c' | undefined;
-      readonly target: string;
-      readonly fields: Fields;
-      readonly answerChanges: readonly HeaderChanges[];
-      readonly mirrors: readonly ServicePort[];
-      readonly timeouts: HttpTimeouts | undefined;
-    };
+export interface Decision {
+  /** Undefined if no rule matches. */
+  readonly rule: CompiledRule | undefined;
+  /** For the answer of an endpoint, and for an answer of the data path. */
+  readonly answerChanges: readonly HeaderChanges[];
+  readonly action: OwnAnswer | Forward;
+}
 
-const noRule: Decision = { type: 'answer', status: 404, text: 'no rule for this host and path' };
+/** The data path answers the request itself. */
+export interface OwnAnswer {
+  readonly type: 'answer';
+  readonly status: number;
+  /** '' for the status 204. */
+  readonly text: string;
+  readonly location?: string;
+}
+
+export interface Forward {
+  readonly type: 'forward';
+  readonly backend: ServicePort;
+  readonly protocol: 'h2c' | undefined;
+  readonly target: string;
+  readonly fields: Fields;
+  readonly mirrors: readonly ServicePort[];
+  readonly timeouts: HttpTimeouts | undefined;
+}
+
+const noRule: Decision = {
+  rule: undefined,
+  answerChanges: [],
+  action: { type: 'answer', status: 404, text: 'no rule for this host and path' },
+};
 const noDestination = 'the rule for this host and path has no destination';
 
 export function decide(routing: PortRouting, request: ClientRequest, place: ClientPlace): Decision {
-  const target = parseRequestTarget(request.target);
+  const { path, query } = parseRequestTarget(request.target);
   const host = hostOf(request.authority);
-  const rule = routing.findRule(host, {
-    method: request.method,
-    path: target.path,
-    query: target.query,
-    header: (name) => fieldOf(request.fields, name),
-  });
+  const facts: RequestFacts = { method: request.method, path, query, header: (name) => fieldOf(request.fields, name) };
+  const rule = routing.findRule(host, facts);
   if (!rule) return noRule;
-  const { destinations, filters = [], timeouts } = rule.rule;
+  const { destinations, filters: ofRule = [], timeouts } = rule.rule;
+  const destination = chooseDestination(destinations, Math.random()) ?? { status: 500 };
+  const filters = 'backend' in destination && destination.filters ? [...ofRule, ...destination.filters] : ofRule;
   const redirect = filters.find((filter) => filter.type === 'redirect');
-  if (redirect) {
-    const location = redirectLocation(redirect, { ...place, ...target, host }, rule);
-    return { type: 'answer', status: redirect.status, text: `moved to ${location}`, location };
-  }
-  const destination = chooseDestination(destinations, Math.random());
-  if (!destination) return { type: 'answer', status: 500, text: noDestination };
-  if (!('backend' in destination)) return { type: 'answer', status: destination.status, text: noDestination };
-  const all = destination.filters ? [...filters, ...destination.filters] : filters;
-  const {
-    target: newTarget,
-    fields,
-    answerChanges,
-    mirrors,
-  } = applyFilters(all, rule, { target, fields: forwardedFields(request, place) });
-  const { backend, protocol } = destination;
-  return { type: 'forward', backend, protocol, target: newTarget, fields, answerChanges, mirrors, timeouts };
+  let action: Decision['action'];
+  // Browsers follow no redirect of a preflight request.
+  if (filters.some(({ type }) => type === 'cors') && isPreflight(facts)) {
+    action = { type: 'answer', status: 204, text: '' };
+  } else if (redirect) {
+    const location = redirectLocation(redirect, { ...place, path, query, host }, rule);
+    action = { type: 'answer', status: redirect.status, text: `moved to ${location}`, location };
+  } else if ('backend' in destination) {
+    const { target, fields, mirrors } = changeRequest(filters, rule, facts, forwardedFields(request, place));
+    const { backend, protocol } = destination;
+    action = { type: 'forward', backend, protocol, target, fields, mirrors, timeouts };
+  } else action = { type: 'answer', status: destination.status, text: noDestination };
+  return { rule, answerChanges: answerChangesOf(filters, facts), action };
 }
 
-function applyFilters(
+function changeRequest(
   filters: readonly HttpFilter[],
   rule: CompiledRule,
-  start: { readonly target: RequestTarget; readonly fields: Fields },
-) {
-  let { fields } = start;
-  let { path } = start.target;
-  const answerChanges: HeaderChanges[] = [];
+  facts: RequestFacts,
+  forwarded: Fields,
+): Pick<Forward, 'target' | 'fields' | 'mirrors'> {
+  let fields = forwarded;
+  let { path } = facts;
   const mirrors: ServicePort[] = [];
   for (const filter of filters) {
     if (filter.type === 'request-headers') fields = changeFields(fields, filter);
-    else if (filter.type === 'response-headers') answerChanges.push(filter);
     else if (filter.type === 'mirror') {
       if (Math.random() < (filter.share ?? 1)) mirrors.push(filter.backend);
     } else if (filter.type === 'rewrite') {
@@ -80,6 +94,14 @@ function applyFilters(
       if (filter.host) fields = changeFields(fields, { set: [{ name: 'host', value: filter.host }] });
     }
   }
-  const { query } = start.target;
-  return { target: query === '' ? path : `${path}?${query}`, fields, answerChanges, mirrors };
+  return { target: facts.query === '' ? path : `${path}?${facts.query}`, fields, mirrors };
+}
+
+function answerChangesOf(filters: readonly HttpFilter[], facts: RequestFacts): readonly HeaderChanges[] {
+  const changes: HeaderChanges[] = [];
+  for (const filter of filters) {
+    if (filter.type === 'response-headers') changes.push(filter);
+    else if (filter.type === 'cors') changes.push(corsChanges(filter, facts));
+  }
+  return changes;
 }

@@ -5,7 +5,7 @@ import type { BackendFailure, BackendListener, BackendStream } from './backend/b
 import type { Endpoint } from './backend/endpoint.ts';
 import { changeFields } from './change-fields.ts';
 import type { Answer, ClientListener, ClientStream } from './client/client-stream.ts';
-import { type Decision, decide } from './decide.ts';
+import { type Decision, decide, type Forward } from './decide.ts';
 import { endToEnd, type Fields, fieldOf } from './http1/fields.ts';
 import type { ResponseHead } from './http1/parse-head.ts';
 import { limits } from './limits.ts';
@@ -16,8 +16,6 @@ export interface ExchangeContext {
   routing(): PortRouting;
   backend(port: ServicePort): Backend;
 }
-
-type Forward = Extract<Decision, { type: 'forward' }>;
 
 /** Requests with these methods have the same effect if they arrive twice (RFC 9110, 9.2.2). */
 const repeatable: ReadonlySet<string> = new Set(['GET', 'HEAD', 'OPTIONS', 'TRACE', 'PUT', 'DELETE']);
@@ -36,7 +34,7 @@ const ignoredAnswer: BackendListener = {
 export class Exchange implements ClientListener, BackendListener {
   readonly #context: ExchangeContext;
   readonly #client: ClientStream;
-  #forward: Forward | undefined;
+  #decision: Decision | undefined;
   #stream: BackendStream | undefined;
   #endpoint: Endpoint | undefined;
   readonly #tried: Endpoint[] = [];
@@ -57,17 +55,17 @@ export class Exchange implements ClientListener, BackendListener {
   }
 
   start(): void {
-    const decision = decide(this.#context.routing(), this.#client.request, this.#client.place);
-    if (decision.type === 'answer') {
-      const { status, text, location } = decision;
+    this.#decision = decide(this.#context.routing(), this.#client.request, this.#client.place);
+    const { action } = this.#decision;
+    if (action.type === 'answer') {
+      const { status, text, location } = action;
       this.#answer(status, text, location === undefined ? [] : [['location', location]]);
       return;
     }
-    this.#forward = decision;
-    const { requestMs } = decision.timeouts ?? {};
+    const requestMs = action.timeouts?.requestMs;
     if (requestMs) this.#requestTimer = setTimeout(() => this.#late(), requestMs);
-    if (decision.mirrors.length > 0) this.#mirrors = this.#mirror(decision);
-    this.#attempt(decision);
+    if (action.mirrors.length > 0) this.#mirrors = this.#mirror(action);
+    this.#attempt(action);
   }
 
   onBody(bytes: Buffer): void {
@@ -119,7 +117,7 @@ export class Exchange implements ClientListener, BackendListener {
     this.#stream = endpoint.start(protocol, request, this.#maxIdleMs(method), this);
     for (const part of this.#sent ?? []) this.#stream.write(part);
     if (this.#hasWholeBody && body !== 'none') this.#stream.end();
-    const { backendRequestMs } = forward.timeouts ?? {};
+    const backendRequestMs = forward.timeouts?.backendRequestMs;
     if (backendRequestMs) this.#attemptTimer = setTimeout(() => this.#late(), backendRequestMs);
   }
 
@@ -136,11 +134,12 @@ export class Exchange implements ClientListener, BackendListener {
     this.#client.resume();
   }
 
-  onAnswer(head: ResponseHead): void {
+  onAnswer({ status, fields, framing }: ResponseHead): void {
     this.#hasAnswer = true;
     this.#sent = undefined;
     clearTimeout(this.#attemptTimer);
-    this.#client.respond(this.#answerOf(head));
+    const passed = endToEnd(fields, fieldOf(fields, 'connection'));
+    this.#respond(status, passed, framing.type === 'close' ? 'chunked' : framing.type);
   }
 
   onAnswerBody(bytes: Buffer): void {
@@ -157,10 +156,9 @@ export class Exchange implements ClientListener, BackendListener {
     this.#client.switchProtocol(endToEnd(fields, undefined), socket, first);
   }
 
-  #answerOf({ status, fields, framing }: ResponseHead): Answer {
-    const passed = endToEnd(fields, fieldOf(fields, 'connection'));
-    const changed = (this.#forward?.answerChanges ?? []).reduce<Fields>(changeFields, passed);
-    return { status, fields: changed, body: framing.type === 'close' ? 'chunked' : framing.type };
+  #respond(status: number, fields: Fields, body: Answer['body']): void {
+    const changed = this.#decision?.answerChanges.reduce(changeFields, fields) ?? fields;
+    this.#client.respond({ status, fields: changed, body });
   }
 
   onFailure({ type, message }: BackendFailure): void {
@@ -174,8 +172,9 @@ export class Exchange implements ClientListener, BackendListener {
     this.#release();
     if (type === 'refused') endpoint?.avoid();
     const hasHadNoEffect = type === 'refused' || (type === 'broken' && repeatable.has(this.#client.request.method));
-    if (hasHadNoEffect && this.#forward && this.#sent && this.#tried.length < limits.attempts) {
-      this.#attempt(this.#forward);
+    const action = this.#decision?.action;
+    if (hasHadNoEffect && action?.type === 'forward' && this.#sent && this.#tried.length < limits.attempts) {
+      this.#attempt(action);
       return;
     }
     this.#answer(type === 'timeout' ? 504 : 502, `the endpoint failed: ${message}`);
@@ -193,15 +192,18 @@ export class Exchange implements ClientListener, BackendListener {
 
   /** Answers without an endpoint. */
   #answer(status: number, text: string, fields: Fields = []): void {
-    this.#finish();
-    const body = Buffer.from(`${text}\n`);
-    const about: Fields = [
-      ['content-type', 'text/plain; charset=utf-8'],
-      ['content-length', String(body.length)],
-    ];
-    this.#client.respond({ status, fields: [...fields, ...about], body: 'length' });
-    if (this.#client.request.method !== 'HEAD') this.#client.write(body);
-    this.#client.end();
+    this.#release();
+    if (text === '') this.#respond(status, fields, 'none');
+    else {
+      const body = Buffer.from(`${text}\n`);
+      const about: Fields = [
+        ['content-type', 'text/plain; charset=utf-8'],
+        ['content-length', String(body.length)],
+      ];
+      this.#respond(status, [...fields, ...about], 'length');
+      if (this.#client.request.method !== 'HEAD') this.onAnswerBody(body);
+    }
+    this.onAnswerEnd();
   }
 
   #release(): void {

@@ -14,24 +14,9 @@ import {
 import { gatewayRouting } from '@trireme/gateway-api';
 import { createGatewayView } from '@trireme/gateway-api/testing';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { host, startProxy, type TestProxy } from './world.ts';
+import { gatewayObjects, host, startProxy, type TestProxy } from './world.ts';
 
-const objects = `
-apiVersion: gateway.networking.k8s.io/v1
-kind: GatewayClass
-metadata: { name: trireme }
-spec: { controllerName: trireme.dev/gateway-controller }
----
-apiVersion: gateway.networking.k8s.io/v1
-kind: Gateway
-metadata: { name: main }
-spec: { gatewayClassName: trireme, listeners: [{ name: http, port: 80, protocol: HTTP }] }
----
-apiVersion: v1
-kind: Service
-metadata: { name: web }
-spec: { ports: [{ port: 80 }] }
----
+const route = `
 apiVersion: gateway.networking.k8s.io/v1
 kind: GRPCRoute
 metadata: { name: chat }
@@ -66,7 +51,7 @@ let client: Client;
 beforeAll(async () => {
   for (const [path, method] of Object.entries(methods)) server.register(path, method, encode, decode, 'bidi');
   const port = await promisify(server.bindAsync).call(server, `${host}:0`, ServerCredentials.createInsecure());
-  proxy = await startProxy(gatewayRouting.route(createGatewayView(objects)).listeners);
+  proxy = await startProxy(gatewayRouting.route(createGatewayView(gatewayObjects, route)).listeners);
   proxy.setEndpoints(port);
   client = new Client(`${host}:${proxy.portOf(80)}`, credentials.createInsecure(), { 'grpc.enable_http_proxy': 0 });
 });

@@ -14,6 +14,23 @@ export const toWeb: HttpRule = {
   destinations: [{ weight: 1, backend: web }],
 };
 
+/** The Gateway `main` with port 80, and the Service `web`. */
+export const gatewayObjects = `
+apiVersion: gateway.networking.k8s.io/v1
+kind: GatewayClass
+metadata: { name: trireme }
+spec: { controllerName: trireme.dev/gateway-controller }
+---
+apiVersion: gateway.networking.k8s.io/v1
+kind: Gateway
+metadata: { name: main }
+spec: { gatewayClassName: trireme, listeners: [{ name: http, port: 80, protocol: HTTP }] }
+---
+apiVersion: v1
+kind: Service
+metadata: { name: web }
+spec: { ports: [{ port: 80 }] }`;
+
 export interface TestProxy extends HttpDataPath {
   /** Where the listener with this public port listens. */
   portOf(publicPort: number): number;

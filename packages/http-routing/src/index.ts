@@ -11,6 +11,7 @@
  */
 export { chooseDestination } from './choose-destination.ts';
 export { type CompiledRule, compileRule, type RequestFacts } from './compile-rule.ts';
+export { corsChanges, isPreflight } from './cors.ts';
 export { createHostTable, type HostTable } from './host-table.ts';
 export { type HttpBackend, type HttpEndpoint, httpBackend } from './http-backend.ts';
 export type { HttpDataPath, PortState } from './http-data-path.ts';
@@ -21,6 +22,7 @@ export { mergeRoutings } from './merge-routings.ts';
 export { httpPortName, httpService, isPublicPort, nodePortOf, publicPortOf } from './public-port.ts';
 export { type RedirectedRequest, redirectLocation } from './redirect-location.ts';
 export type {
+  CorsPolicy,
   Destination,
   HeaderChanges,
   HeaderValue,

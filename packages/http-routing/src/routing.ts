@@ -99,9 +99,25 @@ export type HttpFilter =
       readonly port?: number | undefined;
       readonly path?: PathChange | undefined;
     }
+  /** Answers preflight requests, and adds its headers to the other answers. */
+  | ({ readonly type: 'cors' } & CorsPolicy)
   | { readonly type: 'rewrite'; readonly host?: string | undefined; readonly path?: PathChange | undefined }
   /** Sends a copy of the request to another backend and ignores the answer. */
   | { readonly type: 'mirror'; readonly backend: ServicePort /** From 0 to 1. Default 1. */; readonly share?: number };
+
+/** Says which pages of other origins a browser may allow to send requests. In each list, '*' stands for all. */
+export interface CorsPolicy {
+  /** 'https://example.com:8443', 'https://*.example.com', 'http://*'. */
+  readonly origins: readonly string[];
+  readonly methods: readonly string[];
+  /** The headers that a page may send. */
+  readonly headers: readonly string[];
+  /** The headers of the answer that a page may read. */
+  readonly exposedHeaders: readonly string[];
+  readonly allowsCredentials: boolean;
+  /** The time for which a browser may keep the answer to a preflight request. */
+  readonly maxAgeSeconds: number;
+}
 
 /** Names are in lower case. */
 export interface HeaderChanges {

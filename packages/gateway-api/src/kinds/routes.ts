@@ -57,7 +57,16 @@ export type RouteFilter =
   | { readonly type: 'URLRewrite'; readonly urlRewrite: { readonly hostname?: string; readonly path?: PathModifier } }
   | { readonly type: 'RequestMirror'; readonly requestMirror: RequestMirror }
   | { readonly type: 'ExtensionRef'; readonly extensionRef: Reference }
-  | { readonly type: 'CORS' };
+  | { readonly type: 'CORS'; readonly cors: Cors };
+
+export interface Cors {
+  readonly allowOrigins?: readonly string[];
+  readonly allowCredentials?: boolean;
+  readonly allowMethods?: readonly string[];
+  readonly allowHeaders?: readonly string[];
+  readonly exposeHeaders?: readonly string[];
+  readonly maxAge?: number;
+}
 
 export interface HeaderModifier {
   readonly set?: readonly { readonly name: string; readonly value: string }[];

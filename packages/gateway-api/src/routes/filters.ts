@@ -1,6 +1,7 @@
 import type { HeaderChanges, HttpFilter, PathChange, RoutingView } from '@trireme/http-routing';
 import { type Finding, problem } from '../finding.ts';
 import type {
+  Cors,
   HeaderModifier,
   PathModifier,
   RequestMirror,
@@ -39,6 +40,8 @@ export function translateFilters(view: RoutingView, route: Route, filters: reado
         unresolved.push(backend);
         return [];
       }
+      case 'CORS':
+        return [cors(filter.cors)];
       case 'ExtensionRef': {
         const { kind, name } = filter.extensionRef;
         unresolved.push(problem('InvalidKind', `the filter ${kind} ${name} is not supported`));
@@ -59,6 +62,18 @@ function headerChanges({ set = [], add = [], remove = [] }: HeaderModifier): Hea
 
 function redirect({ statusCode = 302, scheme, hostname, port, path }: RequestRedirect): HttpFilter {
   return { type: 'redirect', status: statusCode, scheme, host: hostname, port, path: path && pathChange(path) };
+}
+
+function cors(given: Cors): HttpFilter {
+  return {
+    type: 'cors',
+    origins: given.allowOrigins ?? [],
+    methods: given.allowMethods ?? [],
+    headers: given.allowHeaders ?? [],
+    exposedHeaders: given.exposeHeaders ?? [],
+    allowsCredentials: given.allowCredentials ?? false,
+    maxAgeSeconds: given.maxAge ?? 5,
+  };
 }
 
 function pathChange(path: PathModifier): PathChange {

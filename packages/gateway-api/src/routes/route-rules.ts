@@ -55,10 +55,7 @@ function translate(
   position: number,
 ): Translated {
   const matches = matchesOf(route, rule);
-  const reason = unsupported(
-    rule,
-    matches.map(({ match }) => match),
-  );
+  const reason = unsupported(matches.map(({ match }) => match));
   if (reason) return { rules: [], dropped: `rule ${position}: ${reason}`, unresolved: [] };
   const { filters, unresolved, blocked } = translateFilters(view, route, rule.filters);
   const targets = (rule.backendRefs ?? []).map((reference) => target(view, route, reference));
@@ -106,9 +103,7 @@ function target(
   };
 }
 
-function unsupported(rule: HTTPRouteRule | GRPCRouteRule, matches: readonly HttpMatch[]): string | undefined {
-  const filters = [...(rule.filters ?? []), ...(rule.backendRefs ?? []).flatMap((each) => each.filters ?? [])];
-  if (filters.some(({ type }) => type === 'CORS')) return 'CORS filters are not supported';
+function unsupported(matches: readonly HttpMatch[]): string | undefined {
   const wrong = matches.flatMap(patternsOf).find((pattern) => !isPattern(pattern));
   return wrong === undefined ? undefined : `${wrong} is not a regular expression of RE2`;
 }

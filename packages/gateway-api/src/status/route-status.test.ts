@@ -171,10 +171,9 @@ describe('the references of a route', () => {
 });
 
 describe('a rule that is not supported', () => {
-  const cors = `{ ${toWeb}, filters: [{ type: CORS, cors: {} }] }`;
   const badPattern = `{ ${toWeb}, matches: [{ path: { type: RegularExpression, value: '(' } }] }`;
   it('is left out', () => {
-    expect(conditionsOf(`${main}, rules: [{ ${toWeb} }, ${cors}, ${badPattern}]`)).toEqual([
+    expect(conditionsOf(`${main}, rules: [{ ${toWeb} }, ${badPattern}]`)).toEqual([
       'Accepted=True Accepted',
       'ResolvedRefs=True ResolvedRefs',
       'PartiallyInvalid=True UnsupportedValue',
