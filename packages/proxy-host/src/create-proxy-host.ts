@@ -13,6 +13,7 @@ import { createRuleKeeper } from './rule-keeper.ts';
 import { followServiceTables } from './service-tables.ts';
 import { createSyncLoop } from './sync-loop.ts';
 import type { TunnelPorts } from './tunnel-keeper.ts';
+import { zoneOf } from './zone-of.ts';
 
 export interface ProxyHostDeps {
   readonly informers: InformerFactory;
@@ -139,10 +140,6 @@ export function createProxyHost(deps: ProxyHostDeps, options: ProxyHostOptions):
       await health?.stop();
     },
   };
-}
-
-function zoneOf(node: Node | undefined): string | undefined {
-  return node?.metadata.labels?.['topology.kubernetes.io/zone'];
 }
 
 function externalAddressesOf(node: Node | undefined): readonly string[] | undefined {

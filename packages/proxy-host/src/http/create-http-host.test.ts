@@ -1,5 +1,5 @@
 import { type HttpDataPath, type HttpRouting, ingressSource, triremeIngressClass } from '@trireme/http-routing';
-import { endpointslices, ingressclasses, ingresses, secrets } from '@trireme/schema/resources';
+import { endpointslices, ingressclasses, ingresses, nodes, secrets } from '@trireme/schema/resources';
 import type { Ingress } from '@trireme/schema/types/networking/v1';
 import { describe, expect, it } from 'vitest';
 import { createWorld } from '../../test/world.ts';
@@ -86,6 +86,29 @@ it('serves HTTP while there is an Ingress, and follows endpoints and certificate
   await time.advance(1000);
   expect(published.at(-1)).toEqual([]);
   expect(state).toMatchObject({ starts: 1, isRunning: false });
+  await host.stop();
+});
+
+it('prefers the endpoints whose hints name the zone of its node', async () => {
+  const world = createWorld();
+  const { api, time } = world;
+  const { state, dataPathProcess } = createFakeDataPath();
+  const inZone = (zone: string) => ({ name: 'n1', labels: { 'topology.kubernetes.io/zone': zone } });
+  const node = await api.resource(nodes).create({ apiVersion: 'v1', kind: 'Node', metadata: inZone('a') });
+  await api.resource(ingressclasses).create(triremeIngressClass);
+  await api.resource(ingresses).create(ingress);
+  await world.addService('web');
+  const endpoints = ['a', 'b'].map((name, at) => ({ addresses: [`10.244.${at}.5`], hints: { forZones: [{ name }] } }));
+  await api.resource(endpointslices).update({ ...(await world.addSlice('web', [])), endpoints });
+  const host = createHttpHost(
+    { ...world, client: api, dataPathProcess, publish: async () => undefined },
+    { nodeName: 'n1', sources: [ingressSource] },
+  );
+  void host.start();
+  await time.advance(1000);
+  await api.resource(nodes).update({ ...node, metadata: { ...node.metadata, ...inZone('b') } });
+  await time.advance(1000);
+  expect(state.backends).toEqual(['default/web:80 10.244.0.5:8080', 'default/web:80 10.244.1.5:8080']);
   await host.stop();
 });
 

@@ -2,9 +2,10 @@ import { type ApiClient, createDiscovery, type InformerFactory } from '@trireme/
 import { httpBackend, mergeRoutings, type RoutingSource, type RoutingView } from '@trireme/http-routing';
 import type { Time, Timer } from '@trireme/ports';
 import type { ApiObject, ResourceRef } from '@trireme/schema';
-import { endpointslices, secrets, services } from '@trireme/schema/resources';
+import { endpointslices, nodes, secrets, services } from '@trireme/schema/resources';
 import { followServiceSlices } from '../service-slices.ts';
 import { createSyncLoop } from '../sync-loop.ts';
+import { zoneOf } from '../zone-of.ts';
 import { createCertificateSecrets } from './certificate-secrets.ts';
 import { createDataPathKeeper, type DataPathKeeperDeps } from './data-path-keeper.ts';
 import { whenServed } from './when-served.ts';
@@ -37,6 +38,7 @@ export function createHttpHost(deps: HttpHostDeps, { nodeName, sources }: HttpHo
   const { informers, time } = deps;
   const serviceInformer = informers.informer(services);
   const sliceInformer = informers.informer(endpointslices);
+  const nodeInformer = informers.informer(nodes);
   const discovery = createDiscovery(deps.client);
   const stopped = new AbortController();
   const active = new Set<RoutingSource>();
@@ -55,6 +57,13 @@ export function createHttpHost(deps: HttpHostDeps, { nodeName, sources }: HttpHo
   };
   const certificates = createCertificateSecrets(informers, routingChanged);
   const slices = followServiceSlices(sliceInformer, () => loop.request());
+  leave.push(
+    nodeInformer.subscribe({
+      updated(node, old) {
+        if (node.metadata.name === nodeName && zoneOf(node) !== zoneOf(old)) routingChanged();
+      },
+    }),
+  );
   const view: RoutingView = {
     get<T extends ApiObject>(ref: ResourceRef<T>, name: string, namespace = ''): T | undefined {
       // The reference determines the type of the object.
@@ -67,6 +76,7 @@ export function createHttpHost(deps: HttpHostDeps, { nodeName, sources }: HttpHo
   const dataPath = createDataPathKeeper(deps, ({ namespace, service, port }) =>
     httpBackend(serviceInformer.lister.get(service, namespace), port, slices.of(`${namespace}/${service}`), {
       nodeName,
+      zone: zoneOf(nodeInformer.lister.get(nodeName)),
     }),
   );
 
@@ -95,7 +105,7 @@ export function createHttpHost(deps: HttpHostDeps, { nodeName, sources }: HttpHo
     };
     if (!(await whenServed(source.reads, { discovery, time }, stopped.signal, markRead))) return;
     const own = source.reads.map((ref) => informers.informer(ref));
-    await Promise.all([...own, serviceInformer, sliceInformer].map((informer) => informer.whenSynced()));
+    await Promise.all([...own, serviceInformer, sliceInformer, nodeInformer].map((informer) => informer.whenSynced()));
     if (stopped.signal.aborted) return;
     active.add(source);
     markRead();
