@@ -31,7 +31,7 @@ export function compileRule(rule: HttpRule): CompiledRule {
       matchesPath(request.path) &&
       (method === undefined || method === request.method) &&
       values.every((matches) => matches(request)),
-    changePath: (text, change) => changePath(text, change, rule.match),
+    changePath: (text, change) => changePath(text, { ...change, path: escapePath(change.path) }, rule.match),
   };
 }
 
@@ -104,6 +104,11 @@ function parsePattern(pattern: string): RE2JS | undefined {
     if (error instanceof RE2JSException) return undefined;
     throw error;
   }
+}
+
+/** A user's path may have any characters. A space or a line end would add to the message in which it is sent. */
+function escapePath(path: string): string {
+  return path.replaceAll(/[^!-~]+/g, (part) => encodeURIComponent(part.toWellFormed()));
 }
 
 function changePath(path: string, change: PathChange, { path: match }: HttpMatch): string {

@@ -14,6 +14,7 @@ import type { WeightedBackend } from '../kinds/shared.ts';
 import { backendOf, destination, failing, isProblem, noDestinations } from './backends.ts';
 import { durationMs } from './duration.ts';
 import { translateFilters } from './filters.ts';
+import { headerProblems } from './header-problems.ts';
 import { grpcRank, httpRank, type Rank } from './match-order.ts';
 import { grpcMatch, httpMatch, patternsOf } from './matches.ts';
 
@@ -55,7 +56,10 @@ function translate(
   position: number,
 ): Translated {
   const matches = matchesOf(route, rule);
-  const reason = unsupported(matches.map(({ match }) => match));
+  const reason = unsupported(
+    rule,
+    matches.map(({ match }) => match),
+  );
   if (reason) return { rules: [], dropped: `rule ${position}: ${reason}`, unresolved: [] };
   const { filters, unresolved, blocked } = translateFilters(view, route, rule.filters);
   const targets = (rule.backendRefs ?? []).map((reference) => target(view, route, reference));
@@ -103,7 +107,10 @@ function target(
   };
 }
 
-function unsupported(matches: readonly HttpMatch[]): string | undefined {
+function unsupported(rule: HTTPRouteRule | GRPCRouteRule, matches: readonly HttpMatch[]): string | undefined {
+  const filters = [...(rule.filters ?? []), ...(rule.backendRefs ?? []).flatMap((each) => each.filters ?? [])];
+  const [ofFilter] = filters.flatMap(headerProblems);
+  if (ofFilter) return ofFilter;
   const wrong = matches.flatMap(patternsOf).find((pattern) => !isPattern(pattern));
   return wrong === undefined ? undefined : `${wrong} is not a regular expression of RE2`;
 }

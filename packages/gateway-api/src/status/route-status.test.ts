@@ -179,6 +179,17 @@ describe('a rule that is not supported', () => {
       'PartiallyInvalid=True UnsupportedValue',
     ]);
   });
+  it.each([
+    'set: [{ name: a, value: "b\\r\\nc: d" }]',
+    'add: [{ name: a, value: "\\u010a" }]',
+    'set: [{ name: Transfer-Encoding, value: chunked }]',
+    'remove: [Content-Length]',
+  ])('is one whose filter would break messages: %s', (changes) => {
+    const filter = `{ type: RequestHeaderModifier, requestHeaderModifier: { ${changes} } }`;
+    expect(conditionsOf(`${main}, rules: [{ ${toWeb}, filters: [${filter}] }]`)[0]).toBe(
+      'Accepted=False UnsupportedValue',
+    );
+  });
   it('makes the route invalid if it is the only one', () => {
     expect(conditionsOf(`${main}, rules: [${badPattern}]`)[0]).toBe('Accepted=False UnsupportedValue');
   });
