@@ -1,19 +1,26 @@
 import { messageOf } from '@trireme/base';
-import {
-  type HttpDataPath,
-  type HttpListener,
-  nodePortOf,
-  type PortState,
-  type ServicePort,
-  servicePortKey,
-} from '@trireme/http-routing';
+import { createMetrics, type Metrics } from '@trireme/base/metrics';
+import { type HttpDataPath, type HttpListener, nodePortOf, type PortState } from '@trireme/http-routing';
 import type { Logger } from '@trireme/ports';
-import { Backend } from './backend/backend.ts';
+import { Backends } from './backend/backends.ts';
 import { Deadlines } from './deadlines.ts';
 import { Exchange } from './exchange.ts';
+import { AccessLog } from './observe/access-log.ts';
+import { type Observer, refusedRequest } from './observe/observer.ts';
+import { RequestMetrics } from './observe/request-metrics.ts';
 import { compileListener, type PortRouting } from './port-routing.ts';
 import { listenOn, type PortServer } from './port-server.ts';
 import { createServerCertificates } from './server-certificates.ts';
+
+export interface HttpProxyDeps {
+  readonly logger: Logger;
+  readonly metrics?: Metrics | undefined;
+}
+
+export interface HttpProxy extends HttpDataPath {
+  /** Starts the access log, or ends it with undefined. `write` gets whole lines of ASCII and must not throw. */
+  logRequests(write: ((lines: string) => void) | undefined): void;
+}
 
 export interface HttpProxyOptions {
   /** The address of the node. */
@@ -23,30 +30,29 @@ export interface HttpProxyOptions {
 }
 
 /** Serves HTTP in this thread. */
-export function createHttpProxy({ logger }: { readonly logger: Logger }, options: HttpProxyOptions): HttpDataPath {
+export function createHttpProxy(
+  { logger, metrics = createMetrics() }: HttpProxyDeps,
+  options: HttpProxyOptions,
+): HttpProxy {
   const { host, nodePort = nodePortOf } = options;
   const deadlines = new Deadlines();
   const certificates = createServerCertificates(logger);
   const routings = new Map<number, PortRouting>();
   const servers = new Map<number, PortServer>();
-  const backends = new Map<string, Backend>();
+  const backends = new Backends(deadlines);
+  const counted = new RequestMetrics(metrics);
+  let accessLog: AccessLog | undefined;
+  const observer: Observer = {
+    onFinished(request) {
+      counted.onFinished(request);
+      accessLog?.add(request);
+    },
+    onBackendError: (backend, error) => counted.onBackendError(backend, error),
+  };
+  metrics.reading('trireme_http_open_connections', 'Connections of clients.', 'gauge', () =>
+    [...servers].map(([port, server]) => [server.openConnections(), { port: String(port) }] as const),
+  );
 
-  const backendOf = (key: string): Backend => {
-    const known = backends.get(key);
-    if (known) return known;
-    const created = new Backend(deadlines);
-    backends.set(key, created);
-    return created;
-  };
-  /** Saves each request the making of a key. */
-  const backendsByPort = new WeakMap<ServicePort, Backend>();
-  const backendAt = (port: ServicePort): Backend => {
-    const known = backendsByPort.get(port);
-    if (known) return known;
-    const found = backendOf(servicePortKey(port));
-    backendsByPort.set(port, found);
-    return found;
-  };
   const close = async (port: number): Promise<void> => {
     const server = servers.get(port);
     servers.delete(port);
@@ -55,7 +61,7 @@ export function createHttpProxy({ logger }: { readonly logger: Logger }, options
   };
   const open = async (port: number, usesTls: boolean): Promise<PortState> => {
     const routing = (): PortRouting => routings.get(port) as PortRouting;
-    const context = { routing, backend: backendAt };
+    const context = { routing, backends, observer };
     try {
       const server = await listenOn(host, nodePort(port), {
         deadlines,
@@ -64,6 +70,7 @@ export function createHttpProxy({ logger }: { readonly logger: Logger }, options
         usesTls,
         routing,
         onRequest: (client) => new Exchange(context, client),
+        onRefusal: (place, status) => observer.onFinished(refusedRequest(place, status)),
       });
       servers.set(port, server);
       return { port };
@@ -87,14 +94,19 @@ export function createHttpProxy({ logger }: { readonly logger: Logger }, options
     async route({ listeners }) {
       const wanted = new Set(listeners.map(({ port }) => port));
       for (const port of [...servers.keys()]) if (!wanted.has(port)) void close(port);
-      return await Promise.all(listeners.map(serve));
+      const states = await Promise.all(listeners.map(serve));
+      counted.keepOnly({ listeners });
+      return states;
     },
     setBackends(changed) {
-      for (const [key, backend] of changed) backendOf(key).set(backend);
+      for (const [key, backend] of changed) backends.named(key).set(backend);
+    },
+    logRequests(write) {
+      accessLog = write && new AccessLog(write);
     },
     async stop() {
       await Promise.all([...servers.keys()].map(close));
-      for (const backend of backends.values()) backend.set({ endpoints: [], protocol: 'http' });
+      backends.close();
     },
   };
 }

@@ -14,12 +14,12 @@ import { changeFields } from './change-fields.ts';
 import type { ClientPlace, ClientRequest } from './client/client-stream.ts';
 import { forwardedFields } from './forwarded-fields.ts';
 import { type Fields, fieldOf } from './http1/fields.ts';
-import type { PortRouting } from './port-routing.ts';
+import type { HostRule, PortRouting } from './port-routing.ts';
 import { hostOf, parseRequestTarget } from './request-target.ts';
 
 export interface Decision {
   /** Undefined if no rule matches. */
-  readonly rule: CompiledRule | undefined;
+  readonly rule: HostRule | undefined;
   /** For the answer of an endpoint, and for an answer of the data path. */
   readonly answerChanges: readonly HeaderChanges[];
   readonly action: OwnAnswer | Forward;

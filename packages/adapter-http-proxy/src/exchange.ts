@@ -1,7 +1,7 @@
 import type { Socket } from 'node:net';
-import type { HttpBackend, ServicePort } from '@trireme/http-routing';
-import type { Backend } from './backend/backend.ts';
+import { type HttpBackend, servicePortKey } from '@trireme/http-routing';
 import type { BackendFailure, BackendListener, BackendStream } from './backend/backend-stream.ts';
+import type { Backends } from './backend/backends.ts';
 import type { Endpoint } from './backend/endpoint.ts';
 import { changeFields } from './change-fields.ts';
 import type { Answer, ClientListener, ClientStream } from './client/client-stream.ts';
@@ -9,16 +9,20 @@ import { type Decision, decide, type Forward } from './decide.ts';
 import { endToEnd, type Fields, fieldOf } from './http1/fields.ts';
 import type { ResponseHead } from './http1/parse-head.ts';
 import { limits } from './limits.ts';
+import type { BackendError, Observer } from './observe/observer.ts';
 import type { PortRouting } from './port-routing.ts';
 
 export interface ExchangeContext {
   /** The current routing of the client's port. */
   routing(): PortRouting;
-  backend(port: ServicePort): Backend;
+  readonly backends: Backends;
+  readonly observer: Observer;
 }
 
 /** Requests with these methods have the same effect if they arrive twice (RFC 9110, 9.2.2). */
 const repeatable: ReadonlySet<string> = new Set(['GET', 'HEAD', 'OPTIONS', 'TRACE', 'PUT', 'DELETE']);
+
+const clientLeft = 499;
 
 /** For copies of requests. */
 const ignoredAnswer: BackendListener = {
@@ -42,7 +46,10 @@ export class Exchange implements ClientListener, BackendListener {
   #sent: Buffer[] | undefined = [];
   #sentBytes = 0;
   #hasWholeBody = false;
-  #hasAnswer = false;
+  readonly #startedMs = performance.now();
+  /** Undefined until the answer begins. */
+  #status: number | undefined;
+  #answerBytes = 0;
   #isOver = false;
   #mirrors: readonly BackendStream[] = [];
   #requestTimer: NodeJS.Timeout | undefined;
@@ -95,16 +102,17 @@ export class Exchange implements ClientListener, BackendListener {
   #mirror({ mirrors, target, fields }: Forward): readonly BackendStream[] {
     const { method, body } = this.#client.request;
     return mirrors.flatMap((port) => {
-      const backend = this.#context.backend(port);
+      const backend = this.#context.backends.at(port);
       const request = { method, target, fields, body, upgrade: undefined };
       return backend.choose([])?.start(backend.protocol, request, 0, ignoredAnswer) ?? [];
     });
   }
 
   #attempt(forward: Forward): void {
-    const backend = this.#context.backend(forward.backend);
+    const backend = this.#context.backends.at(forward.backend);
     const endpoint = backend.choose(this.#tried);
     if (!endpoint) {
+      this.#report('no-endpoint');
       this.#answer(503, 'the service has no endpoint that is ready');
       return;
     }
@@ -135,7 +143,6 @@ export class Exchange implements ClientListener, BackendListener {
   }
 
   onAnswer({ status, fields, framing }: ResponseHead): void {
-    this.#hasAnswer = true;
     this.#sent = undefined;
     clearTimeout(this.#attemptTimer);
     const passed = endToEnd(fields, fieldOf(fields, 'connection'));
@@ -143,6 +150,7 @@ export class Exchange implements ClientListener, BackendListener {
   }
 
   onAnswerBody(bytes: Buffer): void {
+    this.#answerBytes += bytes.length;
     if (!this.#client.write(bytes)) this.#stream?.pause();
   }
 
@@ -151,19 +159,22 @@ export class Exchange implements ClientListener, BackendListener {
     this.#client.end(trailers);
   }
 
-  onUpgrade({ fields }: ResponseHead, socket: Socket, first: Buffer): void {
+  onUpgrade({ status, fields }: ResponseHead, socket: Socket, first: Buffer): void {
+    this.#status = status;
     this.#finish();
     this.#client.switchProtocol(endToEnd(fields, undefined), socket, first);
   }
 
   #respond(status: number, fields: Fields, body: Answer['body']): void {
+    this.#status = status;
     const changed = this.#decision?.answerChanges.reduce(changeFields, fields) ?? fields;
     this.#client.respond({ status, fields: changed, body });
   }
 
   onFailure({ type, message }: BackendFailure): void {
     if (this.#isOver) return;
-    if (this.#hasAnswer) {
+    this.#report(type);
+    if (this.#status !== undefined) {
       this.#finish();
       this.#client.breakOff();
       return;
@@ -182,7 +193,8 @@ export class Exchange implements ClientListener, BackendListener {
 
   #late(): void {
     this.#stream?.cancel();
-    if (!this.#hasAnswer) {
+    this.#report('timeout');
+    if (this.#status === undefined) {
       this.#answer(504, 'the service did not answer in time');
       return;
     }
@@ -206,6 +218,11 @@ export class Exchange implements ClientListener, BackendListener {
     this.onAnswerEnd();
   }
 
+  #report(error: BackendError): void {
+    const action = this.#decision?.action;
+    if (action?.type === 'forward') this.#context.observer.onBackendError(servicePortKey(action.backend), error);
+  }
+
   #release(): void {
     if (this.#endpoint) this.#endpoint.openRequests--;
     this.#endpoint = undefined;
@@ -214,8 +231,18 @@ export class Exchange implements ClientListener, BackendListener {
   }
 
   #finish(): void {
+    if (this.#isOver) return;
     this.#isOver = true;
     this.#release();
     clearTimeout(this.#requestTimer);
+    this.#context.observer.onFinished({
+      place: this.#client.place,
+      request: this.#client.request,
+      decision: this.#decision,
+      status: this.#status ?? clientLeft,
+      sentBytes: this.#answerBytes,
+      durationMs: performance.now() - this.#startedMs,
+      endpoint: this.#tried.at(-1)?.authority,
+    });
   }
 }

@@ -1,7 +1,7 @@
 import { createServer as createTcpServer, type Server, type Socket } from 'node:net';
 import { createServer as createTlsServer, type TLSSocket, Server as TlsServer } from 'node:tls';
 import { type ServerConnection, serveSocket } from '@trireme/http2';
-import type { ClientListener, ClientPlace, ClientStream } from './client/client-stream.ts';
+import type { ClientPlace, RequestHandler } from './client/client-stream.ts';
 import { Http1Connection, type Http1ServerContext } from './client/http1-connection.ts';
 import { Http2ClientStream } from './client/http2-stream.ts';
 import type { Deadlines, Limited } from './deadlines.ts';
@@ -9,18 +9,19 @@ import { limits } from './limits.ts';
 import type { PortRouting } from './port-routing.ts';
 import type { ServerCertificates } from './server-certificates.ts';
 
-export interface PortServerContext {
+export interface PortServerContext extends RequestHandler {
   readonly deadlines: Deadlines;
   readonly certificates: ServerCertificates;
   /** The public port, which clients see. */
   readonly port: number;
   readonly usesTls: boolean;
   routing(): PortRouting;
-  onRequest(client: ClientStream): ClientListener & { start(): void };
 }
 
 export interface PortServer {
   readonly usesTls: boolean;
+  /** The number of clients that are connected. With TLS, a client counts after its handshake. */
+  openConnections(): number;
   /** Must be called when the routing has other certificates. */
   refresh(): Promise<void>;
   /** Stops listening at once, and closes all connections after their requests or after `limits.drainMs`. */
@@ -42,6 +43,7 @@ export async function listenOn(host: string, nodePort: number, context: PortServ
   const http1 = {
     isDraining: false,
     onRequest: context.onRequest,
+    onRefusal: context.onRefusal,
     onHttp2(socket: Socket, place: ClientPlace, received: Buffer): void {
       const connection = serveHttp2(socket, place, context);
       connections.set(socket, connection);
@@ -80,6 +82,7 @@ export async function listenOn(host: string, nodePort: number, context: PortServ
   await listen(server, host, nodePort);
   return {
     usesTls: context.usesTls,
+    openConnections: () => connections.size,
     refresh,
     async close() {
       http1.isDraining = true;
@@ -128,7 +131,7 @@ function serveHttp1(
 }
 
 function serveHttp2(socket: Socket, place: ClientPlace, context: PortServerContext): ServerConnection {
-  const { deadlines, onRequest } = context;
+  const { deadlines, onRequest, onRefusal } = context;
   const idle: Limited = {
     deadlineMs: performance.now() + limits.requestHeadMs,
     expire() {
@@ -139,7 +142,7 @@ function serveHttp2(socket: Socket, place: ClientPlace, context: PortServerConte
   const connection = serveSocket(socket, http2Options, {
     onRequest(stream) {
       idle.deadlineMs = performance.now() + limits.idleClientMs;
-      return new Http2ClientStream(stream, { place, deadlines, onRequest });
+      return new Http2ClientStream(stream, { place, deadlines, onRequest, onRefusal });
     },
     onSettings: () => undefined,
     onPing: () => undefined,

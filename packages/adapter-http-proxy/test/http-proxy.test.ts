@@ -297,7 +297,7 @@ it('a client that sends its head too slowly gets 408', async () => {
   const server = createServer((socket) => {
     const place = { address: host, scheme: 'http', port: 80 } as const;
     const early = () => expect.unreachable('the head is incomplete');
-    const context = { isDraining: false, onRequest: early, onHttp2: early };
+    const context = { isDraining: false, onRequest: early, onHttp2: early, onRefusal: () => undefined };
     const connection = new Http1Connection(socket, place, context);
     socket.once('data', () => connection.expire());
   });

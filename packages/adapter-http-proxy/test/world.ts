@@ -1,9 +1,10 @@
 import { once } from 'node:events';
 import { createServer, type RequestListener, type Server } from 'node:http';
 import { type AddressInfo, connect, createServer as createTcpServer, type Socket } from 'node:net';
-import type { HttpDataPath, HttpListener, HttpRule } from '@trireme/http-routing';
+import type { Metrics } from '@trireme/base/metrics';
+import type { HttpListener, HttpRule } from '@trireme/http-routing';
 import { silentLogger } from '@trireme/ports';
-import { createHttpProxy } from '../src/index.ts';
+import { createHttpProxy, type HttpProxy } from '../src/index.ts';
 
 export const host = '127.0.0.1';
 export const web = { namespace: 'default', service: 'web', port: 80 };
@@ -31,18 +32,18 @@ kind: Service
 metadata: { name: web }
 spec: { ports: [{ port: 80 }] }`;
 
-export interface TestProxy extends HttpDataPath {
+export interface TestProxy extends HttpProxy {
   /** Where the listener with this public port listens. */
   portOf(publicPort: number): number;
   setEndpoints(...ports: readonly number[]): void;
 }
 
 /** A data path on free ports, which sends everything to the Service `web`. */
-export async function startProxy(listeners?: readonly HttpListener[]): Promise<TestProxy> {
+export async function startProxy(listeners?: readonly HttpListener[], metrics?: Metrics): Promise<TestProxy> {
   const ports = new Map<number, number>();
   for (const port of [80, 443]) ports.set(port, await freePort());
   const portOf = (port: number): number => ports.get(port) ?? 0;
-  const proxy = createHttpProxy({ logger: silentLogger }, { host, nodePort: portOf });
+  const proxy = createHttpProxy({ logger: silentLogger, metrics }, { host, nodePort: portOf });
   await proxy.route({ listeners: listeners ?? [{ port: 80, hosts: [{ host: { type: 'any' }, rules: [toWeb] }] }] });
   return {
     ...proxy,

@@ -1,7 +1,14 @@
-import type { HostPattern, HttpListener, RoutingSource, RoutingView, VirtualHost } from '@trireme/http-routing';
+import {
+  type HostPattern,
+  type HttpListener,
+  hostText,
+  type RoutingSource,
+  type RoutingView,
+  type VirtualHost,
+} from '@trireme/http-routing';
 import { namespaces, services } from '@trireme/schema/resources';
 import { type AttachedListener, attachmentsOf } from './attach-route.ts';
-import { bySpecificity, covers, hostText } from './hosts.ts';
+import { bySpecificity, covers } from './hosts.ts';
 import { gatewayclasses, gateways, grpcroutes, httproutes, referencegrants } from './kinds/resources.ts';
 import { createListenerLookup, type ListenerLookup, type ListenerState } from './listeners.ts';
 import { managedGateways, oldestFirst } from './managed-gateways.ts';

@@ -1,16 +1,10 @@
-import type { HostPattern } from '@trireme/http-routing';
+import { type HostPattern, hostText } from '@trireme/http-routing';
 
 /** A name, a wildcard such as '*.example.com', or undefined for all hosts. */
 export function hostPattern(hostname: string | undefined): HostPattern {
   if (!hostname) return { type: 'any' };
   const name = hostname.toLowerCase();
   return name.startsWith('*.') ? { type: 'wildcard', domain: name.slice(2), labels: 'many' } : { type: 'exact', name };
-}
-
-/** '' for all hosts. Equal patterns have equal texts. */
-export function hostText(host: HostPattern): string {
-  if (host.type === 'any') return '';
-  return host.type === 'exact' ? host.name : `*.${host.domain}`;
 }
 
 /** True if every host that matches `narrow` also matches `wide`. */

@@ -1,7 +1,7 @@
-import { type HostPattern, isPublicPort, type RoutingView } from '@trireme/http-routing';
+import { type HostPattern, hostText, isPublicPort, type RoutingView } from '@trireme/http-routing';
 import { type Certificates, certificatesOf, type KeyPair } from './certificates.ts';
 import { type Finding, fine, problem } from './finding.ts';
-import { hostPattern, hostText } from './hosts.ts';
+import { hostPattern } from './hosts.ts';
 import type { Gateway, Listener, RouteKind } from './kinds/gateway.ts';
 import { gatewayGroup } from './kinds/resources.ts';
 import { managedGateways, oldestFirst, refusalOf } from './managed-gateways.ts';

@@ -13,6 +13,7 @@ export { chooseDestination } from './choose-destination.ts';
 export { type CompiledRule, compileRule, type RequestFacts } from './compile-rule.ts';
 export { corsChanges, isPreflight } from './cors.ts';
 export { createHostTable, type HostTable } from './host-table.ts';
+export { hostText } from './host-text.ts';
 export { type HttpBackend, type HttpEndpoint, httpBackend } from './http-backend.ts';
 export type { HttpDataPath, PortState } from './http-data-path.ts';
 export { ingressSource } from './ingress/ingress-routing.ts';
@@ -21,6 +22,7 @@ export { type FoundBackend, servicePortOf } from './ingress/service-port-of.ts';
 export { mergeRoutings } from './merge-routings.ts';
 export { httpPortName, httpService, isPublicPort, nodePortOf, publicPortOf } from './public-port.ts';
 export { type RedirectedRequest, redirectLocation } from './redirect-location.ts';
+export { routedPorts } from './routed-ports.ts';
 export type {
   CorsPolicy,
   Destination,

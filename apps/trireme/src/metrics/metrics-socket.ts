@@ -7,7 +7,7 @@ import type { Logger } from '@trireme/ports';
 const answerTimeoutMs = 1000;
 
 /** Where a process of a member or node serves its metrics to the process that answers /metrics there. */
-export function metricsSocket(directory: string, process: 'controllers' | 'proxy'): string {
+export function metricsSocket(directory: string, process: 'controllers' | 'http' | 'proxy'): string {
   return join(directory, 'run', `${process}.sock`);
 }
 

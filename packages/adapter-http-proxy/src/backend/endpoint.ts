@@ -7,6 +7,8 @@ import { Http2Session } from './http2-session.ts';
 
 /** An address of a pod, with its connections. */
 export class Endpoint implements Http1ConnectionOwner {
+  /** '10.244.0.5:80', '[fd00::5]:80'. */
+  readonly authority: string;
   readonly deadlines: Deadlines;
   /** Requests in progress. */
   openRequests = 0;
@@ -20,6 +22,7 @@ export class Endpoint implements Http1ConnectionOwner {
 
   constructor(address: HttpEndpoint, deadlines: Deadlines) {
     this.#address = address;
+    this.authority = `${address.address.includes(':') ? `[${address.address}]` : address.address}:${address.port}`;
     this.deadlines = deadlines;
   }
 
@@ -31,7 +34,7 @@ export class Endpoint implements Http1ConnectionOwner {
     listener: BackendListener,
   ): BackendStream {
     if (protocol === 'h2c') {
-      if (!this.#session?.isUsable) this.#session = new Http2Session(this.#address);
+      if (!this.#session?.isUsable) this.#session = new Http2Session(this.authority);
       return this.#session.start(request, listener);
     }
     const connection = this.#connection(maxIdleMs);

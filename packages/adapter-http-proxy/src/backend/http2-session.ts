@@ -1,6 +1,5 @@
 import type { ClientHttp2Session, OutgoingHttpHeaders } from 'node:http2';
 import { messageOf } from '@trireme/base';
-import type { HttpEndpoint } from '@trireme/http-routing';
 import { fieldOf } from '../http1/fields.ts';
 import { limits } from '../limits.ts';
 import type { BackendListener, BackendRequest, BackendStream } from './backend-stream.ts';
@@ -12,11 +11,10 @@ export class Http2Session {
   #isConnected = false;
   #isUsable = true;
 
-  constructor({ address, port }: HttpEndpoint) {
+  constructor(authority: string) {
     // Most nodes never need this module, which takes some megabytes.
     const { connect } = process.getBuiltinModule('node:http2');
-    const host = address.includes(':') ? `[${address}]` : address;
-    this.#session = connect(`http://${host}:${port}`, { strictSingleValueFields: false });
+    this.#session = connect(`http://${authority}`, { strictSingleValueFields: false });
     this.#session.setTimeout(limits.connectMs, () => {
       if (!this.#isConnected) this.#session.destroy(new Error('the endpoint did not answer in time'));
     });

@@ -57,3 +57,11 @@ export interface ClientListener {
   /** The client has left before the end of the answer. */
   onGone(): void;
 }
+
+/** Takes the requests of clients. */
+export interface RequestHandler {
+  /** Creates the listener of a request. It is called before the body. */
+  onRequest(client: ClientStream): ClientListener & { start(): void };
+  /** A client got this status for a head that is malformed, too large or too slow. */
+  onRefusal(place: ClientPlace, status: number): void;
+}

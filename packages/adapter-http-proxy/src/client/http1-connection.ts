@@ -8,12 +8,17 @@ import { parseRequestHead, type RequestHead } from '../http1/parse-head.ts';
 import { statusLine } from '../http1/status-line.ts';
 import { limits } from '../limits.ts';
 import { SocketWriter } from '../socket-writer.ts';
-import type { Answer, ClientListener, ClientPlace, ClientRequest, ClientStream } from './client-stream.ts';
+import type {
+  Answer,
+  ClientListener,
+  ClientPlace,
+  ClientRequest,
+  ClientStream,
+  RequestHandler,
+} from './client-stream.ts';
 import { joinSockets } from './join-sockets.ts';
 
-export interface Http1ServerContext {
-  /** Creates the listener of a request. It is called before the body. */
-  onRequest(client: ClientStream): ClientListener & { start(): void };
+export interface Http1ServerContext extends RequestHandler {
   /** Takes over a connection that begins with HTTP/2. `received` starts with the preface. */
   onHttp2(socket: Socket, place: ClientPlace, received: Buffer): void;
   /** True if the connection must close after its current request. */
@@ -224,7 +229,8 @@ export class Http1Connection implements ClientStream, Limited {
   }
 
   #refuse(status: number, message: string): void {
-    this.#listener?.onGone();
+    if (this.#listener) this.#listener.onGone();
+    else this.#context.onRefusal(this.place, status);
     this.#listener = undefined;
     this.#isClosing = true;
     const text = `${message}\n`;

@@ -6,12 +6,18 @@ import type { Fields } from '../http1/fields.ts';
 import { MalformedHead } from '../http1/malformed-head.ts';
 import { checkRequestParts, lengthOf } from '../http1/parse-head.ts';
 import { limits } from '../limits.ts';
-import type { Answer, ClientListener, ClientPlace, ClientRequest, ClientStream } from './client-stream.ts';
+import type {
+  Answer,
+  ClientListener,
+  ClientPlace,
+  ClientRequest,
+  ClientStream,
+  RequestHandler,
+} from './client-stream.ts';
 
-export interface Http2StreamContext {
+export interface Http2StreamContext extends RequestHandler {
   readonly place: ClientPlace;
   readonly deadlines: Deadlines;
-  onRequest(client: ClientStream): ClientListener & { start(): void };
 }
 
 /** A request on an HTTP/2 connection. */
@@ -71,6 +77,7 @@ export class Http2ClientStream implements ClientStream, RequestListener, Limited
   }
 
   #refuse(error: unknown): void {
+    this.#context.onRefusal(this.place, 400);
     const body = Buffer.from(`${error instanceof MalformedHead ? error.message : 'the request is malformed'}\n`);
     this.respond({ status: 400, fields: [['content-length', String(body.length)]], body: 'length' });
     this.write(body);

@@ -1,7 +1,12 @@
 import { equalJson } from '@trireme/base';
-import type { HttpBackend, HttpDataPath, HttpRouting, ServicePort } from '@trireme/http-routing';
+import {
+  type HttpBackend,
+  type HttpDataPath,
+  type HttpRouting,
+  routedPorts,
+  type ServicePort,
+} from '@trireme/http-routing';
 import type { Logger } from '@trireme/ports';
-import { routedPorts } from './routed-ports.ts';
 
 /** The process that serves HTTP. It outlives the proxy, and keeps its last routing meanwhile. */
 export interface DataPathProcess {

@@ -1,5 +1,6 @@
 import type { RouteMode } from '@trireme/service-proxy';
 import { type Command, Option } from 'commander';
+import { httpAccessLogOption } from '../options/http-access-log.ts';
 import { integerIn, ipAddresses } from '../options/index.ts';
 
 export interface NetworkOptions {
@@ -8,6 +9,8 @@ export interface NetworkOptions {
   /** Absent: auto. */
   readonly nodeRoutes?: RouteMode;
   readonly networkMtu?: number;
+  /** Absent: off. */
+  readonly httpAccessLog?: 'on' | 'off';
 }
 
 export function withNetwork(command: Command): Command {
@@ -30,5 +33,6 @@ export function withNetwork(command: Command): Command {
       '--network-mtu <bytes>',
       "the largest packet that reaches all other nodes (default: the MTU of the node's link)",
       integerIn(1280, 65_535),
-    );
+    )
+    .addOption(httpAccessLogOption());
 }

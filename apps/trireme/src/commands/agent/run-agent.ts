@@ -76,7 +76,8 @@ export async function runAgent(options: AgentOptions): Promise<void> {
   const runtime = host
     ? await startRealRuntime(world, supervisor, { paths, host, podCidr, mtu: network?.mtu, streamIdleTimeoutMs }, pulls)
     : startSimulatedRuntime(world, podCidr);
-  if (host) keepProxy(supervisor, root, ['--node-ip', addresses.join(), '--pod-cidr', podCidr, '--egress', egress]);
+  const proxyFlags = ['--node-ip', addresses.join(), '--pod-cidr', podCidr, '--egress', egress];
+  if (host) keepProxy(supervisor, root, [...proxyFlags, '--http-access-log', options.httpAccessLog ?? 'off']);
   const port = options.kubeletPort;
   const kubelet = await startKubelet(world, client, runtime, {
     held,
@@ -185,7 +186,7 @@ async function startKubelet(
     port: server.addresses[0]?.port ?? port,
     podCidrs: splitRanges(podCidr),
   });
-  handler = withNeighbourMetrics(agent.handler, () => readMetrics(metricsSocket(root, 'proxy')));
+  handler = withNeighbourMetrics(agent.handler, () => readProxyMetrics(root));
   await agent.start();
   return {
     shutDown: agent.shutDown,
@@ -219,4 +220,9 @@ function keepProxy(supervisor: Supervisor, root: string, flags: readonly string[
     revision: revisionOf(self, flags),
     logFile: join(root, 'logs', 'proxy.log'),
   });
+}
+
+async function readProxyMetrics(root: string): Promise<string> {
+  const sockets = [metricsSocket(root, 'proxy'), metricsSocket(root, 'http')];
+  return (await Promise.all(sockets.map(readMetrics))).join('');
 }

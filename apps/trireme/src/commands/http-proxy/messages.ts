@@ -4,6 +4,7 @@ import type { HttpBackend, HttpRouting, PortState } from '@trireme/http-routing'
 /** From `proxy` to `http-proxy`. Each connection begins with 'hello', whose form must stay the same in all versions. */
 export type HttpProxyRequest =
   | { readonly type: 'hello'; readonly revision: string }
+  | { readonly type: 'access-log'; readonly isOn: boolean }
   | { readonly type: 'backends'; readonly backends: readonly (readonly [key: string, backend: HttpBackend])[] }
   | { readonly type: 'route'; readonly id: number; readonly routing: HttpRouting };
 

@@ -1,9 +1,11 @@
 import { once } from 'node:events';
-import { mkdirSync, rmSync } from 'node:fs';
+import { mkdirSync, rmSync, writeSync } from 'node:fs';
 import { createServer, type Socket } from 'node:net';
 import { dirname } from 'node:path';
 import { createHttpProxy } from '@trireme/adapter-http-proxy';
 import { createDeferred, messageOf } from '@trireme/base';
+import { createMetrics } from '@trireme/base/metrics';
+import { metricsSocket, serveMetrics } from '../../metrics/metrics-socket.ts';
 import { createSystemWorld, untilEndSignal } from '../../world.ts';
 import type { HttpProxyOptions } from './command-options.ts';
 import { type HttpProxyRequest, readMessages, writeMessage } from './messages.ts';
@@ -11,11 +13,14 @@ import { type HttpProxyRequest, readMessages, writeMessage } from './messages.ts
 /** Serves HTTP by the last routing that a proxy sent, until a signal arrives or a proxy with another revision connects. */
 export async function runHttpProxy(options: HttpProxyOptions): Promise<void> {
   const { logger } = createSystemWorld();
-  const dataPath = createHttpProxy({ logger }, { host: options.nodeIp });
+  const metrics = createMetrics();
+  const dataPath = createHttpProxy({ logger, metrics }, { host: options.nodeIp });
+  serveMetrics(metricsSocket(options.directory, 'http'), metrics, logger);
   const outdated = createDeferred<string>();
   const follow = async (socket: Socket): Promise<void> => {
     for await (const request of readMessages<HttpProxyRequest>(socket)) {
       if (request.type === 'backends') dataPath.setBackends(request.backends);
+      else if (request.type === 'access-log') dataPath.logRequests(request.isOn ? writeAccessLog : undefined);
       else if (request.type === 'route') {
         writeMessage(socket, { id: request.id, states: await dataPath.route(request.routing) });
       } else if (request.revision !== options.revision) return outdated.resolve('the proxy has another revision');
@@ -37,4 +42,13 @@ export async function runHttpProxy(options: HttpProxyOptions): Promise<void> {
   server.close();
   await dataPath.stop();
   process.exit();
+}
+
+/** Standard output is the log file of this process, which the proxy rotates. */
+function writeAccessLog(lines: string): void {
+  try {
+    writeSync(1, lines);
+  } catch {
+    // A full disk costs lines of the log, not requests.
+  }
 }

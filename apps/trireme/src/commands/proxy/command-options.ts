@@ -8,6 +8,8 @@ export interface ProxyOptions {
   readonly podCidr: string;
   /** Absent: on. */
   readonly egress?: Egress;
+  /** Absent: off. */
+  readonly httpAccessLog?: 'on' | 'off';
   /** The addresses of the node that serve node ports. */
   readonly nodePortsOn: 'primary' | 'all';
   /** 'host:port' of a DNS server that is asked before the machine's own. */

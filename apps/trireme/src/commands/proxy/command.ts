@@ -1,6 +1,7 @@
 import { type Command, Option } from 'commander';
 import { dnsUpstreamVariable } from '../../network/egress.ts';
 import { egressOption } from '../options/egress.ts';
+import { httpAccessLogOption } from '../options/http-access-log.ts';
 import type { ProxyOptions } from './command-options.ts';
 
 /** Internal: `agent` keeps this process running beside the kubelet. */
@@ -12,6 +13,7 @@ export function registerProxy(program: Command): void {
     .requiredOption('--node-ip <addresses>', 'the addresses of the node', (text) => text.split(','))
     .requiredOption('--pod-cidr <cidr>', "the range of the node's pods")
     .addOption(egressOption())
+    .addOption(httpAccessLogOption())
     .addOption(
       new Option('--node-ports-on <which>', 'the addresses of this machine that serve node ports')
         .choices(['primary', 'all'])

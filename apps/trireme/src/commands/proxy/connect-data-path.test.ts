@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { type HttpRouting, publicPortOf } from '@trireme/http-routing';
 import { bundledProgram, freePorts, start } from '@trireme/programs';
 import { expect, it, onTestFinished } from 'vitest';
+import { metricsSocket, readMetrics } from '../../metrics/metrics-socket.ts';
 import { createSystemWorld } from '../../world.ts';
 import { connectDataPath } from './connect-data-path.ts';
 
@@ -19,8 +20,8 @@ it('keeps its routing without a proxy, ends for another revision, and gets the r
     onTestFinished(async () => void (await running.stop('SIGKILL')));
     return running;
   };
-  const connect = (revision: string) => {
-    const dataPath = connectDataPath(createSystemWorld().time, { socket, revision });
+  const connect = (revision: string, logsRequests = false) => {
+    const dataPath = connectDataPath(createSystemWorld().time, { socket, revision, logsRequests });
     onTestFinished(() => dataPath.stop());
     return dataPath;
   };
@@ -39,9 +40,12 @@ it('keeps its routing without a proxy, ends for another revision, and gets the r
   await first.stop();
   expect(await page()).toContain('no rule');
 
-  const routed = connect('2').route(routing);
-  expect(await old.done).toMatchObject({ code: 0, stderr: expect.stringContaining('another revision') });
-  startProcess('2');
+  expect(await readMetrics(metricsSocket(directory, 'http'))).toContain('status="4xx"} 1');
+
+  const routed = connect('2', true).route(routing);
+  expect(await old.done).toMatchObject({ code: 0, stdout: '', stderr: expect.stringContaining('another revision') });
+  const next = startProcess('2');
   expect(await routed).toEqual([{ port }]);
   await expect.poll(page).toContain('no rule');
+  expect((await next.stop('SIGTERM')).stdout).toContain('"status":404');
 });

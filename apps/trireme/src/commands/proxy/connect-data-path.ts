@@ -6,13 +6,18 @@ import { sleep, type Time } from '@trireme/ports';
 import type { HttpProxyOptions } from '../http-proxy/command-options.ts';
 import { type HttpProxyAnswer, type HttpProxyRequest, readMessages, writeMessage } from '../http-proxy/messages.ts';
 
+export interface DataPathTarget extends Pick<HttpProxyOptions, 'socket' | 'revision'> {
+  /** Default false. It is no flag of the process, so that a change closes no connection. */
+  readonly logsRequests?: boolean;
+}
+
 const reconnectMs = 50;
 
 /**
  * Controls the process `http-proxy` through its socket. Each new connection gets the whole state, so the process may restart at
  * any time. `stop` closes only the connection, and rejects a call of `route` that waits.
  */
-export function connectDataPath(time: Time, target: Pick<HttpProxyOptions, 'socket' | 'revision'>): HttpDataPath {
+export function connectDataPath(time: Time, target: DataPathTarget): HttpDataPath {
   const backends = new Map<string, HttpBackend>();
   let last: { readonly id: number; readonly routing: HttpRouting } | undefined;
   let answer: Deferred<readonly PortState[]> | undefined;
@@ -28,6 +33,7 @@ export function connectDataPath(time: Time, target: Pick<HttpProxyOptions, 'sock
     if (stopped.signal.aborted) return void socket.destroy();
     connection = socket;
     send({ type: 'hello', revision: target.revision });
+    send({ type: 'access-log', isOn: target.logsRequests ?? false });
     send({ type: 'backends', backends: [...backends] });
     if (last) send({ type: 'route', ...last });
     for await (const { id, states } of readMessages<HttpProxyAnswer>(socket)) {

@@ -4,7 +4,7 @@ import { type ProgramCommand, revisionOf } from '../../installation/this-program
 import { createSupervisor } from '../../supervise/supervisor.ts';
 import type { World } from '../../world.ts';
 import type { HttpProxyOptions } from '../http-proxy/command-options.ts';
-import { connectDataPath } from './connect-data-path.ts';
+import { connectDataPath, type DataPathTarget } from './connect-data-path.ts';
 
 const name = 'http-proxy';
 
@@ -15,7 +15,7 @@ const name = 'http-proxy';
 export function createDataPathProcess(
   world: World,
   program: ProgramCommand,
-  { directory, nodeIp, socket }: Omit<HttpProxyOptions, 'revision'>,
+  { directory, nodeIp, socket, logsRequests }: Omit<HttpProxyOptions & DataPathTarget, 'revision'>,
 ): DataPathProcess {
   const supervisor = createSupervisor(world, { tableFile: join(directory, 'run', 'proxy.json') });
   const revision = revisionOf(program, [nodeIp]);
@@ -24,7 +24,7 @@ export function createDataPathProcess(
   return {
     connect() {
       supervisor.keep({ name, command: program.node, args, logFile: join(directory, 'logs', `${name}.log`) });
-      return connectDataPath(world.time, { socket, revision });
+      return connectDataPath(world.time, { socket, revision, logsRequests });
     },
     end: () => supervisor.drop(name),
   };

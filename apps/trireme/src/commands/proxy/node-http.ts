@@ -16,10 +16,11 @@ export function createNodeHttp(context: NodeContext): NodePart {
   // The node's own folder can have a path that is too long for a socket.
   const { state } = nodePaths({ cluster: identity.clusterName, node: nodeName, home: directory });
   const socket = join(state, 'http-proxy.sock');
+  const logsRequests = options.httpAccessLog === 'on';
   return createHttpHost(
     {
       ...context,
-      dataPathProcess: createDataPathProcess(context, thisProgram(), { directory, nodeIp: host, socket }),
+      dataPathProcess: createDataPathProcess(context, thisProgram(), { directory, nodeIp: host, socket, logsRequests }),
       publish: createHttpPortsPublisher(context, { nodeName, nodeAddress: host }),
     },
     { nodeName, sources: [ingressSource, gatewayRouting] },

@@ -1,4 +1,5 @@
-import { type HttpFilter, type HttpRouting, type ServicePort, servicePortKey } from '@trireme/http-routing';
+import type { HttpFilter, HttpRouting } from './routing.ts';
+import { type ServicePort, servicePortKey } from './service-port.ts';
 
 /** The ports of Services to which a routing can send requests, by their keys. */
 export function routedPorts({ listeners }: HttpRouting): ReadonlyMap<string, ServicePort> {
