@@ -1,7 +1,16 @@
 import { silentLogger } from '@trireme/ports';
-import type { Service } from '@trireme/schema/types/core/v1';
+import type { Pod, Service } from '@trireme/schema/types/core/v1';
 import type { EndpointSlice } from '@trireme/schema/types/discovery/v1';
-import { changeNft, type RuleSet, renderNft, renewNft, serviceRules } from '@trireme/service-proxy';
+import type { NetworkPolicy, NetworkPolicySpec } from '@trireme/schema/types/networking/v1';
+import {
+  changeNft,
+  networkPolicyTable,
+  PolicyTable,
+  type RuleSet,
+  renderNft,
+  renewNft,
+  serviceRules,
+} from '@trireme/service-proxy';
 import fc from 'fast-check';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { createNftables } from '../src/index.ts';
@@ -100,4 +109,36 @@ real('the kernel takes the same table for IPv6', async () => {
   const nft = createNftables({ logger: silentLogger, prefix: inside(world.node) });
   await nft.apply(renderNft(rules));
   expect(await nft.list('ip6')).toContain('dnat to [fd02::5]:8080');
+});
+
+real('the kernel takes the changes of network policies', async () => {
+  const metadata = { name: 'web', namespace: 'default' };
+  const policy = (spec: NetworkPolicySpec): NetworkPolicy => ({
+    apiVersion: 'networking.k8s.io/v1',
+    kind: 'NetworkPolicy',
+    metadata,
+    spec,
+  });
+  const containers = [{ name: 'c', ports: [{ name: 'http', containerPort: 80 }] }];
+  const starting: Pod = { apiVersion: 'v1', kind: 'Pod', metadata, spec: { nodeName: 'n1', containers } };
+  const ports = [{ port: 'http' }, { port: 81, endPort: 90, protocol: 'SCTP' }] as const;
+  const table = new PolicyTable({ nodeName: 'n1', podCidr: '10.112.0.0/24' });
+  const steps = [
+    () => table.setPolicy('default/web', policy({ ingress: [{ from: [{ podSelector: {} }], ports }] })),
+    () => table.setPod('default/web', { ...starting, status: { podIP: '10.112.0.5' } }),
+    () => table.setPolicy('default/web', policy({ egress: [{ to: [{ ipBlock: { cidr: '10.0.0.0/8' } }] }] })),
+    () => table.setPod('default/web', undefined),
+  ];
+  const nft = createNftables({ logger: silentLogger, prefix: inside(world.node) }, { table: networkPolicyTable });
+  table.setPod('default/web', starting);
+  table.takeChange();
+  await nft.apply(renderNft(table.whole()));
+  for (const step of steps) {
+    step();
+    const { before, after } = table.takeChange() ?? expect.unreachable('this is not the first change');
+    await nft.apply(changeNft(before, after));
+    const changed = unordered(await nft.list('ip'));
+    await nft.apply(renderNft(table.whole()));
+    expect(changed).toEqual(unordered(await nft.list('ip')));
+  }
 });

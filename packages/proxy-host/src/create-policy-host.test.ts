@@ -39,6 +39,10 @@ it('reads pods from the first policy on, and changes the rules with them', async
   await api.resource(pods).update({ ...running, status: { ...status, conditions } }, { subresource: 'status' });
   await time.advance(100);
   expect(kernel.scripts).toHaveLength(3);
+
+  await api.resource(networkpolicies).delete(metadata);
+  await time.advance(100);
+  expect(kernel.scripts[3]).toContain('delete chain ip trireme-policies ingress-of/default/web');
   await host.stop();
   expect(world.warnings).toEqual([]);
 });

@@ -1,10 +1,12 @@
+import { objectKey } from '@trireme/api-machinery';
 import { equalJson, ipFamilyOf, splitRanges } from '@trireme/base';
-import type { InformerFactory } from '@trireme/client';
+import type { Informer, InformerFactory } from '@trireme/client';
 import { isPodTerminal } from '@trireme/pod';
 import type { Logger, PacketFilter, Time } from '@trireme/ports';
+import type { ApiObject } from '@trireme/schema';
 import { namespaces, networkpolicies, pods } from '@trireme/schema/resources';
 import type { Namespace, Pod } from '@trireme/schema/types/core/v1';
-import { networkPolicyRules, nftFamily } from '@trireme/service-proxy';
+import { nftFamily, PolicyTable } from '@trireme/service-proxy';
 import { createRuleKeeper } from './rule-keeper.ts';
 import { createSyncLoop } from './sync-loop.ts';
 
@@ -41,47 +43,54 @@ export function createPolicyHost(deps: PolicyHostDeps, options: PolicyHostOption
   const policies = informers.informer(networkpolicies);
   const conntrack = { forget: async () => undefined };
   const tables = splitRanges(options.podCidr).map((podCidr) => ({
-    podCidr,
-    family: nftFamily(ipFamilyOf(podCidr)),
+    table: new PolicyTable({ nodeName, podCidr, family: nftFamily(ipFamilyOf(podCidr)) }),
     rules: createRuleKeeper({ ...deps, conntrack, refused: () => undefined }),
   }));
   const leave: (() => void)[] = [];
   let isFollowingPods = false;
 
   const loop = createSyncLoop(deps, { minPauseMs, resyncMs, what: 'enforce network policies' }, async (isResync) => {
-    if (policies.lister.list().length > 0) await followPods();
-    const [podList, namespaceList] = isFollowingPods
-      ? [informers.informer(pods).lister.list(), informers.informer(namespaces).lister.list()]
-      : [[], []];
-    const input = { policies: policies.lister.list(), pods: podList, namespaces: namespaceList, nodeName };
-    for (const { podCidr, family, rules } of tables) {
-      await rules.keep(networkPolicyRules({ ...input, podCidr, family }), isResync);
-    }
+    if (!isFollowingPods && policies.lister.list().length > 0) await followPods();
+    for (const { table, rules } of tables) await rules.keepTable(table, isResync);
   });
-  const request = (): void => loop.request();
 
   /** Begins with the first policy, because the pods of a large cluster need much memory. */
   const followPods = async (): Promise<void> => {
-    if (isFollowingPods) return;
     const [podInformer, namespaceInformer] = [informers.informer(pods), informers.informer(namespaces)];
     await Promise.all([podInformer.whenSynced(), namespaceInformer.whenSynced()]);
     isFollowingPods = true;
-    leave.push(podInformer.subscribe(onChange(podFacts)), namespaceInformer.subscribe(onChange(namespaceFacts)));
+    follow(podInformer, podFacts, (table, key, pod) => table.setPod(key, pod));
+    follow(namespaceInformer, namespaceFacts, (table, key, namespace) => table.setNamespace(key, namespace));
   };
 
-  const onChange = <T>(factsOf: (object: T) => unknown) => ({
-    added: request,
-    deleted: request,
-    updated: (object: T, old: T) => {
-      if (!equalJson(factsOf(object), factsOf(old))) request();
-    },
-  });
+  const follow = <T extends ApiObject>(
+    informer: Informer<T>,
+    factsOf: (object: T) => unknown,
+    set: (table: PolicyTable, key: string, object: T | undefined) => void,
+  ): void => {
+    const tell = (key: string, object: T | undefined): void => {
+      for (const { table } of tables) set(table, key, object);
+      loop.request();
+    };
+    const stop = informer.subscribe({
+      added: (object) => tell(objectKey(object), object),
+      deleted: (object) => tell(objectKey(object), undefined),
+      updated(object, old) {
+        if (!equalJson(factsOf(object), factsOf(old))) tell(objectKey(object), object);
+      },
+    });
+    leave.push(stop);
+  };
 
   return {
     async start() {
       await policies.whenSynced();
-      leave.push(policies.subscribe(onChange(({ spec }) => spec)));
-      request();
+      follow(
+        policies,
+        ({ spec }) => spec,
+        (table, key, policy) => table.setPolicy(key, policy),
+      );
+      loop.request();
       await loop.whenDone();
     },
     async stop() {
@@ -94,7 +103,7 @@ export function createPolicyHost(deps: PolicyHostDeps, options: PolicyHostOption
 /** What the rules depend on. Most changes of a pod are others. */
 function podFacts(pod: Pod): unknown {
   const { metadata, spec, status } = pod;
-  return [metadata.labels, spec.nodeName, status?.podIP, status?.podIPs, isPodTerminal(pod)];
+  return [metadata.uid, metadata.labels, spec.nodeName, status?.podIP, status?.podIPs, isPodTerminal(pod)];
 }
 
 function namespaceFacts({ metadata }: Namespace): unknown {

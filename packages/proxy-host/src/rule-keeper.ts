@@ -22,7 +22,7 @@ export interface RuleKeeper {
    * As `keep`, for a large table. It does not list the kernel's table after a change, so the next call with `compare` replaces
    * the table.
    */
-  keepTable(wanted: RuleTable, compare: boolean): Promise<SyncKind>;
+  keepTable(wanted: Pick<RuleTable, 'takeChange' | 'whole'>, compare: boolean): Promise<SyncKind>;
 }
 
 export interface RuleKeeperDeps {
@@ -73,7 +73,7 @@ export function createRuleKeeper(deps: RuleKeeperDeps): RuleKeeper {
       listing ??= await nft.list(wanted.family);
       return kind;
     },
-    keepTable: (wanted, compare) => sync(wanted.takeChange(), wanted.whole, compare),
+    keepTable: (wanted, compare) => sync(wanted.takeChange(), () => wanted.whole(), compare),
   };
 }
 

@@ -27,11 +27,8 @@ export { tunnelTable } from './between-nodes/tunnel-rules.ts';
 export { changeNft } from './change-nft.ts';
 export { type Place, type Targets, targetsOf } from './endpoints.ts';
 export { healthChecks, type ServiceHealthCheck } from './health-checks.ts';
-export {
-  type NetworkPolicyInput,
-  networkPolicyRules,
-  networkPolicyTable,
-} from './network-policy/network-policy-rules.ts';
+export { type NetworkPolicyInput, networkPolicyRules } from './network-policy/network-policy-rules.ts';
+export { networkPolicyTable, PolicyTable, type PolicyTableOptions } from './network-policy/policy-table.ts';
 export { deleteNft, renderNft } from './render-nft.ts';
 export { renewNft } from './renew-nft.ts';
 export { type Family, type NftChain, type NftSet, nftFamily, type RuleSet, type UdpFrontend } from './rule-set.ts';

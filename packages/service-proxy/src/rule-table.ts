@@ -77,6 +77,8 @@ export function createRuleTable(name: Pick<RuleSet, 'family' | 'table'>): RuleTa
       const owners = [...pending.keys()].sort();
       const named = owners.flatMap((owner) => [parts.get(owner) ?? noPart, pending.get(owner) ?? noPart]);
       const before = excerpt(named, owners);
+      // A shared chain gets new rules only after all its owners have let go of the old ones.
+      for (const owner of owners) replace(owner, undefined);
       for (const [owner, part] of pending) replace(owner, part);
       pending.clear();
       return { before, after: excerpt(named, owners) };
@@ -112,26 +114,32 @@ class SharedEntries<T extends { readonly name: string }> {
   }
 }
 
+interface Claim {
+  readonly owner: string;
+  readonly value: string;
+}
+
 /** Keeps the values of all owners of a key, so that the next owner takes over when the first one leaves. */
 class ClaimedElements {
-  /** By key, sorted by owner. */
-  readonly #claims = new Map<string, readonly { readonly owner: string; readonly element: SetElement }[]>();
+  /** By set and key, sorted by owner. */
+  readonly #claims = new Map<string, Map<string, readonly Claim[]>>();
 
   claim(owner: string, elements: readonly SetElement[]): void {
-    for (const element of elements) {
-      const claims = (this.#claims.get(element.key) ?? []).concat({ owner, element });
-      this.#claims.set(
-        element.key,
-        claims.sort((a, b) => Number(a.owner > b.owner) - Number(a.owner < b.owner)),
-      );
+    for (const { set, key, value } of elements) {
+      const ofSet = this.#claims.get(set) ?? new Map<string, readonly Claim[]>();
+      const claims = (ofSet.get(key) ?? []).concat({ owner, value });
+      claims.sort((a, b) => Number(a.owner > b.owner) - Number(a.owner < b.owner));
+      this.#claims.set(set, ofSet.set(key, claims));
     }
   }
 
   release(owner: string, elements: readonly SetElement[]): void {
-    for (const { key } of elements) {
-      const others = this.#claims.get(key)?.filter((claim) => claim.owner !== owner) ?? [];
-      if (others.length > 0) this.#claims.set(key, others);
-      else this.#claims.delete(key);
+    for (const { set, key } of elements) {
+      const ofSet = this.#claims.get(set);
+      const others = ofSet?.get(key)?.filter((claim) => claim.owner !== owner) ?? [];
+      if (others.length > 0) ofSet?.set(key, others);
+      else ofSet?.delete(key);
+      if (ofSet?.size === 0) this.#claims.delete(set);
     }
   }
 
@@ -139,8 +147,8 @@ class ClaimedElements {
   find(elements: readonly SetElement[]): ReadonlyMap<string, string> {
     const found = new Map<string, string>();
     for (const { set, key } of elements) {
-      const first = this.#claims.get(key)?.find(({ element }) => element.set === set);
-      if (first) found.set(key, first.element.value);
+      const first = this.#claims.get(set)?.get(key)?.[0];
+      if (first) found.set(key, first.value);
     }
     return found;
   }

@@ -24,7 +24,7 @@ export function applyScript(model: NftModel, script: string): void {
 }
 
 function applyLine(model: NftModel, line: string): void {
-  const match = /^(add|delete|flush) (set|map|chain|rule|element) ip trireme (\S+) ?(.*)$/.exec(line);
+  const match = /^(add|delete|flush) (set|map|chain|rule|element) ip trireme\S* (\S+) ?(.*)$/.exec(line);
   invariant(match, `unknown command: ${line}`);
   const [, verb = '', kind = '', name = '', rest = ''] = match;
   const chain = model.chains.get(name);

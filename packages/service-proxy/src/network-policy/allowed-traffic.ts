@@ -1,67 +1,88 @@
+import { type Labels, selectorOf } from '@trireme/api-machinery';
 import type { NetworkPolicy, NetworkPolicyPeer, NetworkPolicyPort } from '@trireme/schema/types/networking/v1';
 import { nftName } from '../names.ts';
-import type { Family, NftSet } from '../rule-set.ts';
-import type { AddressedPod, PodIndex } from './pod-index.ts';
+import type { Family } from '../rule-set.ts';
+import type { SetDefinition, SetElement } from '../rule-table.ts';
+import type { AddressedPod } from './addressed-pod.ts';
+import { numberMatches } from './number-matches.ts';
 
 /** Ingress: to the policy's pods. Egress: from them. */
-export type Direction = 'egress' | 'ingress';
+export const directions = ['egress', 'ingress'] as const;
+export type Direction = (typeof directions)[number];
 
-export interface AllowedTraffic {
+/** Rules do not depend on pods; only the elements of their sets do. Labels of a namespace are undefined while it is unknown. */
+interface Allowance {
   /** Each ends in `return` for the packets that it allows. */
   readonly rules: readonly string[];
-  readonly sets: readonly NftSet[];
+  readonly sets: readonly SetDefinition[];
+  /** The elements that a pod of any node has in `sets`. */
+  elementsOf(pod: AddressedPod, namespaceLabels: Labels | undefined): readonly SetElement[];
+  /** False if no pod of this namespace has elements. */
+  looksAt(namespace: string, labels: Labels | undefined): boolean;
 }
 
-interface Context {
-  readonly direction: Direction;
-  readonly policy: NetworkPolicy;
+/** The traffic that a policy allows in one direction. */
+export interface AllowedTraffic extends Allowance {
   /** Unique for the policy and the direction. Its sets begin with it. */
   readonly name: string;
-  /** The pods of this node that the policy selects. */
-  readonly targets: readonly AddressedPod[];
-  readonly index: PodIndex;
+  readonly policyName: string;
+  readonly direction: Direction;
+  /** True for the pods of this node that the policy selects. */
+  isolates(pod: AddressedPod): boolean;
+}
+
+interface Context extends Pick<AllowedTraffic, 'direction' | 'isolates'> {
+  readonly namespace: string;
   readonly family: Family;
 }
 
-/** What a policy allows in one direction. */
-export function allowedTraffic(context: Context): AllowedTraffic {
-  const { direction, policy } = context;
-  const rules =
-    direction === 'ingress'
-      ? (policy.spec.ingress ?? []).map(({ from, ports }) => ({ peers: from, ports }))
-      : (policy.spec.egress ?? []).map(({ to, ports }) => ({ peers: to, ports }));
-  const made = rules.map(({ peers = [], ports = [] }, i) =>
-    allowedByRule(context, nftName(context.name, String(i)), peers, ports),
-  );
-  return { rules: made.flatMap(({ rules }) => rules), sets: made.flatMap(({ sets }) => sets) };
+export const addressType = (family: Family): string => (family === 'ip' ? 'ipv4_addr' : 'ipv6_addr');
+
+/** One for each direction that the policy restricts. */
+export function allowedTraffic({ metadata, spec }: NetworkPolicy, family: Family): readonly AllowedTraffic[] {
+  const { namespace = '', name: policyName } = metadata;
+  const selector = selectorOf(spec.podSelector ?? {});
+  const isolates = (pod: AddressedPod): boolean =>
+    pod.isLocal && pod.namespace === namespace && selector.matches(pod.labels);
+  const types = spec.policyTypes ?? ['Ingress', ...(spec.egress ? ['Egress'] : [])];
+  const rulesOf = {
+    ingress: (spec.ingress ?? []).map(({ from, ports }) => ({ peers: from, ports })),
+    egress: (spec.egress ?? []).map(({ to, ports }) => ({ peers: to, ports })),
+  };
+  const restricted = directions.filter((direction) => types.includes(direction === 'ingress' ? 'Ingress' : 'Egress'));
+  return restricted.map((direction): AllowedTraffic => {
+    const name = nftName(direction, namespace, policyName);
+    const made = rulesOf[direction].map(({ peers = [], ports = [] }, i) =>
+      allowedByRule({ direction, isolates, namespace, family }, nftName(name, String(i)), peers, ports),
+    );
+    return {
+      name,
+      policyName,
+      direction,
+      isolates,
+      rules: made.flatMap(({ rules }) => rules),
+      sets: made.flatMap(({ sets }) => sets),
+      elementsOf: (pod, labels) => made.flatMap((each) => each.elementsOf(pod, labels)),
+      looksAt: (other, labels) => made.some((each) => each.looksAt(other, labels)),
+    };
+  });
 }
 
 function allowedByRule(
-  context: Context,
+  { direction, isolates, namespace, family }: Context,
   name: string,
   peers: readonly NetworkPolicyPeer[],
   ports: readonly NetworkPolicyPort[],
-): AllowedTraffic {
-  const { direction, family, index, policy } = context;
-  const type = family === 'ip' ? 'ipv4_addr' : 'ipv6_addr';
+): Allowance {
   const side = `${family} ${direction === 'ingress' ? 'saddr' : 'daddr'}`;
-  const selecting = peers.filter(({ ipBlock }) => !ipBlock);
-  const selected = selecting.flatMap((peer) => index.select(peer, policy.metadata.namespace ?? ''));
+  const selecting = peers.filter(({ ipBlock }) => !ipBlock).map((peer) => peerSelector(peer, namespace));
   const from = [
     ...(peers.length === 0 ? [''] : []),
     ...(selecting.length > 0 ? [`${side} @${name} `] : []),
     ...peers.flatMap((peer) => blockMatch(side, family, peer)),
   ];
-  const peerSet: NftSet = { name, type, elements: new Map(selected.map(({ address = '' }) => [address, ''])) };
-
-  // A named port is that of the pod that receives the packet.
-  const receivers = direction === 'ingress' ? context.targets : peers.length === 0 ? index.all : selected;
   const named = ports.filter(({ port }) => typeof port === 'string');
-  const namedSet: NftSet = {
-    name: nftName(name, 'ports'),
-    type: `${type} . inet_proto . inet_service`,
-    elements: new Map(named.flatMap((port) => receivers.flatMap((pod) => portElements(pod, port)))),
-  };
+  const namedSet = { name: nftName(name, 'ports'), type: `${addressType(family)} . inet_proto . inet_service` };
   const to = [
     ...(ports.length === 0 ? [''] : []),
     ...numberMatches(ports),
@@ -69,7 +90,31 @@ function allowedByRule(
   ];
   return {
     rules: from.flatMap((peer) => to.map((port) => `${peer}${port}return`)),
-    sets: [...(selecting.length > 0 ? [peerSet] : []), ...(named.length > 0 ? [namedSet] : [])],
+    sets: [
+      ...(selecting.length > 0 ? [{ name, type: addressType(family) }] : []),
+      ...(named.length > 0 ? [namedSet] : []),
+    ],
+    elementsOf(pod, labels) {
+      if (pod.address === undefined) return [];
+      const isPeer = selecting.some((peer) => peer.hasNamespace(pod.namespace, labels) && peer.hasPod(pod.labels));
+      // A named port is that of the pod that receives the packet.
+      const receives = direction === 'ingress' ? isolates(pod) : isPeer || peers.length === 0;
+      const portKeys = receives ? named.flatMap((port) => portKeysOf(pod, port)) : [];
+      const ofPorts = portKeys.map((key) => ({ set: namedSet.name, key, value: '' }));
+      return isPeer ? [{ set: name, key: pod.address, value: '' }, ...ofPorts] : ofPorts;
+    },
+    looksAt: (other, labels) =>
+      selecting.some((peer) => peer.hasNamespace(other, labels)) ||
+      (named.length > 0 && (direction === 'ingress' ? other === namespace : peers.length === 0)),
+  };
+}
+
+function peerSelector({ podSelector = {}, namespaceSelector }: NetworkPolicyPeer, policyNamespace: string) {
+  const [pods, namespaces] = [selectorOf(podSelector), namespaceSelector && selectorOf(namespaceSelector)];
+  return {
+    hasPod: (labels: Labels): boolean => pods.matches(labels),
+    hasNamespace: (name: string, labels: Labels | undefined): boolean =>
+      namespaces ? labels !== undefined && namespaces.matches(labels) : name === policyNamespace,
   };
 }
 
@@ -79,41 +124,11 @@ function blockMatch(side: string, family: Family, { ipBlock }: NetworkPolicyPeer
   return [`${side} ${cidr} ${except.map((range) => `${side} != ${range} `).join('')}`];
 }
 
-function portElements(
-  { address, pod }: AddressedPod,
+function portKeysOf(
+  { address, namedPorts }: AddressedPod,
   { port, protocol = 'TCP' }: NetworkPolicyPort,
-): readonly (readonly [string, string])[] {
-  if (address === undefined) return [];
-  // Sidecars are init containers that go on running.
-  return [...pod.spec.containers, ...(pod.spec.initContainers ?? [])]
-    .flatMap(({ ports = [] }) => ports)
+): readonly string[] {
+  return namedPorts
     .filter((each) => each.name === port && (each.protocol ?? 'TCP') === protocol)
-    .map(({ containerPort }) => [`${address} . ${protocol.toLowerCase()} . ${containerPort}`, '']);
-}
-
-/** 'tcp dport { 80, 8000-8080 } ' for each protocol, or 'meta l4proto tcp ' if a port of the policy has no number. */
-function numberMatches(ports: readonly NetworkPolicyPort[]): readonly string[] {
-  const byProtocol = Map.groupBy(
-    ports.filter(({ port }) => typeof port !== 'string'),
-    ({ protocol = 'TCP' }) => protocol.toLowerCase(),
-  );
-  return [...byProtocol].map(([protocol, all]) =>
-    all.some(({ port }) => port === undefined)
-      ? `meta l4proto ${protocol} `
-      : `${protocol} dport { ${merged(all).join(', ')} } `,
-  );
-}
-
-/** Ranges that do not overlap, as the kernel requires. */
-function merged(ports: readonly NetworkPolicyPort[]): readonly string[] {
-  const ranges = ports
-    .map(({ port, endPort }): [number, number] => [Number(port), endPort ?? Number(port)])
-    .sort(([a], [b]) => a - b);
-  const apart: [number, number][] = [];
-  for (const [first, last] of ranges) {
-    const before = apart.at(-1);
-    if (before && first <= before[1] + 1) before[1] = Math.max(before[1], last);
-    else apart.push([first, last]);
-  }
-  return apart.map(([first, last]) => (first === last ? String(first) : `${first}-${last}`));
+    .map(({ containerPort }) => `${address} . ${protocol.toLowerCase()} . ${containerPort}`);
 }

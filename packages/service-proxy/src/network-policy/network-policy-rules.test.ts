@@ -9,7 +9,7 @@ interface Packet {
   readonly from: string;
   readonly to: string;
   readonly port?: number;
-  readonly protocol?: 'icmp' | 'tcp' | 'udp';
+  readonly protocol?: 'icmp' | 'sctp' | 'tcp' | 'udp';
 }
 
 const isIn = (address: string, cidr: string): boolean => cidrContains(parseCidr(cidr), parseIp(address) as IpAddress);
@@ -28,7 +28,7 @@ function passes({ chains, sets }: RuleSet, { from, to, port = 80, protocol = 'tc
       (side, not, set = '') => elements(set).has(side === 'saddr' ? from : to) === !not,
     ],
     [/^ip (saddr|daddr) (!= )?([\d./]+) /, (side, not, cidr = '') => isIn(side === 'saddr' ? from : to, cidr) === !not],
-    [/^(tcp|udp) dport \{ ([^}]+) \} /, (name, list = '') => protocol === name && list.split(', ').some(inRange)],
+    [/^(sctp|tcp|udp) dport \{ ([^}]+) \} /, (name, list = '') => protocol === name && list.split(', ').some(inRange)],
     [/^meta l4proto (\w+) /, (name) => protocol === name],
   ];
   const verdictOf = (rule: string): string | undefined => {
@@ -109,6 +109,8 @@ const inNamespace = (...values: string[]) => ({
   namespaceSelector: { matchExpressions: [{ key: 'ns', operator: 'In', values }] },
 });
 
+const without = (key: string, value: string) => ({ matchExpressions: [{ key, operator: 'NotIn', values: [value] }] });
+
 describe('network policies', () => {
   it.each<[string, readonly NetworkPolicySpec[], readonly string[], readonly string[]]>([
     ['none: everything passes', [], ['y/b > x/a', 'x/a > y/b'], []],
@@ -148,6 +150,60 @@ describe('network policies', () => {
       [{ ingress: [{ from: [podA, inNamespace('y')] }] }],
       ['y/b > x/c', 'x/a > x/c'],
       ['z/a > x/c'],
+    ],
+    [
+      'pods and namespaces by what they are not',
+      [{ ingress: [{ from: [{ podSelector: without('pod', 'a'), namespaceSelector: without('ns', 'x') }] }] }],
+      ['y/b > x/a', 'z/c > x/a'],
+      ['y/a > x/a', 'x/b > x/a'],
+    ],
+    [
+      'any of several selectors of pods',
+      [{ ingress: [{ from: [podA, { podSelector: { matchLabels: { pod: 'b' } } }] }] }],
+      ['x/a > x/c', 'x/b > x/c'],
+      ['x/c > x/a', 'y/b > x/c'],
+    ],
+    [
+      'egress to a pod of another namespace',
+      [{ egress: [{ to: [{ ...podA, ...inNamespace('y') }] }] }],
+      ['x/c > y/a'],
+      ['x/c > y/b', 'x/c > x/a', 'x/c > z/a'],
+    ],
+    [
+      'a named port only from one namespace',
+      [{ ingress: [{ from: [inNamespace('y')], ports: [{ port: 'web' }] }] }],
+      ['y/b > x/a:80'],
+      ['z/b > x/a:80', 'y/b > x/a:81'],
+    ],
+    [
+      'a named port of any receiver',
+      [{ egress: [{ ports: [{ port: 'web' }] }] }],
+      ['x/a > y/b:80', 'x/a > z/a:80'],
+      ['x/a > y/b:81', 'x/a > 8.8.8.8:80'],
+    ],
+    [
+      'a port of SCTP is not one of TCP',
+      [{ ingress: [{ ports: [{ port: 81, protocol: 'SCTP' }] }] }],
+      ['y/b > x/a:81/sctp'],
+      ['y/b > x/a:81', 'y/b > x/a:81/udp', 'y/b > x/a:80/sctp'],
+    ],
+    [
+      'an exception of one policy does not restrict another one',
+      [
+        { egress: [{ to: [{ ipBlock: { cidr: '10.244.0.0/16', except: ['10.244.1.0/24'] } }] }] },
+        { egress: [{ to: [{ ipBlock: { cidr: '10.244.1.22/32' } }] }] },
+      ],
+      ['x/a > y/b'],
+      ['x/a > z/b'],
+    ],
+    [
+      'a policy that allows everything wins over narrower ones',
+      [
+        { ingress: [{ ports: [{ port: 80 }] }], egress: [{ ports: [{ port: 80 }] }] },
+        { ...podA, ingress: [{}], egress: [{}] },
+      ],
+      ['y/b > x/a:81', 'x/a > y/b:81'],
+      ['y/b > x/c:81', 'x/c > y/b:81'],
     ],
     ['a port', [{ ingress: [{ ports: [{ port: 81 }] }] }], ['y/b > x/a:81'], ['y/b > x/a:80', 'y/b > x/a:81/udp']],
     [

@@ -1,0 +1,31 @@
+import type { Labels } from '@trireme/api-machinery';
+import { isPodTerminal } from '@trireme/pod';
+import type { ContainerPort, Pod } from '@trireme/schema/types/core/v1';
+import type { Family } from '../rule-set.ts';
+
+/** The parts of a pod that policies look at. */
+export interface AddressedPod {
+  readonly namespace: string;
+  readonly labels: Labels;
+  /** Undefined while the pod starts. */
+  readonly address: string | undefined;
+  readonly namedPorts: readonly ContainerPort[];
+  /** It runs on this node. */
+  readonly isLocal: boolean;
+}
+
+/** Undefined unless the pod has, or will have, an address of its own. */
+export function addressedPod(pod: Pod, nodeName: string, family: Family): AddressedPod | undefined {
+  const { metadata, spec, status } = pod;
+  if (spec.hostNetwork || !spec.nodeName || isPodTerminal(pod)) return undefined;
+  const addresses = status?.podIPs?.map(({ ip }) => ip) ?? [status?.podIP];
+  // Sidecars are init containers that go on running.
+  const containers = [...spec.containers, ...(spec.initContainers ?? [])];
+  return {
+    namespace: metadata.namespace ?? '',
+    labels: metadata.labels ?? {},
+    address: addresses.find((address) => address && address.includes(':') === (family === 'ip6')),
+    namedPorts: containers.flatMap(({ ports = [] }) => ports.filter(({ name }) => name)),
+    isLocal: spec.nodeName === nodeName,
+  };
+}
