@@ -1,9 +1,14 @@
-import type { ClientHttp2Session, OutgoingHttpHeaders } from 'node:http2';
+import type { ClientHttp2Session, ClientSessionOptions, OutgoingHttpHeaders } from 'node:http2';
 import { messageOf } from '@trireme/base';
 import { fieldOf } from '../http1/fields.ts';
 import { limits } from '../limits.ts';
 import type { BackendListener, BackendRequest, BackendStream } from './backend-stream.ts';
 import { Http2BackendStream } from './http2-stream.ts';
+
+/** The endpoint decides about repeated headers. The types of Node.js lack this option. */
+const sessionOptions: ClientSessionOptions & { readonly strictSingleValueFields: boolean } = {
+  strictSingleValueFields: false,
+};
 
 /** A connection to an endpoint that speaks HTTP/2 without TLS, for many requests at once. */
 export class Http2Session {
@@ -14,7 +19,7 @@ export class Http2Session {
   constructor(authority: string) {
     // Most nodes never need this module, which takes some megabytes.
     const { connect } = process.getBuiltinModule('node:http2');
-    this.#session = connect(`http://${authority}`, { strictSingleValueFields: false });
+    this.#session = connect(`http://${authority}`, sessionOptions);
     this.#session.setTimeout(limits.connectMs, () => {
       if (!this.#isConnected) this.#session.destroy(new Error('the endpoint did not answer in time'));
     });

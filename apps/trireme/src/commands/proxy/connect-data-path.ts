@@ -8,7 +8,7 @@ import { type HttpProxyAnswer, type HttpProxyRequest, readMessages, writeMessage
 
 export interface DataPathTarget extends Pick<HttpProxyOptions, 'socket' | 'revision'> {
   /** Default false. It is no flag of the process, so that a change closes no connection. */
-  readonly logsRequests?: boolean;
+  readonly logsRequests?: boolean | undefined;
 }
 
 const reconnectMs = 50;
