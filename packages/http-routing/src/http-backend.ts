@@ -1,6 +1,6 @@
 import type { Service } from '@trireme/schema/types/core/v1';
 import type { EndpointSlice } from '@trireme/schema/types/discovery/v1';
-import { type Place, targetsOf } from '@trireme/service-proxy';
+import { type Place, type Targets, targetsOf } from '@trireme/service-proxy';
 
 /** The endpoints of a Service's port. */
 export interface HttpBackend {
@@ -26,11 +26,14 @@ export function httpBackend(
 ): HttpBackend {
   const found = service?.spec?.ports?.find((each) => each.port === port && (each.protocol ?? 'TCP') === 'TCP');
   if (!found) return { endpoints: [], protocol: 'http' };
+  const targetsIn = (family: string): Targets['cluster'] => {
+    const ofFamily = slices.filter(({ addressType }) => addressType === family);
+    const { cluster, local } = targetsOf(ofFamily, found.name ?? '', 'TCP', place);
+    return service?.spec?.internalTrafficPolicy === 'Local' ? local : cluster;
+  };
   // Pods with addresses of two families have an endpoint in each.
-  const family = service?.spec?.ipFamilies?.[0] ?? slices[0]?.addressType;
-  const ofFamily = slices.filter(({ addressType }) => addressType === family);
-  const { cluster, local } = targetsOf(ofFamily, found.name ?? '', 'TCP', place);
-  const targets = service?.spec?.internalTrafficPolicy === 'Local' ? local : cluster;
+  const families = service?.spec?.ipFamilies ?? ['IPv4', 'IPv6'];
+  const targets = families.map(targetsIn).find(({ length }) => length > 0) ?? [];
   return {
     endpoints: targets.map((target) => ({ address: target.address, port: target.port })),
     protocol: h2cProtocols.has(found.appProtocol ?? '') ? 'h2c' : 'http',
