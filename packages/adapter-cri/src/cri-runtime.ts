@@ -23,7 +23,7 @@ export interface CriRuntime extends ContainerRuntime {
  * `unavailable`. It reconnects on its own.
  *
  * Exec, attach and port-forward use the runtime's streaming server, which listens on loopback. So this process must run in
- * the network namespace of the runtime.
+ * the network namespace of the runtime. Tunnels to pods start there too.
  */
 export function createCriRuntime(options: CriRuntimeOptions): CriRuntime {
   const { socketPath, logger = silentLogger } = options;

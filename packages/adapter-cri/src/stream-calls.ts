@@ -3,9 +3,10 @@ import type { CancelSignal, ContainerRuntime, HttpRequest, StreamRequest } from 
 import { type CriCalls, defaultTimeoutMs } from './calls.ts';
 import { toRuntimeError } from './errors.ts';
 import { forwardUpgrade } from './forward-upgrade.ts';
+import { openTunnel } from './open-tunnel.ts';
 import { needsTranslation, translateWebSocket } from './translate-web-socket.ts';
 
-type Part = Required<Pick<ContainerRuntime, 'execSync' | 'stream' | 'events'>>;
+type Part = Required<Pick<ContainerRuntime, 'execSync' | 'stream' | 'tunnel' | 'events'>>;
 
 interface ExecSyncMessage {
   readonly stdout: Uint8Array;
@@ -31,6 +32,7 @@ export function streamCalls(calls: CriCalls, channel: GrpcChannel): Part {
       if (needsTranslation(request, upgrade)) return translateWebSocket(url, request, upgrade);
       return forwardUpgrade(url, upgrade);
     },
+    tunnel: openTunnel,
     events: (signal) => containerEvents(channel, signal),
   };
 }

@@ -1,6 +1,6 @@
 import { type Bytes, concatBytes, fromUtf8, utf8 } from '@trireme/base';
-import type { ByteStream, HttpHandler, HttpTransport } from '@trireme/ports';
-import { servePortForward } from '@trireme/streaming';
+import type { ByteStream, HttpHandler, HttpResponse, HttpTransport } from '@trireme/ports';
+import { acceptTcpTunnel, servePortForward } from '@trireme/streaming';
 import { createVirtualTime } from '@trireme/testkit';
 import { beforeEach, describe, expect, it } from 'vitest';
 import { createDirectTransport } from './index.ts';
@@ -12,6 +12,8 @@ const web = `${place}/pods/web:8080/proxy`;
 let test: TestServer;
 /** Connections to the pod that are open now. */
 let open: number;
+/** The kubelet is of a release without tunnels. */
+let isOldKubelet: boolean;
 
 /** What the pod's server answers, by path. Another path shows the request as it came. */
 const answers: Readonly<Record<string, string>> = {
@@ -25,8 +27,7 @@ const answers: Readonly<Record<string, string>> = {
   '/refused': 'HTTP/1.1 404 Not Found\r\nContent-Length: 4\r\n\r\nnope',
 };
 
-async function serveHttp(port: number, stream: ByteStream): Promise<void> {
-  if (port !== 8080) throw new Error(`failed to connect to localhost:${port}: connect: connection refused`);
+async function serveHttp(stream: ByteStream): Promise<void> {
   open++;
   let text = '';
   let answered = false;
@@ -44,18 +45,34 @@ async function serveHttp(port: number, stream: ByteStream): Promise<void> {
     }
   } finally {
     open--;
+    stream.end();
   }
 }
 
-/** A kubelet that has the pod web, and says what else it is asked. */
+async function serveLocalhost(port: number, stream: ByteStream): Promise<void> {
+  if (port !== 9090) throw new Error(`failed to connect to localhost:${port}: connect: connection refused`);
+  await serveHttp(stream);
+}
+
+const plain = (status: number, text: string): HttpResponse => ({
+  status,
+  headers: { 'content-type': 'text/plain' },
+  body: utf8(text),
+});
+
+function answerTunnel({ pathname, searchParams }: URL): HttpResponse {
+  if (isOldKubelet) return plain(404, '404 page not found\n');
+  if (pathname !== '/tunnel/default/web') return plain(404, 'pod "lost" not found\n');
+  const address = `${searchParams.get('ip')}:${searchParams.get('port')}`;
+  if (address !== '10.1.0.2:8080') return plain(500, `dial tcp ${address}: connect: connection refused\n`);
+  return acceptTcpTunnel((client) => void serveHttp(client));
+}
+
+/** A kubelet that echoes other paths. Its pod web listens on 10.1.0.2:8080 and on localhost:9090. */
 const kubelet: HttpHandler = async (request) => {
-  if (request.path === '/portForward/default/web') {
-    return servePortForward({ time: createVirtualTime() }, request, { pod: 'web', ports: [] }, serveHttp);
-  }
-  const isPod = request.path.startsWith('/portForward');
-  return isPod
-    ? { status: 404, headers: {}, body: utf8('pod "lost" not found\n') }
-    : { status: 200, headers: { 'content-type': 'text/plain' }, body: utf8(`${request.method} ${request.path}`) };
+  if (request.path.startsWith('/tunnel/')) return answerTunnel(new URL(request.path, 'https://n1'));
+  if (request.path !== '/portForward/default/web') return plain(200, `${request.method} ${request.path}`);
+  return servePortForward({ time: createVirtualTime() }, request, { pod: 'web', ports: [] }, serveLocalhost);
 };
 
 async function addPod(name: string, status: object): Promise<void> {
@@ -71,6 +88,7 @@ const merge = { 'content-type': 'application/merge-patch+json' };
 
 beforeEach(async () => {
   open = 0;
+  isOldKubelet = false;
   const dialNode = (): HttpTransport => createDirectTransport(kubelet, { address: 'apiserver' });
   test = await startTestServer({ options: { dialNode } });
   await addServiceAccount(test);
@@ -127,6 +145,20 @@ describe('a request to a pod', () => {
   ])('%s gives %s', async (path, expected) => {
     const { status, text } = await ask(path);
     expect(status === 200 ? status : JSON.parse(text).message).toBe(expected);
+  });
+
+  it("does not reach a port on the pod's localhost", async () => {
+    expect((await ask(`${place}/pods/web:9090/proxy/`)).json.message).toBe(
+      'error trying to reach service: dial tcp 10.1.0.2:9090: connect: connection refused',
+    );
+  });
+
+  it('uses the port-forward of a kubelet without tunnels', async () => {
+    isOldKubelet = true;
+    expect((await ask(`${place}/pods/web:9090/proxy/`)).status).toBe(200);
+    expect((await ask(`${place}/pods/web:9/proxy/`)).json.message).toBe(
+      'error trying to reach service: dial tcp 10.1.0.2:9: connect: connection refused',
+    );
   });
 
   it('without an address, or unknown to its kubelet, fails', async () => {

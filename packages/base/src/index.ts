@@ -37,6 +37,7 @@ export {
 } from './cidr.ts';
 export { CodedError, hasCode, messageOf } from './coded-error.ts';
 export { createDeferred, type Deferred } from './deferred.ts';
+export { dialFailure } from './dial-failure.ts';
 export { createHeap, type Heap } from './heap.ts';
 export { InvariantError, invariant, unreachable } from './invariant.ts';
 export { formatIp, type IpAddress, isIpv4, isIpv6, parseIp } from './ip-address.ts';

@@ -304,6 +304,31 @@ describe('a kubelet on a simulated node', () => {
     });
   });
 
+  it('opens tunnels only to the addresses of the named pod', async () => {
+    const serve = (port: number) => (port === 80 ? { status: 200, body: 'hello' } : undefined);
+    node.runtime.registerImage('example/app:1', { serve });
+    const start = async (name: string, spec: Partial<Pod['spec']> = {}) => {
+      await node.run(name, spec);
+      return (await node.until(name, isReady, 5000, 'a ready pod')).status?.podIP;
+    };
+    const [web, other, host] = [await start('web'), await start('other'), await start('host', { hostNetwork: true })];
+    const certificate = { commonName: 'kube-apiserver-kubelet-client', organizations: [], fingerprint: '' };
+    const ask = async (path: string, upgrade = 'tcp') => {
+      const request = { method: 'POST', path: `/tunnel/default/${path}`, headers: { connection: 'Upgrade', upgrade } };
+      const { status, body } = await node.kubelet.handler(request, { address: '', certificate });
+      return `${status} ${new TextDecoder().decode(await readBody(body, 1024))}`.trim();
+    };
+    expect(await ask(`web?ip=${web}&port=80`)).toBe('101');
+    expect(await ask(`host?ip=${host}&port=80`)).toBe('101');
+    expect(await ask(`web?ip=${web}&port=81`)).toBe(`500 dial tcp ${web}:81: connect: connection refused`);
+    for (const ip of [other, host, '127.0.0.1', 'localhost', '']) {
+      expect(await ask(`web?ip=${ip}&port=80`)).toBe(`403 pod web does not have the address "${ip}"`);
+    }
+    expect(await ask(`web?ip=${web}&port=0`)).toBe('400 invalid port "0"');
+    expect(await ask(`web?ip=${web}&port=80`, 'websocket')).toBe('400 use the header Upgrade: tcp');
+    expect(await ask(`nope?ip=${web}&port=80`)).toBe('404 pod "nope" not found');
+  });
+
   it('serves logs only to the API server', async () => {
     node.runtime.registerImage('example/app:1', { program: logLines('one', 'two', 'three') });
     await node.run('web', {});

@@ -39,6 +39,11 @@ export interface ContainerRuntime {
    * through to the streaming server.
    */
   stream(request: StreamRequest, upgrade: HttpRequest): Promise<HttpResponse>;
+  /**
+   * Connects from the node to an address of a sandbox, and answers a client's request for a TCP tunnel with that connection.
+   * Unlike port-forward, it does not reach the sandbox's localhost. Rejects if the connection fails.
+   */
+  tunnel?(target: TunnelTarget, upgrade: HttpRequest): Promise<HttpResponse>;
 
   containerStats(): Promise<readonly ContainerStats[]>;
 
@@ -323,6 +328,13 @@ export type StreamRequest =
       readonly tty: boolean;
     }
   | { readonly kind: 'port-forward'; readonly sandboxId: string; readonly ports: readonly number[] };
+
+export interface TunnelTarget {
+  readonly sandboxId: string;
+  /** The caller ensures that the sandbox has this address. */
+  readonly ip: string;
+  readonly port: number;
+}
 
 export interface ImageAuth {
   readonly username: string;

@@ -54,6 +54,7 @@ export {
   type SeccompProfile,
   type SeLinuxOptions,
   type StreamRequest,
+  type TunnelTarget,
   type UserMappings,
 } from './container-runtime.ts';
 export { type Disk, DiskError, type DiskErrorCode, type DiskFile } from './disk.ts';

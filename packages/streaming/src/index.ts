@@ -32,6 +32,7 @@ export { createSpdyConnection, type SpdyConnection, type SpdyConnectionOptions }
 export type { SpdyHeaders } from './spdy/header-block.ts';
 export { SpdyError } from './spdy/spdy-error.ts';
 export type { SpdyStream } from './spdy/spdy-stream.ts';
+export { acceptTcpTunnel, tcpTunnelUpgrade } from './tcp-tunnel.ts';
 export { type Agreement, answerUpgrade, type Offer, wantedUpgrade } from './upgrade.ts';
 export { type Message, serveMessages } from './websocket/serve-messages.ts';
 export {

@@ -1,7 +1,7 @@
 import { request as httpRequest, type IncomingMessage } from 'node:http';
 import { request as httpsRequest } from 'node:https';
+import { dialFailure } from '@trireme/base';
 import type { HttpProbe, ProbeOutcome } from '@trireme/ports';
-import { dialFailure } from './dial-failure.ts';
 
 const maxRedirects = 10;
 const maxBodyBytes = 10 * 1024;

@@ -1,6 +1,6 @@
 import { connect } from 'node:net';
+import { dialFailure } from '@trireme/base';
 import type { ProbeOutcome, ProbeTarget } from '@trireme/ports';
-import { dialFailure } from './dial-failure.ts';
 
 /** Succeeds if the connection opens. */
 export function probeTcp({ host, port, timeoutMs, signal }: ProbeTarget): Promise<ProbeOutcome> {

@@ -2,8 +2,8 @@ import { goQuote } from '@trireme/api-machinery';
 import type { Random, ServerRoute } from '@trireme/ports';
 import { endpoints, pods, services } from '@trireme/schema/resources';
 import type { EndpointAddress, Endpoints, Pod, Service } from '@trireme/schema/types/core/v1';
+import { connectToPod } from '../handlers/proxy/connect-to-pod.ts';
 import type { NodeAccess } from '../handlers/proxy/kubelet.ts';
-import { connectToPod } from '../handlers/proxy/pod-transport.ts';
 import type { ObjectStore } from '../store/object-store.ts';
 
 export interface RoutingDeps extends NodeAccess {
@@ -40,7 +40,7 @@ export async function routeToService(
   return {
     host: chosen.address.ip,
     port: chosen.port,
-    ...(pod && { throughNode: () => connectToPod(deps, pod, chosen.port) }),
+    ...(pod && { throughNode: () => connectToPod(deps, { pod, ip: chosen.address.ip, port: chosen.port }) }),
   };
 }
 

@@ -3,13 +3,16 @@ import { execSync } from '../exec.ts';
 import { behaviourOfContainer } from '../images.ts';
 import { statsOf } from '../stats.ts';
 import { serveStream } from '../streaming/serve-stream.ts';
+import { serveTunnel } from '../streaming/serve-tunnel.ts';
 import { containerOf, type World } from '../world.ts';
 import { type Calls, enter } from './enter.ts';
 
 /** Calls on running containers. */
 export function runningCalls(
   world: World,
-): Calls<'updateContainerResources' | 'reopenContainerLog' | 'execSync' | 'stream' | 'containerStats' | 'events'> {
+): Calls<
+  'updateContainerResources' | 'reopenContainerLog' | 'execSync' | 'stream' | 'tunnel' | 'containerStats' | 'events'
+> {
   return {
     async updateContainerResources(id) {
       await enter(world, `update resources of container ${id}`);
@@ -26,6 +29,10 @@ export function runningCalls(
     async stream(request, upgrade) {
       await enter(world, request.kind);
       return serveStream(world, request, upgrade);
+    },
+    async tunnel(target) {
+      await enter(world, 'tunnel');
+      return serveTunnel(world, target);
     },
     async containerStats() {
       await enter(world, 'ask for container stats');

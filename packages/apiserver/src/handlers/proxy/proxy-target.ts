@@ -3,6 +3,7 @@ import type { HttpTransport } from '@trireme/ports';
 import { endpoints, nodes, pods, services } from '@trireme/schema/resources';
 import type { EndpointAddress, Endpoints, Node, Pod, Service } from '@trireme/schema/types/core/v1';
 import type { ServerCore } from '../../server-core.ts';
+import type { PodAddress } from './connect-to-pod.ts';
 import { sendToKubelet } from './kubelet.ts';
 import { createPodTransport } from './pod-transport.ts';
 
@@ -50,7 +51,7 @@ export async function podTarget(core: ProxyDeps, { namespace, name: text }: Prox
   if (!Number.isInteger(port) || port < 1 || port > 65_535) {
     throw unreachable(`pod ${asked.name} has no port ${goQuote(asked.port)}`);
   }
-  return targetOf(core, pod, port, asked.secure);
+  return targetOf(core, { pod, ip: pod.status?.podIP ?? '', port }, asked.secure);
 }
 
 /** Chooses a random ready pod of a service for each request. */
@@ -67,7 +68,7 @@ export async function serviceTarget(core: ProxyDeps, { namespace, name: text }: 
   const start = Math.floor(core.random.float() * candidates.length);
   for (const { address, port } of [...candidates.slice(start), ...candidates.slice(0, start)]) {
     const pod = podAt(core, namespace, address);
-    if (pod) return targetOf(core, pod, port, asked.secure);
+    if (pod) return targetOf(core, { pod, ip: address.ip, port }, asked.secure);
   }
   throw statusErrors.serviceUnavailable(`no endpoints available for service ${goQuote(text)}`);
 }
@@ -90,10 +91,10 @@ function podAt(core: ProxyDeps, namespace: string, { ip, targetRef }: EndpointAd
   return pod?.status?.podIPs?.some((one) => one.ip === ip) || pod?.status?.podIP === ip ? pod : undefined;
 }
 
-function targetOf(core: ProxyDeps, pod: Pod, port: number, secure: boolean): ProxyTarget {
-  const ip = pod.status?.podIP;
+function targetOf(core: ProxyDeps, address: PodAddress, secure: boolean): ProxyTarget {
+  const { pod, ip, port } = address;
   if (!ip || !pod.spec.nodeName) throw statusErrors.badRequest('address not allowed');
-  return { host: hostOf(ip, port), transport: createPodTransport(core, { pod, port, secure }) };
+  return { host: hostOf(ip, port), transport: createPodTransport(core, address, secure) };
 }
 
 /** Finds the kubelet of a node. */

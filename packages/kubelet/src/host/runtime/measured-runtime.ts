@@ -66,10 +66,11 @@ export function measuredRuntime(runtime: ContainerRuntime, metrics: Metrics, tim
   ]);
   // Each entry has the parameters and the result of the method that it replaces.
   const measured = Object.fromEntries(calls) as Pick<ContainerRuntime, keyof typeof operations>;
-  const { features, events } = runtime;
+  const { features, events, tunnel } = runtime;
   return {
     ...measured,
     stream: (request, upgrade) => runtime.stream(request, upgrade),
+    ...(tunnel ? { tunnel: (target, upgrade) => tunnel.call(runtime, target, upgrade) } : {}),
     ...(features ? { features: () => features.call(runtime) } : {}),
     ...(events ? { events: (signal) => events.call(runtime, signal) } : {}),
   };

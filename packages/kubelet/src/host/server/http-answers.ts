@@ -5,6 +5,9 @@ export function textAnswer(status: number, text: string, contentType = 'text/pla
   return { status, headers: { 'content-type': contentType }, body: utf8(text) };
 }
 
+/** The answer to an unknown path. */
+export const notFound = textAnswer(404, '404 page not found\n');
+
 export function jsonAnswer(value: unknown): HttpResponse {
   return { status: 200, headers: { 'content-type': 'application/json' }, body: utf8(JSON.stringify(value)) };
 }
@@ -36,6 +39,10 @@ export function parsePath(request: HttpRequest): {
 
 export function isTrue(query: URLSearchParams, ...names: readonly string[]): boolean {
   return names.some((name) => ['1', 'true'].includes(query.get(name) ?? ''));
+}
+
+export function isPort(text: string): boolean {
+  return /^\d{1,5}$/.test(text) && Number(text) > 0 && Number(text) < 65_536;
 }
 
 /** An integer of the query, at least `least`; undefined if it is absent. */

@@ -6,13 +6,14 @@ import type { PodSettings } from '../../sandbox/sandbox-config.ts';
 import type { PodManager } from '../pods/pod-manager.ts';
 import type { PodWorker } from '../pods/pod-worker.ts';
 import type { CheckAccess } from './client-access.ts';
-import { HttpRefusal, jsonAnswer, parsePath, textAnswer } from './http-answers.ts';
+import { HttpRefusal, jsonAnswer, notFound, parsePath, textAnswer } from './http-answers.ts';
 import { answerLogFiles } from './log-files.ts';
 import { answerLogs, type LogDeps } from './log-request.ts';
 import { answerStream, type StreamDeps, type StreamKind } from './stream-request.ts';
+import { answerTunnel, type TunnelDeps } from './tunnel-request.ts';
 import { answerMetrics, answerStats, type UsageDeps } from './usage-request.ts';
 
-export interface HandlerDeps extends LogDeps, StreamDeps, UsageDeps {
+export interface HandlerDeps extends LogDeps, StreamDeps, TunnelDeps, UsageDeps {
   readonly settings: PodSettings;
   /** The settings of the kubelet as upstream's KubeletConfiguration. */
   readonly configuration: Readonly<Record<string, unknown>>;
@@ -60,6 +61,10 @@ async function route(deps: HandlerDeps, request: HttpRequest): Promise<HttpRespo
     case 'attach':
     case 'portForward':
       return stream(deps, root, rest, query, request);
+    case 'tunnel': {
+      const [namespace = '', name = ''] = rest;
+      return answerTunnel(deps, findPod(pods, namespace, name), query, request);
+    }
     default:
       return notFound;
   }
@@ -77,8 +82,6 @@ async function removeVolume(
   await files.remove(`${persistentVolumesDirectory(settings)}/${name}`);
   return jsonAnswer({ apiVersion: 'v1', kind: 'Status', metadata: {}, status: 'Success' });
 }
-
-const notFound = textAnswer(404, '404 page not found\n');
 
 /** Handles /exec/{namespace}/{pod}/{container} and /exec/{namespace}/{pod}/{uid}/{container}. */
 function stream(

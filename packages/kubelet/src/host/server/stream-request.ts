@@ -1,8 +1,8 @@
 import type { ContainerRuntime, HttpRequest, HttpResponse, StreamRequest } from '@trireme/ports';
-import { latestContainer } from '../../sync/observed.ts';
+import { latestContainer, type ObservedPod, type ObservedSandbox } from '../../sync/observed.ts';
 import type { PodWorker } from '../pods/pod-worker.ts';
 import type { RuntimeView } from '../runtime/runtime-view.ts';
-import { HttpRefusal, isTrue } from './http-answers.ts';
+import { HttpRefusal, isPort, isTrue } from './http-answers.ts';
 
 export type StreamKind = 'exec' | 'attach' | 'portForward';
 
@@ -31,15 +31,11 @@ async function streamRequest(
   container: string | undefined,
   query: URLSearchParams,
 ): Promise<StreamRequest> {
-  const { name } = worker.pod.metadata;
   const observed = await view.observe(worker.uid);
   if (kind === 'portForward') {
-    const sandbox = observed?.sandboxes.find(({ ready }) => ready);
-    if (!sandbox) throw new HttpRefusal(404, `pod ${name} has no running sandbox`);
+    const sandbox = runningSandbox(worker, observed);
     const ports = query.getAll('port').flatMap((text) => text.split(','));
-    if (!ports.every((port) => /^\d{1,5}$/.test(port) && Number(port) > 0 && Number(port) < 65_536)) {
-      throw new HttpRefusal(400, `invalid ports: ${ports.join(',')}`);
-    }
+    if (!ports.every(isPort)) throw new HttpRefusal(400, `invalid ports: ${ports.join(',')}`);
     return { kind: 'port-forward', sandboxId: sandbox.id, ports: ports.map(Number) };
   }
   const target = observed && latestContainer(observed, container ?? '');
@@ -57,4 +53,11 @@ async function streamRequest(
   const asked = { ...streams, stderr: streams.stderr && !streams.tty };
   if (kind === 'attach') return { kind, containerId: target.id, ...asked };
   return { kind, containerId: target.id, command: query.getAll('command'), ...asked };
+}
+
+/** Refuses the request if the pod has no running sandbox. */
+export function runningSandbox({ pod }: PodWorker, observed: ObservedPod | undefined): ObservedSandbox {
+  const sandbox = observed?.sandboxes.find(({ ready }) => ready);
+  if (!sandbox) throw new HttpRefusal(404, `pod ${pod.metadata.name} has no running sandbox`);
+  return sandbox;
 }
