@@ -479,3 +479,29 @@ describe('events', () => {
     expect((await test.ask('GET', '/api/v1/namespaces/default/events/e')).status).toBe(404);
   });
 });
+
+describe('metadata is as free as upstream', () => {
+  const admission = '/apis/admissionregistration.k8s.io/v1';
+  const budgets = '/apis/policy/v1/namespaces/default/poddisruptionbudgets';
+  const finalizers = ['cleanup.example.com'];
+
+  it.each<[string, object]>([
+    [`${admission}/validatingwebhookconfigurations`, {}],
+    [`${admission}/mutatingwebhookconfigurations`, {}],
+    [`${admission}/validatingadmissionpolicybindings`, { spec: { policyName: 'p', validationActions: ['Deny'] } }],
+    ['/apis/coordination.k8s.io/v1/namespaces/default/leases', {}],
+    ['/apis/node.k8s.io/v1/runtimeclasses', { handler: 'runc' }],
+    ['/api/v1/namespaces/default/events', { involvedObject: {} }],
+    [budgets, {}],
+  ])('%s take finalizers without a slash', async (path, body) => {
+    expect((await test.ask('POST', path, { ...body, metadata: { name: 'a', finalizers } })).status).toBe(201);
+  });
+
+  it('but most kinds do not', async () => {
+    expect((await test.ask('POST', maps, { metadata: { name: 'a', finalizers } })).status).toBe(422);
+  });
+
+  it('a disruption budget may have any name that fits in a path', async () => {
+    expect((await test.ask('POST', budgets, { metadata: { name: 'system:Web_1' } })).status).toBe(201);
+  });
+});

@@ -11,6 +11,7 @@ import { mustNotMutateDeletes } from '../validate-rules.ts';
 
 export const mutatingAdmissionPolicyBindingKind = defineKind<MutatingAdmissionPolicyBinding>({
   ref: mutatingadmissionpolicybindings,
+  plainFinalizers: true,
   categories: ['api-extensions'],
   hasGeneration: true,
   unconditionalUpdate: false,

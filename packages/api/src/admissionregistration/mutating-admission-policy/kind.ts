@@ -19,6 +19,7 @@ const defaultSpec = chain<MutatingAdmissionPolicySpec>(
 
 export const mutatingAdmissionPolicyKind = defineKind<MutatingAdmissionPolicy>({
   ref: mutatingadmissionpolicies,
+  plainFinalizers: true,
   categories: ['api-extensions'],
   hasGeneration: true,
   unconditionalUpdate: false,

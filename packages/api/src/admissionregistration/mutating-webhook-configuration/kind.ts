@@ -10,6 +10,7 @@ import { validateWebhooks } from '../validate-webhooks.ts';
 
 export const mutatingWebhookConfigurationKind = defineKind<MutatingWebhookConfiguration>({
   ref: mutatingwebhookconfigurations,
+  plainFinalizers: true,
   categories: ['api-extensions'],
   hasGeneration: true,
   unconditionalUpdate: false,

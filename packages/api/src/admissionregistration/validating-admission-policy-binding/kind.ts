@@ -9,6 +9,7 @@ import { validateValidatingBinding } from './validate.ts';
 
 export const validatingAdmissionPolicyBindingKind = defineKind<ValidatingAdmissionPolicyBinding>({
   ref: validatingadmissionpolicybindings,
+  plainFinalizers: true,
   categories: ['api-extensions'],
   hasGeneration: true,
   unconditionalUpdate: false,

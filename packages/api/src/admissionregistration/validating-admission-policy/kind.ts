@@ -19,6 +19,7 @@ const defaultSpec = chain<ValidatingAdmissionPolicySpec>(
 
 export const validatingAdmissionPolicyKind = defineKind<ValidatingAdmissionPolicy>({
   ref: validatingadmissionpolicies,
+  plainFinalizers: true,
   categories: ['api-extensions'],
   hasStatus: true,
   hasGeneration: true,

@@ -10,6 +10,7 @@ import { validateWebhooks } from '../validate-webhooks.ts';
 
 export const validatingWebhookConfigurationKind = defineKind<ValidatingWebhookConfiguration>({
   ref: validatingwebhookconfigurations,
+  plainFinalizers: true,
   categories: ['api-extensions'],
   hasGeneration: true,
   unconditionalUpdate: false,

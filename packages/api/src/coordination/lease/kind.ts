@@ -23,6 +23,7 @@ function validate({ spec }: Lease): readonly FieldError[] {
 
 export const leaseKind = defineKind({
   ref: leases,
+  plainFinalizers: true,
   createOnUpdate: true,
   unconditionalUpdate: false,
   validate,

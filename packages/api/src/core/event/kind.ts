@@ -8,6 +8,7 @@ export const eventTtlSeconds = 3600;
 
 export const eventKind = defineKind({
   ref: events,
+  plainFinalizers: true,
   shortNames: ['ev'],
   createOnUpdate: true,
   ttlSeconds: eventTtlSeconds,

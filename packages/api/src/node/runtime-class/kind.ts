@@ -20,6 +20,7 @@ function* validate({ handler, overhead, scheduling }: RuntimeClass): Findings {
 
 export const runtimeClassKind = defineKind({
   ref: runtimeclasses,
+  plainFinalizers: true,
   createOnUpdate: true,
   unconditionalUpdate: false,
   defaults: (object) => over(object, 'overhead', (overhead) => over(overhead, 'podFixed', canonicalAmounts)),

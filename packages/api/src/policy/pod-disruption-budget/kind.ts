@@ -14,6 +14,8 @@ const emptyStatus: PodDisruptionBudget['status'] = {
 
 export const podDisruptionBudgetKind = defineKind({
   ref: poddisruptionbudgets,
+  nameRule: 'path-segment',
+  plainFinalizers: true,
   shortNames: ['pdb'],
   hasStatus: true,
   hasGeneration: true,
