@@ -1,5 +1,6 @@
 import { constants, createGzip, gzip } from 'node:zlib';
 import type { Body, Headers, HttpResponse } from '@trireme/ports';
+import { whenDrained } from './byte-stream.ts';
 
 /** As upstream: compressing a smaller body costs more than sending it. */
 const minimumSizeBytes = 128 * 1024;
@@ -36,8 +37,7 @@ async function* compressStream(body: AsyncIterable<Uint8Array>): AsyncGenerator<
     try {
       for await (const piece of body) {
         if (gzipper.destroyed) return;
-        if (!gzipper.write(piece))
-          await new Promise((resolve) => gzipper.once('drain', resolve).once('close', resolve));
+        if (!gzipper.write(piece)) await whenDrained(gzipper);
       }
       gzipper.end();
     } catch (error) {
