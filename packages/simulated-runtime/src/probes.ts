@@ -2,6 +2,9 @@ import type { SimulatedAnswer, SimulatedRequest } from './behaviour.ts';
 import { behaviourOfContainer } from './images.ts';
 import { type Container, type ProbeOutcome, type ProbeSelector, steeredOutcome, viewOf, type World } from './world.ts';
 
+/** Pods on the host network share the node's loopback, and their probes often name it. */
+const loopbackNames = ['localhost', '127.0.0.1', '::1'];
+
 /**
  * The answer to a client that connects to a pod; undefined for a refused connection. By default a container answers on every
  * port with 200, so that the probes of ordinary pods succeed.
@@ -9,7 +12,8 @@ import { type Container, type ProbeOutcome, type ProbeSelector, steeredOutcome, 
 export function answerOf(world: World, ip: string, port: number, path: string): SimulatedAnswer | undefined {
   for (const container of world.containers.values()) {
     const { ips } = container.sandbox;
-    if (container.state !== 'running' || !(ips.length > 0 ? ips : world.hostIps).includes(ip)) continue;
+    const addresses = ips.length > 0 ? ips : [...world.hostIps, ...loopbackNames];
+    if (container.state !== 'running' || !addresses.includes(ip)) continue;
     const answer = answerOfContainer(world, container, port, path);
     if (answer) return answer;
   }

@@ -131,6 +131,19 @@ test('runs exec in the container, and sets the outcome of probes', async () => {
   expect((await run('true'))[2]).toBe(0);
 });
 
+test("only pods on the host network answer at the node's localhost", async () => {
+  const { runtime, settle, start } = world({ hostIps: ['192.0.2.1'] });
+  await start('nginx');
+  expect(runtime.answer('localhost', 80, '/')).toBeUndefined();
+  const own = sandboxConfig('agent').securityContext;
+  const securityContext = { ...own, namespaces: { ...own.namespaces, network: 'node' as const } };
+  const config = sandboxConfig('agent', { securityContext });
+  const sandboxId = await settle(runtime.runPodSandbox(config));
+  const id = await settle(runtime.createContainer(sandboxId, containerConfig('nginx'), config));
+  await settle(runtime.startContainer(id));
+  expect(['localhost', '127.0.0.1'].map((host) => runtime.answer(host, 80, '/')?.status)).toEqual([200, 200]);
+});
+
 test('an image has a user other than root by default', async () => {
   const { runtime, settle } = world({ images: { rooted: { uid: 0 }, named: { username: 'app' } } });
   const userOf = async (image: string) => {
