@@ -52,6 +52,11 @@ describe('requests are counted', () => {
     expect(await series(total)).toContain(`{${labels}} 1`);
   });
 
+  it('while they are in flight', async () => {
+    await test.ask('POST', maps, configMap('a'));
+    expect(await series('apiserver_current_inflight_requests')).toContain('{request_kind="mutating"} 1');
+  });
+
   it('and an apply has its own verb', async () => {
     const headers = { 'content-type': 'application/apply-patch+yaml' };
     await test.ask('PATCH', `${maps}/b?fieldManager=m`, configMap('b'), { headers });

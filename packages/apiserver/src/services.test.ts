@@ -13,6 +13,12 @@ const create = (name: string, spec: object, server = test): Promise<Answer> =>
   server.ask('POST', services, { metadata: { name }, spec: { ports: [{ port: 80 }], ...spec } });
 
 describe('cluster addresses', () => {
+  it('are allocated for a service that a PUT creates', async () => {
+    const service = { metadata: { name: 'a' }, spec: { ports: [{ port: 80 }] } };
+    const { status, json } = await test.ask('PUT', `${services}/a`, service);
+    expect([status, json.spec?.clusterIP]).toEqual([201, expect.stringMatching(/^10\./)]);
+  });
+
   it('are allocated for all but headless and external services', async () => {
     const given = async (name: string, spec: object): Promise<unknown> =>
       (await create(name, spec)).json.spec?.clusterIP;

@@ -65,6 +65,8 @@ describe('watch responses', () => {
       { type: 'delete', kv: gone },
     ] as const;
     const message = watchResponseToMessage({ type: 'events', revision: 9, events }, header, 0);
+    // Past events have the store's current revision in their header.
+    expect(message.header?.revision).toBe(50);
     expect(message.events?.[1]).toEqual({ type: 1, kv: { key, modRevision: 9 } });
     expect(message.events?.map(eventFromMessage)).toEqual(events);
   });

@@ -59,11 +59,13 @@ describe('pages', () => {
   });
 
   it('report the version and metrics', async () => {
-    const pages = createEtcdPages(well);
+    const pages = createEtcdPages({ ...well, quotaBytes: 77 });
     expect(JSON.parse((await pages('/version'))?.body ?? '')).toMatchObject({ etcdserver: version });
     const { body = '' } = (await pages('/metrics')) ?? {};
     expect(body).toContain('\netcd_server_has_leader 1\n');
     expect(body).toContain('\netcd_debugging_mvcc_current_revision 1\n');
+    expect(body).toContain('\netcd_server_quota_backend_bytes 77\n');
+    expect(body).toContain('\netcd_mvcc_db_total_size_in_use_in_bytes ');
     expect(pages('/v2/keys')).toBeUndefined();
   });
 });

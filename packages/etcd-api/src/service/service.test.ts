@@ -90,6 +90,15 @@ describe('Maintenance', () => {
     expect(status).toMatchObject({ version: '3.6.0', dbSizeQuota: 77, errors: ['memberID:2 alarm:NOSPACE '] });
   });
 
+  it('reports a size for an empty store, because etcdctl divides by it', async () => {
+    const empty = { ...kv, status: async () => ({ ...(await kv.status()), dbSizeBytes: 0 }) };
+    expect(await maintain('Status', {}, { kv: empty })).toMatchObject({ dbSize: 4096 });
+  });
+
+  it('answers a defragmentation without a header, as etcd does', async () => {
+    expect(await maintain('Defragment', {})).toEqual({});
+  });
+
   it('raises, lists and disarms alarms', async () => {
     const deps = { member: createFakeMember() };
     const alarm = { memberID: 9, alarm: 2 };
