@@ -19,6 +19,8 @@ export function emitDeclarations(root: string): EmittedDeclarations {
       noEmit: false,
       declaration: true,
       emitDeclarationOnly: true,
+      // The type check is a step of its own, and takes most of the compiler's time.
+      noCheck: true,
     },
     // All packages, because the compiler emits nothing for files that it finds only through a package name.
     include: [join(root, 'packages/*/src')],
