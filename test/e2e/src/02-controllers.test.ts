@@ -1,10 +1,11 @@
+import { eventually } from '@trireme/programs';
 import type { Job } from '@trireme/schema/types/batch/v1';
 import type { Pod, Service } from '@trireme/schema/types/core/v1';
 import { describe, expect } from 'vitest';
 import { nodeAddresses } from './cluster-state.ts';
 import { claim, idle, workload } from './manifests.ts';
 import { requestPage } from './page-requests.ts';
-import { eventually, kubectl } from './run.ts';
+import { kubectl } from './run.ts';
 import { it, type Space } from './space.ts';
 import { startSteadyRequests } from './steady-requests.ts';
 

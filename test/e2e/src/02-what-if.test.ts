@@ -1,7 +1,8 @@
+import { eventually } from '@trireme/programs';
 import type { Pod } from '@trireme/schema/types/core/v1';
 import type { Outcome } from '@trireme/what-if';
 import { describe, expect } from 'vitest';
-import { clusterName, eventually, kubectl, trireme } from './run.ts';
+import { clusterName, kubectl, trireme } from './run.ts';
 import { it, type Space } from './space.ts';
 
 function deployment(name: string, script: string, cpu = '0'): object {

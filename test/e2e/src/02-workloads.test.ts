@@ -1,10 +1,11 @@
 import { chmodSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { eventually } from '@trireme/programs';
 import type { Deployment, ReplicaSet } from '@trireme/schema/types/apps/v1';
 import type { Pod } from '@trireme/schema/types/core/v1';
 import { describe, expect, it } from 'vitest';
-import { eventually, getJson, mustKubectl } from './run.ts';
+import { getJson, mustKubectl } from './run.ts';
 
 const podsOf = async (selector: string): Promise<readonly Pod[]> =>
   (await getJson<{ items: readonly Pod[] }>('pods', '-l', selector)).items;

@@ -1,7 +1,8 @@
 import { existsSync } from 'node:fs';
+import { eventually } from '@trireme/programs';
 import type { Node, Service } from '@trireme/schema/types/core/v1';
 import { beforeAll, describe, expect, it } from 'vitest';
-import { applyHello, eventually, getJson, mustKubectl } from './run.ts';
+import { applyHello, getJson, mustKubectl } from './run.ts';
 
 describe.skipIf(process.env.E2E_SKIP)('services', () => {
   beforeAll(async () => {

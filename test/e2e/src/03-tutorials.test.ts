@@ -1,14 +1,14 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { run } from '@trireme/programs';
+import { eventually, run } from '@trireme/programs';
 import type { Pod, Service } from '@trireme/schema/types/core/v1';
 import type { EndpointSlice } from '@trireme/schema/types/discovery/v1';
 import { describe, expect } from 'vitest';
 import { networkNamespaceOf, nodeAddresses, podsOf } from './cluster-state.ts';
 import { claim, gateway, idle, service, shell, webServer, workload } from './manifests.ts';
 import { requestPage } from './page-requests.ts';
-import { clusterName, eventually, kubectl, startKubectl, trireme } from './run.ts';
+import { clusterName, kubectl, startKubectl, trireme } from './run.ts';
 import { inNamespace, it, type Space } from './space.ts';
 import { createTlsSecret } from './tls-secret.ts';
 import { tlsServerPod } from './tls-server.ts';

@@ -1,9 +1,10 @@
 import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { eventually } from '@trireme/programs';
 import type { Pod } from '@trireme/schema/types/core/v1';
 import { describe, expect, it } from 'vitest';
-import { clusterName, eventually, getJson, mustKubectl } from './run.ts';
+import { clusterName, getJson, mustKubectl } from './run.ts';
 
 const image = 'busybox:1.36';
 

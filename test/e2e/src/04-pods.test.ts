@@ -1,7 +1,8 @@
 import { existsSync } from 'node:fs';
+import { eventually } from '@trireme/programs';
 import type { ContainerStatus, Pod } from '@trireme/schema/types/core/v1';
 import { describe, expect, it } from 'vitest';
-import { eventually, getJson, kubectl, mustKubectl } from './run.ts';
+import { getJson, kubectl, mustKubectl } from './run.ts';
 
 const image = 'busybox:1.36';
 

@@ -1,6 +1,7 @@
 import type { Running } from '@trireme/programs';
+import { eventually } from '@trireme/programs';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { applyHello, eventually, mustKubectl, startKubectl } from './run.ts';
+import { applyHello, mustKubectl, startKubectl } from './run.ts';
 
 /**
  * A page with a link, a script that returns its input, and a script that never ends. The first script reads all input

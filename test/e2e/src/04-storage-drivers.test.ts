@@ -3,11 +3,11 @@ import { mkdir, mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { startPathDriver } from '@trireme/adapter-csi/testing';
-import { run } from '@trireme/programs';
+import { eventually, run } from '@trireme/programs';
 import type { Node } from '@trireme/schema/types/core/v1';
 import type { VolumeAttachment } from '@trireme/schema/types/storage/v1';
 import { afterAll, describe, expect, it } from 'vitest';
-import { eventually, getJson, mustKubectl } from './run.ts';
+import { getJson, mustKubectl } from './run.ts';
 
 const driver = 'folders.example.com';
 const calls: string[] = [];

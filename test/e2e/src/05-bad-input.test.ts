@@ -1,6 +1,7 @@
+import { eventually } from '@trireme/programs';
 import type { Pod } from '@trireme/schema/types/core/v1';
 import { describe, expect, it } from 'vitest';
-import { eventually, getJson, kubectl, mustKubectl } from './run.ts';
+import { getJson, kubectl, mustKubectl } from './run.ts';
 
 const configMap = (name: string, more = ''): string =>
   `apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: ${name}\n${more}`;

@@ -1,8 +1,9 @@
+import { eventually } from '@trireme/programs';
 import type { Deployment } from '@trireme/schema/types/apps/v1';
 import type { Node, Pod } from '@trireme/schema/types/core/v1';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { pidOf, status } from './cluster-state.ts';
-import { applyHello, eventually, getJson, mustKubectl } from './run.ts';
+import { applyHello, getJson, mustKubectl } from './run.ts';
 import { startWriters } from './writers.ts';
 
 /** All pods of the deployment are ready, and so is the deployment. */

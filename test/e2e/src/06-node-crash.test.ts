@@ -1,11 +1,10 @@
-import { run } from '@trireme/programs';
+import { eventually, run } from '@trireme/programs';
 import type { Pod } from '@trireme/schema/types/core/v1';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { networkNamespaceOf, nodeAddresses, pidOf, podsOf, status } from './cluster-state.ts';
 import { claim, shell, webServer, workload } from './manifests.ts';
 import { type OutsideClient, startOutsideTraffic } from './outside-traffic.ts';
 import { requestPage } from './page-requests.ts';
-import { eventually } from './run.ts';
 import { inNamespace } from './space.ts';
 
 /** Each instance continues the numbers on its volume. Two at the same time would write a number twice. */

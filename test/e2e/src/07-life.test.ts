@@ -1,10 +1,10 @@
 import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { freePorts, type Running, run } from '@trireme/programs';
+import { eventually, freePorts, type Running, run } from '@trireme/programs';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { status } from './cluster-state.ts';
-import { applyHello, clusterName, eventually, getJson, kubectl, mustKubectl, startTrireme, trireme } from './run.ts';
+import { applyHello, clusterName, getJson, kubectl, mustKubectl, startTrireme, trireme } from './run.ts';
 import { showLogs } from './show-logs.ts';
 
 const helloReady = async (): Promise<true | undefined> => {

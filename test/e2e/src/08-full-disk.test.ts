@@ -4,9 +4,9 @@ import { Agent } from 'node:https';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { issue } from '@trireme/pki';
-import { freePorts, type Running, run } from '@trireme/programs';
+import { eventually, freePorts, type Running, run } from '@trireme/programs';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { eventually, startTrireme } from './run.ts';
+import { startTrireme } from './run.ts';
 import { type Access, send } from './send.ts';
 
 const configMaps = '/api/v1/namespaces/default/configmaps';

@@ -1,16 +1,12 @@
-import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
+import { canRunContainers } from '@trireme/programs';
 import { clusterName, trireme } from './run.ts';
 import { showLogs } from './show-logs.ts';
 
 /** Starts the cluster that all files use. If real containers cannot run, it prints the reason and the tests are skipped. */
 export async function setup(): Promise<() => Promise<void>> {
-  const why = whyNot();
-  if (why !== undefined) {
-    console.error(
-      `\n*** The end-to-end tests are SKIPPED: ${why}. They need Linux, root, containerd and its companions. ***\n`,
-    );
-    process.env.E2E_SKIP = why;
+  if (!canRunContainers('the end-to-end tests')) {
+    process.env.E2E_SKIP = '1';
     return async () => undefined;
   }
   await trireme(['down', '--purge', '--name', clusterName], { timeoutMs: 300_000 });
@@ -36,15 +32,6 @@ function dualStack(): readonly string[] {
   const number = Number.parseInt(id, 16);
   const [pods, services] = [`10.${128 + (number % 100)}.0.0/16`, `10.${64 + (number % 32)}.0.0/16`];
   return ['--pod-cidr', `${pods},fd00:10:${id}::/56`, '--service-cidr', `${services},fd00:11:${id}::/112`];
-}
-
-function whyNot(): string | undefined {
-  if (process.platform !== 'linux') return `this is ${process.platform}`;
-  if (process.getuid?.() !== 0) return 'this is not root';
-  const missing = ['containerd', 'runc', 'nft', 'ip'].filter(
-    (name) => spawnSync(name, ['--version']).error !== undefined,
-  );
-  return missing.length > 0 ? `${missing.join(', ')} missing` : undefined;
 }
 
 async function down(): Promise<void> {

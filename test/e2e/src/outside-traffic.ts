@@ -1,8 +1,8 @@
 import { Agent } from 'node:https';
+import { eventually } from '@trireme/programs';
 import { nodeAddresses } from './cluster-state.ts';
 import { gateway, service } from './manifests.ts';
 import { requestPage } from './page-requests.ts';
-import { eventually } from './run.ts';
 import type { Space } from './space.ts';
 import { type SteadyRequests, startSteadyRequests } from './steady-requests.ts';
 import { createTlsSecret } from './tls-secret.ts';

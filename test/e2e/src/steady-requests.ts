@@ -1,8 +1,8 @@
 import type { RequestOptions } from 'node:https';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { messageOf } from '@trireme/base';
+import { eventually } from '@trireme/programs';
 import { requestPage } from './page-requests.ts';
-import { eventually } from './run.ts';
 
 export interface SteadyRequests {
   /** All answers so far. */

@@ -1,37 +1,25 @@
-import { run } from '@trireme/programs';
-import { describe, expect, it, onTestFinished } from 'vitest';
+import { canRunContainers, eventually } from '@trireme/programs';
+import { describe, expect, it } from 'vitest';
 import { createMachines, type Machine } from './machines.ts';
-import { eventually } from './run.ts';
 
 const clusterName = 'e2e-closed';
 const webAddress = '203.0.113.80';
 // Without this variable, which would close egress of the node by itself.
 const trireme = 'env -u TRIREME_EGRESS ./trireme';
 
-async function type(machine: Machine, line: string): Promise<string> {
-  const done = await machine.run(line);
-  if (done.code !== 0) throw new Error(`${line} on ${machine.name} ended with ${done.code}: ${done.stderr}`);
-  return done.stdout;
-}
-
-describe.skipIf(process.env.E2E_SKIP)('a cluster that was made with --egress off', () => {
+describe.skipIf(!canRunContainers('tests on several machines'))('a cluster that was made with --egress off', () => {
   it('closes egress of pods and image pulls on a node that joins it', async () => {
-    const { all, remove } = await createMachines('internet', 'server-1', 'node-1');
+    const all = await createMachines(clusterName, 'internet', 'server-1', 'node-1');
     const [outside, server, node] = all as [Machine, Machine, Machine];
-    onTestFinished(async ({ task }) => {
-      if (task.result?.state === 'fail') console.error(all.map(({ name, log }) => `--- ${name}\n${log()}`).join('\n'));
-      await remove();
-      await run('find', ['/sys/fs/cgroup', '-depth', '-type', 'd', '-path', `*/trireme/${clusterName}*`, '-delete']);
-    });
-    await type(outside, `ip address add ${webAddress}/32 dev lo`);
-    outside.start(`${process.execPath} test/e2e/src/internet.ts ${outside.address} web.example ${webAddress} web`);
-    for (const machine of [server, node]) await type(machine, `ip route add default via ${outside.address}`);
+    await outside.type(`ip address add ${webAddress}/32 dev lo`);
+    outside.start(`${process.execPath} test/machines/src/internet.ts ${outside.address} web.example ${webAddress} web`);
+    for (const machine of [server, node]) await machine.type(`ip route add default via ${outside.address}`);
 
     server.start(`${trireme} server --cluster-name ${clusterName} --egress off`);
-    const lines = await eventually('the member has its tokens', 30_000, () => type(server, './trireme token'));
+    const lines = await eventually('the member has its tokens', 30_000, () => server.type('./trireme token'));
     const agentLine = lines.split('\n').find((line) => line.includes(' agent ')) ?? '';
     node.start(agentLine.replace('./trireme', trireme));
-    const kubectl = (words: string): Promise<string> => type(server, `./trireme kubectl ${words}`);
+    const kubectl = (words: string): Promise<string> => server.type(`./trireme kubectl ${words}`);
     await eventually('the node is Ready', 60_000, async () =>
       / Ready /.test(await kubectl('get nodes')) ? true : undefined,
     );
@@ -40,7 +28,7 @@ describe.skipIf(process.env.E2E_SKIP)('a cluster that was made with --egress off
     await kubectl('wait pod/pod --for=condition=Ready --timeout=50s');
 
     const page = `busybox wget -q -O - http://${webAddress}/`;
-    expect(await type(node, page)).toBe(`seen from outside: ${node.address}\n`);
+    expect(await node.type(page)).toBe(`seen from outside: ${node.address}\n`);
     const exec = (words: string) => server.run(`./trireme kubectl exec pod -- timeout 5 ${words}`);
     expect((await exec(`wget -q -O - http://${webAddress}/`)).code).not.toBe(0);
     expect((await exec('nslookup web.example')).code).not.toBe(0);

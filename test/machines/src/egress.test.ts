@@ -1,13 +1,12 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { type Done, run } from '@trireme/programs';
+import { canRunContainers, type Done, eventually } from '@trireme/programs';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { createMachines, type Machine } from './machines.ts';
-import { eventually } from './run.ts';
 
 const clusterName = 'e2e-egress';
 const [dnsAddress, webAddress] = ['203.0.113.53', '203.0.113.80'];
-const internet = `${process.execPath} test/e2e/src/internet.ts`;
+const internet = `${process.execPath} test/machines/src/internet.ts`;
 
 const firewall = `table inet filter {
   chain forward {
@@ -16,46 +15,34 @@ const firewall = `table inet filter {
 }
 `;
 
-async function type(machine: Machine, line: string): Promise<string> {
-  const done = await machine.run(line, { timeoutMs: 200_000 });
-  if (done.code !== 0) throw new Error(`${line} on ${machine.name} ended with ${done.code}: ${done.stderr}`);
-  return done.stdout;
-}
-
 /** A machine with a loopback resolver and one neighbour, which stands for the whole internet. */
 async function connect(outside: Machine, laptop: Machine): Promise<void> {
-  for (const address of [dnsAddress, webAddress]) await type(outside, `ip address add ${address}/32 dev lo`);
+  for (const address of [dnsAddress, webAddress]) await outside.type(`ip address add ${address}/32 dev lo`);
   outside.start(`${internet} ${dnsAddress} web.example ${webAddress} web`);
-  await type(laptop, `ip route add default via ${outside.address}`);
+  await laptop.type(`ip route add default via ${outside.address}`);
   laptop.start(`${internet} 127.0.0.53 web.example ${webAddress}`);
   writeFileSync(join(laptop.disk, 'resolv.conf'), 'nameserver 127.0.0.53\n');
-  await type(laptop, 'mount --bind /var/lib/resolv.conf /etc/resolv.conf');
+  await laptop.type('mount --bind /var/lib/resolv.conf /etc/resolv.conf');
   // As Docker sets it, and as an administrator may want it.
-  await type(laptop, 'iptables -P FORWARD DROP');
+  await laptop.type('iptables -P FORWARD DROP');
   writeFileSync(join(laptop.disk, 'firewall'), firewall);
-  await type(laptop, 'nft -f /var/lib/firewall');
+  await laptop.type('nft -f /var/lib/firewall');
   await eventually('the simulated internet is ready', 20_000, async () =>
     /the web is ready/.test(outside.log()) ? true : undefined,
   );
 }
 
-describe.skipIf(process.env.E2E_SKIP)('egress of a cluster on one machine', () => {
-  it('is open to pods of all nodes, beside firewalls too, and closed with --egress off', {
-    timeout: 600_000,
-  }, async () => {
-    const { all, remove } = await createMachines('internet', 'laptop');
+describe.skipIf(!canRunContainers('tests on several machines'))('egress of a cluster on one machine', () => {
+  it('is open to pods of all nodes, beside firewalls too, and closed with --egress off', async () => {
+    const all = await createMachines(clusterName, 'internet', 'laptop');
     const [outside, laptop] = all as [Machine, Machine];
-    onTestFinished(async ({ task }) => {
-      if (task.result?.state === 'fail') console.error(all.map(({ name, log }) => `--- ${name}\n${log()}`).join('\n'));
-      await laptop.run(`./trireme down --purge --name ${clusterName}`, { timeoutMs: 120_000 });
-      await remove();
-      await run('find', ['/sys/fs/cgroup', '-depth', '-type', 'd', '-path', `*/trireme/${clusterName}*`, '-delete']);
-    });
+    onTestFinished(
+      async () => void (await laptop.run(`./trireme down --purge --name ${clusterName}`, { timeoutMs: 120_000 })),
+    );
     await connect(outside, laptop);
-    const kubectl = (words: string): Promise<string> =>
-      type(laptop, `./trireme kubectl --name ${clusterName} ${words}`);
+    const kubectl = (words: string): Promise<string> => laptop.type(`./trireme kubectl --name ${clusterName} ${words}`);
     const up = (flags = ''): Promise<string> =>
-      type(laptop, `env -u TRIREME_EGRESS ./trireme up --name ${clusterName}${flags}`);
+      laptop.type(`env -u TRIREME_EGRESS ./trireme up --name ${clusterName}${flags}`);
     const fetchFrom = (pod: string, url: string): Promise<Done> =>
       laptop.run(`./trireme kubectl --name ${clusterName} exec ${pod} -- timeout 10 wget -q -O - ${url}`);
     const pods = ['pod-1', 'pod-2'];
@@ -78,12 +65,12 @@ describe.skipIf(process.env.E2E_SKIP)('egress of a cluster on one machine', () =
       }
     }
 
-    await type(laptop, `./trireme down --name ${clusterName}`);
+    await laptop.type(`./trireme down --name ${clusterName}`);
     await up(' --egress off');
-    await type(laptop, `./trireme down --name ${clusterName}`);
+    await laptop.type(`./trireme down --name ${clusterName}`);
     await up();
     // The command fails if no member answers within a second.
-    const status = (): Promise<string> => type(laptop, `./trireme status --name ${clusterName}`);
+    const status = (): Promise<string> => laptop.type(`./trireme status --name ${clusterName}`);
     expect(await eventually('the status', 60_000, status)).toContain('Egress is off');
     await kubectl(`wait pod ${pods.join(' ')} --for=condition=Ready --timeout=90s`);
     const queries = (): number => all.flatMap(({ log }) => log().match(/^query/gm) ?? []).length;
@@ -94,14 +81,14 @@ describe.skipIf(process.env.E2E_SKIP)('egress of a cluster on one machine', () =
       }
     }
     expect([before > 0, queries()]).toEqual([true, before]);
-    const ruleset = (): Promise<string> => type(laptop, 'nft list ruleset');
+    const ruleset = (): Promise<string> => laptop.type('nft list ruleset');
     expect(await ruleset()).toMatch(/trireme/i);
     await kubectl('run other --image=registry.example/other:1');
     await eventually('the pull is refused', 60_000, async () => {
       const events = await kubectl('get events --field-selector involvedObject.name=other');
       return events.includes('egress of this cluster is off') ? true : undefined;
     });
-    await type(laptop, `./trireme down --name ${clusterName}`);
+    await laptop.type(`./trireme down --name ${clusterName}`);
     expect(await ruleset()).not.toMatch(/trireme/i);
   });
 });

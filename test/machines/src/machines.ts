@@ -4,7 +4,9 @@ import { mkdirSync, mkdtempSync, openSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type Done, type RunOptions, run } from '@trireme/programs';
-import { root } from './run.ts';
+import { onTestFinished } from 'vitest';
+
+const root = join(import.meta.dirname, '../../..');
 
 /** A simulated machine with its own processes, network, host name, /run and /var/lib. */
 export interface Machine {
@@ -16,12 +18,8 @@ export interface Machine {
   start(line: string): void;
   log(): string;
   run(line: string, options?: RunOptions): Promise<Done>;
-}
-
-export interface Machines {
-  readonly all: readonly Machine[];
-  /** Ends all machines and removes their disks. */
-  remove(): Promise<void>;
+  /** Runs a command line and returns its output. Throws if it fails. */
+  type(line: string): Promise<string>;
 }
 
 const namespaces = ['--net', '--uts', '--mount', '--pid'];
@@ -29,10 +27,21 @@ const namespaces = ['--net', '--uts', '--mount', '--pid'];
 // It is a shell and not `cat`, because it must reap orphans.
 const boot = 'mount -t tmpfs tmpfs /run && mount --bind "$1" /var/lib && hostname "$0" && echo up && cat; exit';
 
-/** Machines 10.0.0.1, 10.0.0.2, ... on an isolated network. */
-export async function createMachines(...names: readonly string[]): Promise<Machines> {
+/** Machines 10.0.0.1, 10.0.0.2, ... on an isolated network, for one cluster. They end with the test. */
+export async function createMachines(clusterName: string, ...names: readonly string[]): Promise<readonly Machine[]> {
   const folder = mkdtempSync(join(tmpdir(), 'trireme-machines-'));
   const booted: ChildProcess[] = [];
+  const all: Machine[] = [];
+  onTestFinished(async ({ task }) => {
+    if (task.result?.state === 'fail') console.error(all.map(({ name, log }) => `--- ${name}\n${log()}`).join('\n'));
+    for (const machine of booted) {
+      machine.stdin?.end();
+      await once(machine, 'exit');
+    }
+    rmSync(folder, { recursive: true });
+    // The control groups of the cluster's pods are on the real machine.
+    await run('find', ['/sys/fs/cgroup', '-depth', '-type', 'd', '-path', `*/trireme/${clusterName}*`, '-delete']);
+  });
   const switchOn = async (name: string): Promise<string> => {
     const disk = join(folder, name);
     mkdirSync(disk);
@@ -48,7 +57,6 @@ export async function createMachines(...names: readonly string[]): Promise<Machi
   };
   const hub = await switchOn('switch');
   await ip(hub, 'link add hub up type bridge');
-  const all: Machine[] = [];
   for (const [index, name] of names.entries()) {
     const pid = await switchOn(name);
     const address = `10.0.0.${index + 1}`;
@@ -56,39 +64,36 @@ export async function createMachines(...names: readonly string[]): Promise<Machi
     await ip(pid, 'link set lo up');
     await ip(pid, 'link set eth0 up');
     await ip(pid, `address add ${address}/24 dev eth0`);
-    const disk = join(folder, name);
-    const logFile = join(folder, `${name}.log`);
-    const log = openSync(logFile, 'a');
-    // Each machine also has its own home folder, or they would find each other's clusters.
-    const env = { TRIREME_HOME: '/var/lib/home' };
-    const inside = (line: string): string[] => [
-      ...['--target', pid, ...namespaces],
-      ...['env', `--chdir=${root}`],
-      // Only a pipe needs a shell, which could change the words of other lines.
-      ...(line.includes(' | ') ? ['sh', '-c', line] : line.split(' ')),
-    ];
-    all.push({
-      name,
-      address,
-      disk,
-      start: (line) =>
-        void spawn('nsenter', inside(line), {
-          cwd: root,
-          env: { ...process.env, ...env },
-          stdio: ['ignore', log, log],
-        }),
-      log: () => readFileSync(logFile, 'utf8'),
-      run: (line, options) => run('nsenter', inside(line), { ...options, env }),
-    });
+    all.push(machineOf(folder, name, address, pid));
   }
+  return all;
+}
+
+/** `pid`: the machine's first process. */
+function machineOf(folder: string, name: string, address: string, pid: string): Machine {
+  const logFile = join(folder, `${name}.log`);
+  const log = openSync(logFile, 'a');
+  // Each machine also has its own home folder, or they would find each other's clusters.
+  const env = { TRIREME_HOME: '/var/lib/home', TRIREME_EGRESS: 'off' };
+  const inside = (line: string): string[] => [
+    ...['--target', pid, ...namespaces],
+    ...['env', `--chdir=${root}`],
+    // Only a pipe needs a shell, which could change the words of other lines.
+    ...(line.includes(' | ') ? ['sh', '-c', line] : line.split(' ')),
+  ];
+  const runInside: Machine['run'] = (line, options) => run('nsenter', inside(line), { ...options, env });
   return {
-    all,
-    async remove() {
-      for (const machine of booted) {
-        machine.stdin?.end();
-        await once(machine, 'exit');
-      }
-      rmSync(folder, { recursive: true });
+    name,
+    address,
+    disk: join(folder, name),
+    start: (line) =>
+      void spawn('nsenter', inside(line), { cwd: root, env: { ...process.env, ...env }, stdio: ['ignore', log, log] }),
+    log: () => readFileSync(logFile, 'utf8'),
+    run: runInside,
+    async type(line) {
+      const { code, stdout, stderr } = await runInside(line, { timeoutMs: 200_000 });
+      if (code !== 0) throw new Error(`${line} on ${name} ended with ${code}: ${stderr}`);
+      return stdout;
     },
   };
 }

@@ -1,9 +1,8 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { run } from '@trireme/programs';
-import { describe, expect, it, onTestFinished } from 'vitest';
+import { canRunContainers, eventually } from '@trireme/programs';
+import { describe, expect, it } from 'vitest';
 import { createMachines, type Machine } from './machines.ts';
-import { eventually } from './run.ts';
 
 const clusterName = 'e2e-identity';
 
@@ -25,27 +24,15 @@ spec:
   volumes: [{ name: note, secret: { secretName: note } }]
 `;
 
-/** Runs a command line on the machine and returns its output. */
-async function type(machine: Machine, line: string): Promise<string> {
-  const done = await machine.run(line);
-  if (done.code !== 0) throw new Error(`${line} on ${machine.name} ended with ${done.code}: ${done.stderr}`);
-  return done.stdout;
-}
+const kubectl = (machine: Machine, words: string): Promise<string> => machine.type(`./trireme kubectl ${words}`);
 
-const kubectl = (machine: Machine, words: string): Promise<string> => type(machine, `./trireme kubectl ${words}`);
-
-describe.skipIf(process.env.E2E_SKIP)('a node of real containers', () => {
+describe.skipIf(!canRunContainers('tests on several machines'))('a node of real containers', () => {
   it('runs pods with its own credentials, and keeps its name until the Node is deleted', async () => {
-    const { all, remove } = await createMachines('server-1', 'node-1', 'newcomer');
+    const all = await createMachines(clusterName, 'server-1', 'node-1', 'newcomer');
     const [server, node, newcomer] = all as [Machine, Machine, Machine];
-    onTestFinished(async ({ task }) => {
-      if (task.result?.state === 'fail') console.error(all.map(({ name, log }) => `--- ${name}\n${log()}`).join('\n'));
-      await remove();
-      await run('find', ['/sys/fs/cgroup', '-depth', '-type', 'd', '-path', `*/trireme/${clusterName}*`, '-delete']);
-    });
 
     server.start(`./trireme server --cluster-name ${clusterName}`);
-    const lines = await eventually('the server has its tokens', 30_000, () => type(server, './trireme token'));
+    const lines = await eventually('the server has its tokens', 30_000, () => server.type('./trireme token'));
     const agentLine = lines.trim().split('\n')[1] ?? '';
     node.start(agentLine);
     await eventually('the node is known', 60_000, () => kubectl(server, 'get node node-1'));
@@ -66,7 +53,7 @@ describe.skipIf(process.env.E2E_SKIP)('a node of real containers', () => {
 
     // After an administrator deletes the Node, it can.
     const table = readFileSync(join(node.disk, 'trireme/agent/nodes/node-1/run/agent.json'), 'utf8');
-    await type(node, `kill -9 ${(JSON.parse(table) as { supervisor: { pid: number } }).supervisor.pid}`);
+    await node.type(`kill -9 ${(JSON.parse(table) as { supervisor: { pid: number } }).supervisor.pid}`);
     await kubectl(server, 'delete node node-1');
     newcomer.start(taking);
     const isNew = async (): Promise<boolean | undefined> =>
@@ -76,7 +63,7 @@ describe.skipIf(process.env.E2E_SKIP)('a node of real containers', () => {
     expect(await kubectl(server, 'get node node-1 -o wide')).toContain(newcomer.address);
 
     // A removed machine cannot use its certificates any more, so its kubelet does not create the Node again.
-    await type(server, './trireme node remove node-1');
+    await server.type('./trireme node remove node-1');
     await eventually('the agent of the removed machine ends', 60_000, async () =>
       newcomer.log().includes('this machine was removed from the cluster') ? true : undefined,
     );
