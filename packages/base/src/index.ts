@@ -39,6 +39,7 @@ export { CodedError, hasCode, messageOf } from './coded-error.ts';
 export { createDeferred, type Deferred } from './deferred.ts';
 export { dialFailure } from './dial-failure.ts';
 export { createHeap, type Heap } from './heap.ts';
+export { fullImageName, type ImageReference, parseImageReference, withDefaultTag } from './image-reference.ts';
 export { InvariantError, invariant, unreachable } from './invariant.ts';
 export { formatIp, type IpAddress, isIpv4, isIpv6, parseIp } from './ip-address.ts';
 export { hostPort, type IpFamily, ipFamilyOf, rangeOfFamily, splitRanges } from './ip-family.ts';

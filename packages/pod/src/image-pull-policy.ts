@@ -1,5 +1,5 @@
+import { parseImageReference } from '@trireme/base';
 import type { Container } from '@trireme/schema/types/core/v1';
-import { parseImageReference } from './image-reference.ts';
 
 export type PullPolicy = NonNullable<Container['imagePullPolicy']>;
 

@@ -11,6 +11,7 @@
  * qosClassOf(pod); // 'Burstable'
  * isPodReady(pod); // true
  */
+export { type ImageReference, parseImageReference, withDefaultTag } from '@trireme/base';
 export { apiObjectReference } from './api-object-reference.ts';
 export { type CloudNode, cloudNodeSpec, providedNodeIpAnnotation, uninitializedTaint } from './cloud-node.ts';
 export { containersOf, isSidecar, sidecarsOf } from './containers.ts';
@@ -26,7 +27,6 @@ export {
 } from './fencing.ts';
 export { hostPortKeys, hostPortsOf, isHostPortUsed } from './host-ports.ts';
 export { defaultPullPolicy, type PullPolicy, pullPolicyOf } from './image-pull-policy.ts';
-export { type ImageReference, parseImageReference, withDefaultTag } from './image-reference.ts';
 export { mirrorPodAnnotation } from './mirror-pod-annotation.ts';
 export { type PodReference, podReferences, type ReferencedResource } from './pod-references.ts';
 export {

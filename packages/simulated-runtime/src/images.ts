@@ -1,3 +1,4 @@
+import { fullImageName } from '@trireme/base';
 import { type ImageInfo, RuntimeError, type RuntimeErrorCode, sleep } from '@trireme/ports';
 import type { ImageBehaviour } from './behaviour.ts';
 import { type Container, fakeDigest, type World } from './world.ts';
@@ -6,16 +7,6 @@ const megabyte = 1024 * 1024;
 
 /** Not root, so that pods with `runAsNonRoot` can start. Many real images have such a user. */
 const defaultUid = 65_532;
-
-/** The full name of an image as registries know it: 'busybox' is 'docker.io/library/busybox:latest'. */
-export function fullImageName(image: string): string {
-  const slash = image.indexOf('/');
-  const first = slash < 0 ? '' : image.slice(0, slash);
-  const named = first.includes('.') || first.includes(':') || first === 'localhost';
-  const path = named ? image : slash < 0 ? `docker.io/library/${image}` : `docker.io/${image}`;
-  const last = path.slice(path.lastIndexOf('/') + 1);
-  return last.includes(':') || last.includes('@') ? path : `${path}:latest`;
-}
 
 /** The registered behaviour for an image name or id. A behaviour without a tag applies to all tags. */
 export function behaviourOf(world: World, image: string): ImageBehaviour | undefined {

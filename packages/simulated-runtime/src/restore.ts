@@ -1,7 +1,8 @@
+import { fullImageName } from '@trireme/base';
 import type { ContainerConfig, PodSandboxConfig } from '@trireme/ports';
 import type { ImageBehaviour } from './behaviour.ts';
 import { addContainer, startContainer } from './containers.ts';
-import { behaviourOf, fullImageName } from './images.ts';
+import { behaviourOf } from './images.ts';
 import { type Container, newId, type Sandbox, type World } from './world.ts';
 
 /** The content of another runtime. */

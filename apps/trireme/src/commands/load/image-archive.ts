@@ -2,8 +2,7 @@ import { createReadStream } from 'node:fs';
 import { open } from 'node:fs/promises';
 import { PassThrough, pipeline, type Readable, type Transform } from 'node:stream';
 import * as zlib from 'node:zlib';
-import { CodedError, messageOf } from '@trireme/base';
-import { parseImageReference } from '@trireme/pod';
+import { CodedError, fullImageName, messageOf } from '@trireme/base';
 import { tarFiles } from './tar-entries.ts';
 
 interface DockerManifest {
@@ -52,7 +51,7 @@ export async function imageNames(file: string): Promise<readonly string[]> {
     throw new CodedError('bad-archive', `read the images in ${file}: ${messageOf(cause)}`, { cause });
   }
   const names = fromIndex.length > 0 ? fromIndex : fromManifest;
-  if (names.length > 0) return [...new Set(names.map(fullName))];
+  if (names.length > 0) return [...new Set(names.map(fullImageName))];
   throw new CodedError(
     'bad-archive',
     isArchive
@@ -70,13 +69,4 @@ function nameIn(annotations: Readonly<Record<string, string>>): readonly string[
   const reference = annotations['org.opencontainers.image.ref.name'] ?? '';
   const name = annotations['io.containerd.image.name'] ?? (/[/:]/.test(reference) ? reference : undefined);
   return name === undefined ? [] : [name];
-}
-
-/** The name in containerd's form: 'app' becomes 'docker.io/library/app:latest'. */
-function fullName(name: string): string {
-  const reference = parseImageReference(name);
-  if (!reference) return name;
-  const { registry, repository, tag, digest } = reference;
-  const version = [...(tag || !digest ? [`:${tag ?? 'latest'}`] : []), ...(digest ? [`@${digest}`] : [])];
-  return `${registry}/${repository}${version.join('')}`;
 }

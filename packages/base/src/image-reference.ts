@@ -47,3 +47,13 @@ export function withDefaultTag(text: string): string | undefined {
   if (!reference) return undefined;
   return reference.tag || reference.digest ? text : `${text}:latest`;
 }
+
+/** The name as containerd stores it: 'busybox' becomes 'docker.io/library/busybox:latest'. An invalid name stays as it is. */
+export function fullImageName(text: string): string {
+  const reference = parseImageReference(text);
+  if (!reference) return text;
+  const { registry, repository, tag, digest } = reference;
+  const name = `${registry}/${repository}`;
+  if (!digest) return `${name}:${tag ?? 'latest'}`;
+  return tag ? `${name}:${tag}@${digest}` : `${name}@${digest}`;
+}

@@ -1,6 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { defaultPullPolicy, pullPolicyOf } from './image-pull-policy.ts';
-import { parseImageReference, withDefaultTag } from './image-reference.ts';
+import { fullImageName, parseImageReference, withDefaultTag } from './image-reference.ts';
 
 const digest = `sha256:${'0'.repeat(64)}`;
 
@@ -50,18 +49,14 @@ it('withDefaultTag appends the tag only to a name without tag and digest', () =>
   for (const [text, tagged] of rows) expect(withDefaultTag(text), text).toBe(tagged);
 });
 
-it('pulls images with the tag latest always, others if they are not present', () => {
+it('fullImageName adds the registry and the tag that a name implies', () => {
   const rows = [
-    ['busybox', 'Always'],
-    ['busybox:latest', 'Always'],
-    [`busybox:latest@${digest}`, 'Always'],
-    ['localhost:5000/busybox', 'Always'],
-    ['busybox:1', 'IfNotPresent'],
-    [`busybox@${digest}`, 'IfNotPresent'],
-    ['Busybox', 'IfNotPresent'],
-    ['', 'IfNotPresent'],
+    ['busybox', 'docker.io/library/busybox:latest'],
+    ['docker.io/busybox:1', 'docker.io/library/busybox:1'],
+    ['localhost:5000/a', 'localhost:5000/a:latest'],
+    [`a/b@${digest}`, `docker.io/a/b@${digest}`],
+    [`a/b:1@${digest}`, `docker.io/a/b:1@${digest}`],
+    ['Busybox', 'Busybox'],
   ] as const;
-  for (const [image, policy] of rows) expect(defaultPullPolicy(image), image).toBe(policy);
-  expect(pullPolicyOf({ image: 'busybox' })).toBe('Always');
-  expect(pullPolicyOf({ image: 'busybox', imagePullPolicy: 'Never' })).toBe('Never');
+  for (const [text, full] of rows) expect(fullImageName(text), text).toBe(full);
 });
