@@ -69,6 +69,7 @@ export {
 export { apiVersionOf, isKind, type ResourceRef } from './resource-ref.ts';
 export { builtinResources, type ServedResource, type ServedSubresource } from './served.ts';
 export { shareParts, shareSpec } from './share-parts.ts';
+export { type QuantityFormat, type QuantitySuffix, splitQuantity } from './split-quantity.ts';
 export type {
   Describe,
   Dialect,

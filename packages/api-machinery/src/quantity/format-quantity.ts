@@ -1,4 +1,5 @@
-import { parseQuantity, splitQuantity } from './parse-quantity.ts';
+import { splitQuantity } from '@trireme/schema';
+import { parseQuantity } from './parse-quantity.ts';
 import { divideAwayFromZero, nanosPerUnit, type Quantity } from './quantity.ts';
 
 const decimal = ['n', 'u', 'm', '', 'k', 'M', 'G', 'T', 'P', 'E'];

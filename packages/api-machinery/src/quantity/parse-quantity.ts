@@ -1,68 +1,21 @@
 import { CodedError } from '@trireme/base';
-import { divideAwayFromZero, type Quantity, type QuantityFormat } from './quantity.ts';
+import { type QuantitySuffix, splitQuantity } from '@trireme/schema';
+import { divideAwayFromZero, type Quantity } from './quantity.ts';
 
 /** The error for a text that is no quantity. Its message is upstream's. */
 export class QuantityError extends CodedError<'invalid-quantity'> {
   override readonly name = 'QuantityError';
 }
 
-const wrongFormat = "quantities must match the regular expression '^([+-]?[0-9.]+)([eEinumkKMGTP]*[-+]?[0-9]*)$'";
-const wrongSuffix = "unable to parse quantity's suffix";
-
-const form = /^([+-]?)([0-9]*)(?:\.([0-9]*))?([eEinumkKMGTP]*)([-+]?[0-9]*)$/;
-
-export interface Suffix {
-  readonly base: 2 | 10;
-  readonly exponent: number;
-  readonly format: QuantityFormat;
-}
-
-const suffixes: ReadonlyMap<string, Suffix> = new Map<string, Suffix>([
-  ...['Ki', 'Mi', 'Gi', 'Ti', 'Pi', 'Ei'].map((text, i): [string, Suffix] => [
-    text,
-    { base: 2, exponent: 10 * (i + 1), format: 'BinarySI' },
-  ]),
-  ...['n', 'u', 'm', '', 'k', 'M', 'G', 'T', 'P', 'E'].map((text, i): [string, Suffix] => [
-    text,
-    { base: 10, exponent: 3 * (i - 3), format: 'DecimalSI' },
-  ]),
-]);
-
-function suffixOf(text: string): Suffix | undefined {
-  const known = suffixes.get(text);
-  if (known) return known;
-  const exponent = /^[eE]([+-]?\d+)$/.exec(text)?.[1];
-  return exponent === undefined ? undefined : { base: 10, exponent: Number(exponent), format: 'DecimalExponent' };
-}
-
 const maxNanos = (2n ** 63n - 1n) * 1_000_000_000n;
 /** Larger exponents change nothing: any amount is above the maximum, or rounds up to 10^-9. */
 const exponentLimit = 1000;
 
-function nanosOf(digits: bigint, fraction: number, { base, exponent }: Suffix): bigint {
+function nanosOf(digits: bigint, fraction: number, { base, exponent }: QuantitySuffix): bigint {
   if (base === 2)
     return divideAwayFromZero(digits * 1_000_000_000n * (1n << BigInt(exponent)), 10n ** BigInt(fraction));
   const scale = 9 + Math.max(-exponentLimit, Math.min(exponentLimit, exponent)) - fraction;
   return scale >= 0 ? digits * 10n ** BigInt(scale) : divideAwayFromZero(digits, 10n ** BigInt(-scale));
-}
-
-/** The parts of a quantity's text. As upstream, '-' and '.' are zero. */
-export interface QuantityText {
-  readonly negative: boolean;
-  /** Without leading zeros; '0' if there are no digits. */
-  readonly whole: string;
-  readonly fraction: string;
-  readonly suffix: Suffix;
-}
-
-/** The parts of a quantity's text, or an error message. */
-export function splitQuantity(text: string): QuantityText | string {
-  const match = text === '' ? null : form.exec(text);
-  if (!match) return wrongFormat;
-  const [, sign = '', digits = '', fraction = '', letters = '', exponent = ''] = match;
-  const suffix = suffixOf(letters + exponent);
-  if (!suffix) return wrongSuffix;
-  return { negative: sign === '-', whole: digits.replace(/^0+/, '') || '0', fraction, suffix };
 }
 
 function parse(text: string): Quantity | string {

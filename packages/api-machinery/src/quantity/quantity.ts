@@ -1,8 +1,6 @@
-/**
- * The notation of a quantity. It is printed as it was written: 'DecimalSI' 500m, 'BinarySI' 64Mi, 'DecimalExponent'
- * 1e3.
- */
-export type QuantityFormat = 'DecimalSI' | 'BinarySI' | 'DecimalExponent';
+import type { QuantityFormat } from '@trireme/schema';
+
+export type { QuantityFormat };
 
 /** An exact amount in steps of 10^-9. Immutable. https://kubernetes.io/docs/reference/kubernetes-api/common-definitions/quantity/ */
 export interface Quantity {

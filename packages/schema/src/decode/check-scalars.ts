@@ -1,9 +1,9 @@
 import { fromBase64, toBase64 } from '@trireme/base';
+import { splitQuantity } from '../split-quantity.ts';
 import type { Scalar } from '../type-table.ts';
 import type { DecodeContext } from './decode-context.ts';
 import { isNumber } from './go-kind.ts';
 import { parseTime, type TimePrecision } from './go-time.ts';
-import { quantityTextError } from './quantity-text.ts';
 
 /** Returns the value in canonical form: the same value if it is canonical already. The value is never null. */
 export type Check = (value: unknown, context: DecodeContext) => unknown;
@@ -60,8 +60,9 @@ export function timeCheck(precision: TimePrecision): Check {
 /** Accepts a quantity as text or as a number. The result is text. */
 export const checkQuantity: Check = (value, context) => {
   const text = typeof value === 'string' ? value.trim() : isNumber(value) ? String(value) : undefined;
-  const error = quantityTextError(text ?? JSON.stringify(value));
-  if (error !== undefined || text === undefined) return context.refuse(error ?? 'unable to parse quantity');
+  const parts = splitQuantity(text ?? JSON.stringify(value));
+  if (typeof parts === 'string') return context.refuse(parts);
+  if (text === undefined) return context.refuse('unable to parse quantity');
   return context.canonicalQuantity ? context.canonicalQuantity(text) : text;
 };
 

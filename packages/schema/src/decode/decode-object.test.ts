@@ -235,6 +235,11 @@ describe('canonical form', () => {
     expect(decoded.value).toEqual({ ...podParts, spec: { overhead: { cpu: '1' } } });
   });
 
+  test.each(['-', '.', 'Mi'])('accepts the quantity %s without digits, as upstream does', (cpu) => {
+    const decoded = decodeObject(builtinTypes, pod, { spec: { overhead: { cpu } } });
+    expect(decoded.value).toEqual({ ...podParts, spec: { overhead: { cpu } } });
+  });
+
   test('treats __proto__ as an ordinary label', () => {
     const { value } = parseJson('{"metadata":{"labels":{"__proto__":null,"a":"b"}}}');
     const decoded = decodeObject(builtinTypes, pod, value);
