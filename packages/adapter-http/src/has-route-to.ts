@@ -1,5 +1,5 @@
 import { readFile } from 'node:fs/promises';
-import { isIpv4 } from '@trireme/base';
+import { parseIp } from '@trireme/base';
 
 const rejects = 0x0200;
 
@@ -8,17 +8,14 @@ const rejects = 0x0200;
  * systems without /proc/net/route.
  */
 export async function hasRouteTo(host: string, read = () => readFile('/proc/net/route', 'utf8')): Promise<boolean> {
-  if (!isIpv4(host)) return false;
-  const address = numberOf(host);
+  const ip = parseIp(host);
+  if (ip?.bits !== 32) return false;
+  const address = Number(ip.value);
   const text = await read().catch(() => '');
   const routes = text.split('\n').slice(1).map(parseRoute);
   const matching = routes.filter(({ destination, mask }) => mask !== 0 && (address & mask) >>> 0 === destination);
   const [longest] = matching.sort((a, b) => b.mask - a.mask);
   return longest !== undefined && (longest.flags & rejects) === 0;
-}
-
-function numberOf(ip: string): number {
-  return ip.split('.').reduce((sum, part) => sum * 256 + Number(part), 0);
 }
 
 /** The kernel prints addresses in the byte order of the machine, which is little-endian on all supported ones. */

@@ -1,6 +1,7 @@
 import { X509Certificate } from 'node:crypto';
 import type { Socket } from 'node:net';
 import { TLSSocket } from 'node:tls';
+import { hostPort } from '@trireme/base';
 import type { Peer } from '@trireme/ports';
 
 const peers = new WeakMap<object, Peer>();
@@ -36,7 +37,7 @@ function fingerprintsIn(pem: string): readonly string[] {
 function formatAddress(socket: Socket): string {
   const address = socket.remoteAddress ?? '';
   const plain = address.startsWith('::ffff:') ? address.slice(7) : address;
-  return plain.includes(':') ? `[${plain}]:${socket.remotePort ?? 0}` : `${plain}:${socket.remotePort ?? 0}`;
+  return hostPort(plain, socket.remotePort ?? 0);
 }
 
 function certificateOf(socket: Socket): Pick<Peer, 'certificate' | 'certificateError'> {

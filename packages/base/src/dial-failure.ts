@@ -1,3 +1,5 @@
+import { hostPort } from './ip-family.ts';
+
 const words: Readonly<Record<string, string>> = {
   ECONNREFUSED: 'connect: connection refused',
   EHOSTUNREACH: 'connect: no route to host',
@@ -8,7 +10,6 @@ const words: Readonly<Record<string, string>> = {
 /** The message of a failed connection, as upstream's events show it. */
 export function dialFailure(error: Error, host: string, port: number): string {
   const code = 'code' in error ? String(error.code) : '';
-  const authority = host.includes(':') && !host.startsWith('[') ? `[${host}]` : host;
   const known = words[code];
-  return known ? `dial tcp ${authority}:${port}: ${known}` : error.message;
+  return known ? `dial tcp ${hostPort(host, port)}: ${known}` : error.message;
 }

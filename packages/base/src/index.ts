@@ -42,7 +42,7 @@ export { createHeap, type Heap } from './heap.ts';
 export { fullImageName, type ImageReference, parseImageReference, withDefaultTag } from './image-reference.ts';
 export { InvariantError, invariant, unreachable } from './invariant.ts';
 export { formatIp, type IpAddress, isIpv4, isIpv6, parseIp } from './ip-address.ts';
-export { hostPort, type IpFamily, ipFamilyOf, rangeOfFamily, splitRanges } from './ip-family.ts';
+export { hostPort, type IpFamily, ipFamilyOf, rangeOfFamily, splitRanges, urlHost } from './ip-family.ts';
 export { cloneJson, deepFreeze, equalJson, isJsonObject, type JsonObject, type JsonValue, setOwn } from './json.ts';
 export { raceWith } from './race-with.ts';
 export { remember } from './remember.ts';

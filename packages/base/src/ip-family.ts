@@ -6,9 +6,14 @@ export function ipFamilyOf(text: string): IpFamily {
   return text.includes(':') ? 'IPv6' : 'IPv4';
 }
 
+/** A name or an address as in URLs: an IPv6 address gets brackets, unless it has them. */
+export function urlHost(host: string): string {
+  return host.includes(':') && !host.startsWith('[') ? `[${host}]` : host;
+}
+
 /** '10.0.0.1:443', '[fd00::1]:443', as in URLs. */
 export function hostPort(host: string, port: number): string {
-  return host.includes(':') ? `[${host}]:${port}` : `${host}:${port}`;
+  return `${urlHost(host)}:${port}`;
 }
 
 /**

@@ -1,3 +1,4 @@
+import { backoffMs } from '@trireme/base';
 import {
   KvError,
   type KvEvent,
@@ -28,8 +29,7 @@ export interface EtcdWatchDeps {
 }
 
 const path = '/etcdserverpb.Watch/Watch';
-const firstRetryMs = 100;
-const lastRetryMs = 3_000;
+const retryBackoff = { initialMs: 100, maxMs: 3_000 };
 
 /**
  * A watch with its own stream, so that a slow reader delays only its own events. If the connection is lost, the watch resumes
@@ -90,14 +90,14 @@ export function createEtcdWatch(deps: EtcdWatchDeps, request: WatchRequest): Wat
   const first = attempt(open);
 
   const read = async function* (): AsyncGenerator<WatchResponse, void> {
-    let retryMs = firstRetryMs;
+    let failures = 0;
     let opened = first;
     while (!over.signal.aborted) {
       try {
         if (opened.error) throw opened.error;
         for await (const message of opened.call as AsyncIterable<WatchResponseMessage>) {
           const response = take(message);
-          retryMs = firstRetryMs;
+          failures = 0;
           if (!response) continue;
           yield response;
           if (response.type === 'compacted' || over.signal.aborted) return finish();
@@ -109,8 +109,8 @@ export function createEtcdWatch(deps: EtcdWatchDeps, request: WatchRequest): Wat
           throw error;
         }
       }
-      await sleep(deps.time, retryMs, over.signal);
-      retryMs = Math.min(retryMs * 2, lastRetryMs);
+      failures += 1;
+      await sleep(deps.time, backoffMs(failures, retryBackoff), over.signal);
       if (!over.signal.aborted) opened = attempt(open);
     }
   };

@@ -1,5 +1,5 @@
 import { type NetworkInterfaceInfo, networkInterfaces } from 'node:os';
-import { CodedError, cidrAddressAt, hostPort, type IpFamily, parseCidr, splitRanges } from '@trireme/base';
+import { CodedError, cidrAddressAt, hostPort, type IpFamily, ipFamilyOf, parseCidr, splitRanges } from '@trireme/base';
 
 /** Splits 'host:port'. An IPv6 host has brackets. */
 export function parseAddress(text: string): { readonly host: string; readonly port: number } {
@@ -42,7 +42,7 @@ export function firstAddressOf(family: IpFamily): string | undefined {
 
 /** True for '10.0.0.1/32' and 'fd00::1/128'. */
 export function isSingleAddress(cidr: string): boolean {
-  return cidr.endsWith(cidr.includes(':') ? '/128' : '/32');
+  return cidr.endsWith(ipFamilyOf(cidr) === 'IPv6' ? '/128' : '/32');
 }
 
 /** By convention, the cluster's DNS has the tenth address of the service range. */

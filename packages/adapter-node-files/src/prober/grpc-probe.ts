@@ -1,12 +1,17 @@
 import { type ClientHttp2Session, connect } from 'node:http2';
+import { hostPort, utf8 } from '@trireme/base';
+import { encodeFields, Reader } from '@trireme/base/protobuf';
 import type { ProbeOutcome, ProbeTarget } from '@trireme/ports';
 
 const statusNames = ['UNKNOWN', 'SERVING', 'NOT_SERVING', 'SERVICE_UNKNOWN'];
+/** A gRPC message follows one byte of flags and four bytes of length. */
+const frameHeadBytes = 5;
+const statusTag = 0x08;
 
-/** Calls grpc.health.v1.Health/Check without TLS. The messages have one field each, so they need no protobuf library. */
+/** Calls grpc.health.v1.Health/Check without TLS. */
 export function probeGrpc(target: ProbeTarget & { readonly service: string }): Promise<ProbeOutcome> {
   const { host, port, timeoutMs, signal, service } = target;
-  const address = `${host.includes(':') ? `[${host}]` : host}:${port}`;
+  const address = hostPort(host, port);
   return new Promise((resolve) => {
     const session = connect(`http://${address}`);
     const finish = (result: 'success' | 'failure', output: string): void => {
@@ -68,22 +73,18 @@ function check(
 }
 
 function frame(service: string): Buffer {
-  const name = Buffer.from(service, 'utf8');
-  const message = name.length === 0 ? name : Buffer.concat([Buffer.from([0x0a]), varint(name.length), name]);
-  const head = Buffer.alloc(5);
+  const message = encodeFields([[1, utf8(service)]]);
+  const head = Buffer.alloc(frameHeadBytes);
   head.writeUInt32BE(message.length, 1);
   return Buffer.concat([head, message]);
 }
 
-function varint(value: number): Buffer {
-  const bytes: number[] = [];
-  for (let left = value; ; left >>>= 7) {
-    if (left < 0x80) return Buffer.from([...bytes, left]);
-    bytes.push((left & 0x7f) | 0x80);
-  }
-}
-
-/** Reads the enum in field 1. proto3 omits the value 0. */
+/** The status in an answer. It is 0, UNKNOWN, if the field is absent or the message is invalid. */
 function servingStatus(body: Buffer): number {
-  return body.length >= 7 && body[5] === 0x08 ? (body[6] ?? 0) : 0;
+  try {
+    const reader = new Reader(body, frameHeadBytes);
+    return reader.tag() === statusTag ? reader.int32() : 0;
+  } catch {
+    return 0;
+  }
 }

@@ -1,6 +1,6 @@
 import { request as httpRequest, type IncomingMessage } from 'node:http';
 import { request as httpsRequest } from 'node:https';
-import { dialFailure } from '@trireme/base';
+import { dialFailure, hostPort } from '@trireme/base';
 import type { HttpProbe, ProbeOutcome } from '@trireme/ports';
 
 const maxRedirects = 10;
@@ -31,8 +31,7 @@ export async function probeHttp(probe: HttpProbe): Promise<ProbeOutcome> {
 }
 
 function urlOf({ scheme, host, port, path }: HttpProbe): URL {
-  const authority = host.includes(':') ? `[${host}]` : host;
-  return new URL(path, `${scheme}://${authority}:${port}`);
+  return new URL(path, `${scheme}://${hostPort(host, port)}`);
 }
 
 interface Answer {

@@ -1,5 +1,6 @@
 import type { Bytes } from '../bytes.ts';
 import { ReverseWriter } from './reverse-writer.ts';
+import { sizeOfVarint } from './varint.ts';
 
 /** A field with an unsigned integer, or with bytes, which may be a message. */
 export type Field = readonly [number: number, value: number | bigint | Bytes];
@@ -37,7 +38,5 @@ export function sizeOfFields(fields: readonly Field[]): number {
 
 function varintSize(value: number | bigint): number {
   if (typeof value === 'bigint' && value > 0xffff_ffffn) return Math.ceil(value.toString(2).length / 7);
-  let sizeBytes = 1;
-  for (let rest = Number(value); rest >= 128; rest /= 128) sizeBytes++;
-  return sizeBytes;
+  return sizeOfVarint(Number(value));
 }

@@ -5,7 +5,7 @@ import { request as httpRequest, type IncomingMessage } from 'node:http';
 import { request as httpsRequest } from 'node:https';
 import { connect, isIP, type LookupFunction } from 'node:net';
 import type { Duplex } from 'node:stream';
-import { CodedError } from '@trireme/base';
+import { CodedError, hostPort } from '@trireme/base';
 import { isInRanges } from '../../network/address-ranges.ts';
 import { proxyFor } from './proxy-environment.ts';
 
@@ -66,7 +66,7 @@ async function connectThrough(proxy: URL, host: string, port: number): Promise<D
       'unknown-proxy',
       `connect through ${proxy.host}: HTTPS_PROXY must begin with http:// or https://`,
     );
-  const target = `${isIP(host) === 6 ? `[${host}]` : host}:${port}`;
+  const target = hostPort(host, port);
   const credentials = `${decodeURIComponent(proxy.username)}:${decodeURIComponent(proxy.password)}`;
   const headers = {
     host: target,

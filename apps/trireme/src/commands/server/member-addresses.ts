@@ -1,3 +1,4 @@
+import { isIpv6 } from '@trireme/base';
 import { firstAddress, parseAddress } from '../../network/addresses.ts';
 import type { ServerOptions } from './command-options.ts';
 
@@ -19,7 +20,7 @@ export function memberAddresses(
   options: Pick<ServerOptions, 'listen' | 'sharedListen' | 'advertiseAddress' | 'virtualAddress'>,
   ownAddress: () => string = firstAddress,
 ): MemberAddresses {
-  const everywhere = options.virtualAddress?.includes(':') ? '[::]:6443' : '0.0.0.0:6443';
+  const everywhere = isIpv6(options.virtualAddress ?? '') ? '[::]:6443' : '0.0.0.0:6443';
   const listen = (options.listen.length > 0 ? options.listen : [everywhere]).map(parseAddress);
   const shared = options.sharedListen.map(parseAddress);
   const all = [...shared, ...listen];

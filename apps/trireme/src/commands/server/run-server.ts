@@ -1,6 +1,7 @@
 import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { createVirtualAddresses } from '@trireme/adapter-nftables';
+import { ipFamilyOf } from '@trireme/base';
 import type { ApiClient } from '@trireme/client';
 import { randomSuffix, sleep } from '@trireme/ports';
 import { loadCloud } from '../../cloud/load-cloud.ts';
@@ -100,7 +101,7 @@ async function shareVirtualAddress(
 ): Promise<void> {
   const { virtualAddress: address } = record.network;
   if (!address) return;
-  const isServed = listen.some(({ host }) => host === '::' || (host === '0.0.0.0' && !address.includes(':')));
+  const isServed = listen.some(({ host }) => host === '::' || (host === '0.0.0.0' && ipFamilyOf(address) === 'IPv4'));
   if (!isServed) {
     const next = 'Start it without --listen, or with --listen [::]:6443';
     world.logger.log('warn', `this member does not listen on the virtual address. ${next}`, { address });

@@ -1,12 +1,9 @@
+import { hostPort } from '@trireme/base';
 import type { Endpoints } from '@trireme/schema/types/core/v1';
 import { ageColumn, firstFew, nameColumn } from '../../cells.ts';
 import { defineColumns } from '../../define-columns.ts';
 
 const shownAddresses = 3;
-
-function hostPort(ip: string, port: number): string {
-  return ip.includes(':') ? `[${ip}]:${port}` : `${ip}:${port}`;
-}
 
 function endpointsCell({ subsets = [] }: Endpoints): string {
   if (subsets.length === 0) return '<none>';

@@ -1,4 +1,5 @@
 import { type FieldError, fieldErrors, fieldPath, semanticEqual } from '@trireme/api-machinery';
+import { ipFamilyOf } from '@trireme/base';
 import { nodes } from '@trireme/schema/resources';
 import type { Node } from '@trireme/schema/types/core/v1';
 import { defineKind } from '../../define-kind.ts';
@@ -30,7 +31,7 @@ function* validate(node: Node): Findings {
   yield* validateTaints(node.spec?.taints ?? [], fieldPath('metadata', 'taints'));
   const ranges = node.spec?.podCIDRs ?? [];
   for (const [i, range] of ranges.entries()) yield* mustFit(strictCidrErrors, path.child('podCIDRs').index(i), range);
-  const families = new Set(ranges.map((range) => range.includes(':')));
+  const families = new Set(ranges.map(ipFamilyOf));
   if (ranges.length > 2 || families.size < ranges.length) {
     yield fieldErrors.invalid(path.child('podCIDRs'), ranges, 'may specify no more than one CIDR for each IP family');
   }

@@ -1,4 +1,5 @@
 import { dnsSubdomainErrors, type FieldPath, fieldErrors, fieldPath, validateImmutable } from '@trireme/api-machinery';
+import { ipFamilyOf } from '@trireme/base';
 import { containersOf } from '@trireme/pod';
 import type { ContainerStatus, Pod, PodIP } from '@trireme/schema/types/core/v1';
 import { type Findings, mustFit, mustFitIfSet } from '../../field-rules.ts';
@@ -66,7 +67,7 @@ function* validateIps(ips: readonly PodIP[] = [], before: readonly PodIP[] = [],
   for (const [i, { ip }] of ips.entries()) {
     if (!known.has(ip)) yield* mustFit(strictIpErrors, path.index(i), ip);
   }
-  if (ips.length > new Set(ips.map(({ ip }) => ip.includes(':'))).size) {
+  if (ips.length > new Set(ips.map(({ ip }) => ipFamilyOf(ip))).size) {
     yield fieldErrors.invalid(path, ips, 'may specify no more than one IP for each IP family');
   }
 }

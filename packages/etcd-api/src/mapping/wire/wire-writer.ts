@@ -1,4 +1,5 @@
 import type { Bytes } from '@trireme/base';
+import { sizeOfVarint, writeVarint } from '@trireme/base/protobuf';
 import type { Int64 } from '../int64.ts';
 
 /**
@@ -6,32 +7,6 @@ import type { Int64 } from '../int64.ts';
  * field. Tags have one byte, so only fields 1 to 15 are supported. Absent and zero fields are omitted, as in proto3.
  */
 type Maybe<T> = T | null | undefined;
-
-/** For integers from 0 to 2^53. */
-export function sizeOfVarint(value: number): number {
-  if (value < 0x80) return 1;
-  if (value < 0x4000) return 2;
-  if (value < 0x20_0000) return 3;
-  if (value < 0x1000_0000) return 4;
-  let size = 5;
-  for (let rest = value / 0x8_0000_0000; rest >= 1; rest /= 0x80) size += 1;
-  return size;
-}
-
-export function writeVarint(value: number, into: Uint8Array, at: number): number {
-  let rest = value;
-  let next = at;
-  while (rest > 0x7fff_ffff) {
-    into[next++] = (rest % 0x80) | 0x80;
-    rest = Math.floor(rest / 0x80);
-  }
-  while (rest > 0x7f) {
-    into[next++] = (rest & 0x7f) | 0x80;
-    rest >>>= 7;
-  }
-  into[next] = rest;
-  return next + 1;
-}
 
 /** Also for enumerations. */
 export function sizeOfInt64(value: Maybe<Int64>): number {

@@ -1,6 +1,7 @@
 import { createServer as createPlainServer, type Server, type Socket } from 'node:net';
 import { createServer as createTlsServer, type SecureContextOptions, type TLSSocket } from 'node:tls';
 import { type CurrentTls, currentTls, keepCurrent } from '@trireme/adapter-system';
+import { urlHost } from '@trireme/base';
 import type { AcceptCall, AcceptPlainCall } from '../http-call.ts';
 import { createHttp1Server } from '../http1/http1-server.ts';
 import { type Connection, type ConnectionLimits, createConnection } from './http2-connection.ts';
@@ -113,7 +114,7 @@ function secureServer(
 
 function listen(server: Server, address: ListenAddress, scheme: 'http' | 'https'): Promise<string> {
   const isPath = 'socketPath' in address;
-  const name = isPath ? '' : address.host.includes(':') ? `[${address.host}]` : address.host;
+  const name = isPath ? '' : urlHost(address.host);
   const where = isPath ? address.socketPath : `${name}:${address.port}`;
   return new Promise((resolve, reject) => {
     server.once('error', (error) =>

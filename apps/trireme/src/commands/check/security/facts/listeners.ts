@@ -1,4 +1,5 @@
 import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
+import { formatIp } from '@trireme/base';
 import type { ProcessTable } from '../../../../supervise/process-table.ts';
 import type { Listener } from './security-facts.ts';
 
@@ -45,16 +46,10 @@ export function parseListening(
     });
 }
 
+/** An IPv4-mapped IPv6 address becomes its IPv4 address. */
 function addressOf(hex: string): string {
-  const bytes = (hex.match(/.{8}/g) ?? []).flatMap((word) =>
-    (word.match(/../g) ?? []).reverse().map((byte) => Number.parseInt(byte, 16)),
-  );
-  if (bytes.length === 4) return bytes.join('.');
-  if (bytes.slice(0, 15).every((byte) => byte === 0)) return bytes[15] === 1 ? '::1' : '::';
-  const isMapped = bytes.slice(0, 10).every((byte) => byte === 0) && bytes[10] === 255 && bytes[11] === 255;
-  if (isMapped) return bytes.slice(12).join('.');
-  const groups = Array.from({ length: 8 }, (_, at) =>
-    ((bytes[2 * at] ?? 0) * 256 + (bytes[2 * at + 1] ?? 0)).toString(16),
-  );
-  return groups.join(':');
+  const digits = (hex.match(/.{8}/g) ?? []).flatMap((word) => (word.match(/../g) ?? []).reverse()).join('');
+  const value = BigInt(`0x0${digits}`);
+  const isIpv4 = digits.length === 8 || value >> 32n === 0xffffn;
+  return formatIp(isIpv4 ? { value: value & 0xffff_ffffn, bits: 32 } : { value, bits: 128 });
 }
