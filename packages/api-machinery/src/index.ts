@@ -147,6 +147,7 @@ export {
   controllerOf,
   hasFinalizer,
   isControlledBy,
+  joinObjectKey,
   newControllerRef,
   objectKey,
   splitObjectKey,

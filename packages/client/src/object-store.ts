@@ -1,4 +1,4 @@
-import { objectKey } from '@trireme/api-machinery';
+import { joinObjectKey, objectKey } from '@trireme/api-machinery';
 import type { ApiObject } from '@trireme/schema';
 import type { Lister } from './informer.ts';
 
@@ -60,7 +60,7 @@ export function createObjectStore<T extends ApiObject>(): ObjectStore<T> {
 
   return {
     lister: {
-      get: (name, namespace) => all.byKey.get(namespace ? `${namespace}/${name}` : name) ?? all.byKey.get(name),
+      get: (name, namespace) => all.byKey.get(joinObjectKey(namespace, name)) ?? all.byKey.get(name),
       list: (namespace) => arrayOf(namespace ? (byNamespace.get(namespace) ?? clusterWide(all)) : all),
       controlledBy: (ownerUid) => arrayOf(byController.get(ownerUid)),
       dependentsOf: (ownerUid) => arrayOf(byOwner.get(ownerUid)),

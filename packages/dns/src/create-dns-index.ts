@@ -1,4 +1,4 @@
-import { objectKey } from '@trireme/api-machinery';
+import { joinObjectKey, objectKey } from '@trireme/api-machinery';
 import type { Service, ServicePort } from '@trireme/schema/types/core/v1';
 import type { Endpoint, EndpointPort, EndpointSlice } from '@trireme/schema/types/discovery/v1';
 import { addressLabel, canonicalAddress } from './addresses.ts';
@@ -67,8 +67,8 @@ export function createDnsIndex(): DnsIndex {
 
   return {
     view: {
-      service: (namespace, name) => services.get(`${namespace}/${name}`),
-      endpoints: (namespace, name) => distinct([...(slicesOf.get(`${namespace}/${name}`)?.values() ?? none)]),
+      service: (namespace, name) => services.get(joinObjectKey(namespace, name)),
+      endpoints: (namespace, name) => distinct([...(slicesOf.get(joinObjectKey(namespace, name))?.values() ?? none)]),
       namesOf: (address) => names.get(address) ?? none,
       hasNamespace: (namespace) => namespaces.has(namespace),
       get serial() {
@@ -131,7 +131,7 @@ function entryOf({ metadata, addressType, ports, endpoints }: EndpointSlice): Sl
   const dnsPorts = (ports ?? []).map(portOf);
   const ready = (endpoints ?? []).filter(({ conditions }) => conditions?.ready !== false);
   return {
-    serviceKey: `${namespace}/${service}`,
+    serviceKey: joinObjectKey(namespace, service),
     endpoints: ready.flatMap((endpoint) => endpointsOf(endpoint, dnsPorts)),
     // Only an endpoint with a hostname has a reverse name.
     reverse: ready.flatMap(({ addresses, hostname }) =>

@@ -1,4 +1,4 @@
-import type { Container, PodSpec } from '@trireme/schema/types/core/v1';
+import type { Container, ContainerStatus, Pod, PodSpec } from '@trireme/schema/types/core/v1';
 
 /** True for an init container that keeps running beside the pod's main containers. */
 export function isSidecar({ restartPolicy }: Pick<Container, 'restartPolicy'>): boolean {
@@ -13,4 +13,9 @@ export function sidecarsOf({ initContainers }: Pick<PodSpec, 'initContainers'>):
 /** Init containers, sidecars and main containers, in the order in which they start. Without ephemeral containers. */
 export function containersOf(spec: Pick<PodSpec, 'initContainers' | 'containers'>): readonly Container[] {
   return [...(spec.initContainers ?? []), ...spec.containers];
+}
+
+/** The statuses of the containers of `containersOf`, in the same order. */
+export function containerStatusesOf({ status }: Pick<Pod, 'status'>): readonly ContainerStatus[] {
+  return [...(status?.initContainerStatuses ?? []), ...(status?.containerStatuses ?? [])];
 }

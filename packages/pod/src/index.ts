@@ -14,7 +14,7 @@
 export { type ImageReference, parseImageReference, withDefaultTag } from '@trireme/base';
 export { apiObjectReference } from './api-object-reference.ts';
 export { type CloudNode, cloudNodeSpec, providedNodeIpAnnotation, uninitializedTaint } from './cloud-node.ts';
-export { containersOf, isSidecar, sidecarsOf } from './containers.ts';
+export { containerStatusesOf, containersOf, isSidecar, sidecarsOf } from './containers.ts';
 export { disruptionAllowedCondition, withAllowedDisruptions } from './disruption-budget.ts';
 export {
   type Fencing,
@@ -27,7 +27,8 @@ export {
 } from './fencing.ts';
 export { hostPortKeys, hostPortsOf, isHostPortUsed } from './host-ports.ts';
 export { defaultPullPolicy, type PullPolicy, pullPolicyOf } from './image-pull-policy.ts';
-export { mirrorPodAnnotation } from './mirror-pod-annotation.ts';
+export { isMirrorPod, mirrorPodAnnotation } from './mirror-pod.ts';
+export { isNodeReady } from './node-state.ts';
 export { type PodReference, podReferences, type ReferencedResource } from './pod-references.ts';
 export {
   containerLimits,
@@ -43,7 +44,14 @@ export { type QosClass, qosClassOf, storedQosClass } from './qos-class.ts';
 export { attachmentName, attachmentVolumeName, hexHash } from './volumes/attachment-name.ts';
 export { bindingAnnotations } from './volumes/binding-annotations.ts';
 export { awaitsNodeResize, failedResizeStatus, resizedStatus } from './volumes/claim-resize.ts';
-export { findVolume, hasSameMode, isUsableOn, type VolumeSearch, volumeMismatch } from './volumes/find-volume.ts';
+export {
+  findVolume,
+  hasSameMode,
+  isUsableOn,
+  storageOf,
+  type VolumeSearch,
+  volumeMismatch,
+} from './volumes/find-volume.ts';
 export { isDefaultStorageClass } from './volumes/is-default-storage-class.ts';
 export { localPathProvisioner, volumesDirectoryAnnotation } from './volumes/local-path.ts';
 export { isReservedFor, reserveVolume } from './volumes/reserve-volume.ts';

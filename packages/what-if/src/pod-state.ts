@@ -1,6 +1,6 @@
 import { getCondition } from '@trireme/api-machinery';
 import { isPodReady } from '@trireme/pod';
-import type { ContainerStatus, Node, Pod } from '@trireme/schema/types/core/v1';
+import type { Node, Pod } from '@trireme/schema/types/core/v1';
 
 /**
  * - 'pending': it has no node.
@@ -22,8 +22,4 @@ export function podStateOf(pod: Pod, node: Node | undefined): PodState {
 /** True if no kubelet reports on the node. */
 export function isSilent({ status }: Node): boolean {
   return (getCondition(status?.conditions, 'Ready')?.status ?? 'Unknown') === 'Unknown';
-}
-
-export function statusesOf({ status }: Pod): readonly ContainerStatus[] {
-  return [...(status?.initContainerStatuses ?? []), ...(status?.containerStatuses ?? [])];
 }

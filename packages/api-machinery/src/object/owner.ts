@@ -27,7 +27,11 @@ export function newControllerRef(
 
 /** The key of an object in queues and caches: 'namespace/name', or 'name' for cluster-scoped objects. */
 export function objectKey(object: { readonly metadata: ObjectMeta }): string {
-  const { namespace, name } = object.metadata;
+  return joinObjectKey(object.metadata.namespace, object.metadata.name);
+}
+
+/** The `objectKey` of the object with this namespace and name. */
+export function joinObjectKey(namespace: string | undefined, name: string): string {
   return namespace ? `${namespace}/${name}` : name;
 }
 

@@ -99,6 +99,7 @@ function sizeOf({ spec }: PersistentVolume): Quantity {
   return storageOf(spec.capacity);
 }
 
-function storageOf(amounts: { readonly [name: string]: string } | undefined): Quantity {
+/** The storage in a list of requests or capacities; zero if it is absent or invalid. */
+export function storageOf(amounts: { readonly [name: string]: string } | undefined): Quantity {
   return tryParseQuantity(amounts?.storage ?? '0') ?? zeroQuantity;
 }

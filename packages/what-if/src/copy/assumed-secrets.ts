@@ -1,9 +1,9 @@
-import { objectKey } from '@trireme/api-machinery';
+import { joinObjectKey, objectKey } from '@trireme/api-machinery';
 import { isJsonObject } from '@trireme/base';
+import { containerStatusesOf } from '@trireme/pod';
 import { type ApiObject, isKind } from '@trireme/schema';
 import { pods, secrets } from '@trireme/schema/resources';
 import type { Secret } from '@trireme/schema/types/core/v1';
-import { statusesOf } from '../pod-state.ts';
 import { type ClusterSnapshot, isSameResource, objectsOf, withObjects } from '../snapshot.ts';
 
 /**
@@ -15,13 +15,13 @@ export function withAssumedSecrets(snapshot: ClusterSnapshot, coming: readonly A
   const isUnread = snapshot.unread.some((ref) => isSameResource(ref, secrets));
   const complaints = new Set(
     objectsOf(snapshot, pods).flatMap((pod) =>
-      statusesOf(pod).map(({ state }) => `${pod.metadata.namespace}: ${state?.waiting?.message}`),
+      containerStatusesOf(pod).map(({ state }) => `${pod.metadata.namespace}: ${state?.waiting?.message}`),
     ),
   );
   for (const user of [...snapshot.resources.flatMap(({ objects }) => objects), ...coming]) {
     const { namespace } = user.metadata;
     for (const { name, keys } of namespace && 'spec' in user ? secretUses(user.spec) : []) {
-      const id = `${namespace}/${name}`;
+      const id = joinObjectKey(namespace, name);
       if (!found.has(id) && (!isUnread || complaints.has(`${namespace}: secret "${name}" not found`))) continue;
       const secret: Secret = found.get(id) ?? {
         apiVersion: 'v1',

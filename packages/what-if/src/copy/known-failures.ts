@@ -1,8 +1,7 @@
-import { objectKey, parseTime } from '@trireme/api-machinery';
-import { containersOf, isPodTerminal, podReferences } from '@trireme/pod';
+import { joinObjectKey, objectKey, parseTime } from '@trireme/api-machinery';
+import { containerStatusesOf, containersOf, isPodTerminal, podReferences } from '@trireme/pod';
 import { configmaps, pods, secrets } from '@trireme/schema/resources';
 import type { ContainerStatus, Pod } from '@trireme/schema/types/core/v1';
-import { statusesOf } from '../pod-state.ts';
 import { type ClusterSnapshot, objectsOf } from '../snapshot.ts';
 
 /** 'unready': the container runs, but is not ready or, as an init container, does not end. */
@@ -33,7 +32,7 @@ export function knownFailures(snapshot: ClusterSnapshot): KnownFailures {
   const pullErrors = new Map<string, string>();
   const pulled = new Set<string>();
   for (const pod of witnesses) {
-    for (const status of statusesOf(pod).filter((each) => !isBeforeStart(each))) {
+    for (const status of containerStatusesOf(pod).filter((each) => !isBeforeStart(each))) {
       const { name } = status;
       const image = containersOf(pod.spec).find((container) => container.name === name)?.image ?? '';
       const failure = failureOf(status, snapshot.takenAtMs);
@@ -83,10 +82,10 @@ function isBetweenCrashes({ state, lastState }: ContainerStatus, nowMs: number):
 
 function isStuck(pod: Pod, snapshot: ClusterSnapshot): boolean {
   const waitedMs = snapshot.takenAtMs - (parseTime(pod.status?.startTime) ?? snapshot.takenAtMs);
-  if (waitedMs < stuckAfterMs || !statusesOf(pod).every(isBeforeStart)) return false;
+  if (waitedMs < stuckAfterMs || !containerStatusesOf(pod).every(isBeforeStart)) return false;
   return podReferences(pod).every(({ resource, name }) => {
     if (resource !== 'secrets' && resource !== 'configmaps') return true;
     const present = resource === 'secrets' ? objectsOf(snapshot, secrets) : objectsOf(snapshot, configmaps);
-    return present.some((object) => objectKey(object) === `${pod.metadata.namespace}/${name}`);
+    return present.some((object) => objectKey(object) === joinObjectKey(pod.metadata.namespace, name));
   });
 }

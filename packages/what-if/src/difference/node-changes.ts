@@ -1,5 +1,5 @@
-import { addResources, isConditionTrue, parseResources, resourceCount } from '@trireme/api-machinery';
-import { isPodTerminal, podRequests } from '@trireme/pod';
+import { addResources, parseResources, resourceCount } from '@trireme/api-machinery';
+import { isNodeReady, isPodTerminal, podRequests } from '@trireme/pod';
 import { nodes, pods } from '@trireme/schema/resources';
 import type { Node, Pod } from '@trireme/schema/types/core/v1';
 import type { NodeChange, NodeRoom } from '../outcome.ts';
@@ -34,7 +34,7 @@ function roomOf({ spec, status }: Node, own: readonly Pod[]): NodeRoom {
   ]);
   const ifReady = spec?.unschedulable ? 'cordoned' : 'ready';
   return {
-    state: isConditionTrue(status?.conditions, 'Ready') ? ifReady : 'down',
+    state: isNodeReady({ status }) ? ifReady : 'down',
     pods: own.length,
     free: Object.fromEntries(free),
   };

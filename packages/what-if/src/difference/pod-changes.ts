@@ -1,9 +1,9 @@
 import { controllerOf, getCondition } from '@trireme/api-machinery';
-import { isPodTerminal } from '@trireme/pod';
+import { containerStatusesOf, isPodTerminal } from '@trireme/pod';
 import { pods } from '@trireme/schema/resources';
 import type { Pod } from '@trireme/schema/types/core/v1';
 import type { Difference, PodChange, PodPlace } from '../outcome.ts';
-import { type PodState, statusesOf } from '../pod-state.ts';
+import type { PodState } from '../pod-state.ts';
 import { type ClusterSnapshot, objectsOf } from '../snapshot.ts';
 import { type ClusterIndex, indexCluster, labelOf } from './cluster-index.ts';
 
@@ -52,7 +52,8 @@ function seenPods(
 function hasChanged({ old, next }: Pair): boolean {
   if (old && isPodTerminal(old.pod)) return false;
   if (!old || !next || old.state !== next.state) return true;
-  const restarts = ({ pod }: Seen): number => statusesOf(pod).reduce((sum, { restartCount }) => sum + restartCount, 0);
+  const restarts = ({ pod }: Seen): number =>
+    containerStatusesOf(pod).reduce((sum, { restartCount }) => sum + restartCount, 0);
   // A pod that crashes restarts with or without the change.
   return next.state === 'ready' && restarts(next) > restarts(old);
 }
@@ -120,7 +121,7 @@ function problemOf({ pod, state }: Seen, index: ClusterIndex): string | undefine
   if (state === 'lost' && controllerOf(pod)?.kind === 'StatefulSet')
     return 'its StatefulSet waits until the node is back or deleted';
   if (state !== 'unready') return undefined;
-  const [ofContainer] = statusesOf(pod)
+  const [ofContainer] = containerStatusesOf(pod)
     .filter(({ ready }) => !ready)
     .flatMap(({ name, state: now, lastState }) => {
       const exit = now?.running ? undefined : (now?.terminated ?? lastState?.terminated);

@@ -1,5 +1,5 @@
 import { getCondition, isConditionTrue, selectorOf } from '@trireme/api-machinery';
-import { isPodActive } from '@trireme/pod';
+import { isNodeReady, isPodActive } from '@trireme/pod';
 import { nodes, poddisruptionbudgets, pods } from '@trireme/schema/resources';
 import type { Node, Pod } from '@trireme/schema/types/core/v1';
 import { type Finding, failing, named, notFound, ok, waiting } from '../finding.ts';
@@ -16,7 +16,7 @@ const troubles = [
 
 export function* explainNode(node: Node, { isSubject }: Inquiry): Reading<Finding> {
   const conditions = node.status?.conditions;
-  if (!isConditionTrue(conditions, 'Ready')) return notReady(node);
+  if (!isNodeReady(node)) return notReady(node);
   for (const [type, message, next] of troubles) {
     if (isConditionTrue(conditions, type)) return failing(node, type, message, { next });
   }
@@ -37,7 +37,7 @@ export function* lostNodeOf({ spec: { nodeName } }: Pod): Reading<readonly Findi
     return [
       notFound(named(nodes, nodeName), { next: 'Replace the pod. If its template sets nodeName, correct that.' }),
     ];
-  return node && !isConditionTrue(node.status?.conditions, 'Ready') ? [notReady(node)] : [];
+  return node && !isNodeReady(node) ? [notReady(node)] : [];
 }
 
 function notReady(node: Node): Finding {

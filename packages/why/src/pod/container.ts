@@ -1,4 +1,4 @@
-import { containersOf, isSidecar } from '@trireme/pod';
+import { containerStatusesOf, containersOf, isSidecar } from '@trireme/pod';
 import type { Pod } from '@trireme/schema/types/core/v1';
 import { type Finding, failing, waiting } from '../finding.ts';
 import type { Inquiry } from '../inquiry.ts';
@@ -8,7 +8,7 @@ import { explainExit, startFailure } from './exit.ts';
 import { imageProblem } from './image.ts';
 import { missingReference } from './missing-reference.ts';
 import type { PodContainer } from './pod-container.ts';
-import { restartedLately, statusesOf } from './pod-status.ts';
+import { restartedLately } from './pod-status.ts';
 import { awaitedProbe } from './probes.ts';
 
 /** The first failing container, or else the first container that the pod waits for. */
@@ -24,7 +24,7 @@ export function* containerProblem(pod: Pod, inquiry: Inquiry): Reading<Finding |
 
 /** In the order of their start, but ready containers last. */
 function suspectsOf(pod: Pod): readonly PodContainer[] {
-  const statuses = new Map(statusesOf(pod).map((status) => [status.name, status]));
+  const statuses = new Map(containerStatusesOf(pod).map((status) => [status.name, status]));
   const containers = containersOf(pod.spec).flatMap((spec, at) => {
     const status = statuses.get(spec.name);
     const startsEarly = at < (pod.spec.initContainers?.length ?? 0);

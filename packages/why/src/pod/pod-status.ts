@@ -1,13 +1,9 @@
 import { getCondition, parseTime } from '@trireme/api-machinery';
-import { isPodReady } from '@trireme/pod';
+import { containerStatusesOf, isPodReady } from '@trireme/pod';
 import type { ContainerStatus, Pod } from '@trireme/schema/types/core/v1';
 import type { Finding } from '../finding.ts';
 import { followGroups, type Inquiry } from '../inquiry.ts';
 import type { Reading } from '../reads.ts';
-
-export function statusesOf({ status }: Pod): readonly ContainerStatus[] {
-  return [...(status?.initContainerStatuses ?? []), ...(status?.containerStatuses ?? [])];
-}
 
 /** After this time without an exit, the kubelet too treats a container as stable and resets its backoff. */
 const stableMs = 600_000;
@@ -22,7 +18,7 @@ export function followPods(pods: readonly Pod[], inquiry: Inquiry): Reading<read
   const isFine = (pod: Pod): boolean =>
     !pod.metadata.deletionTimestamp &&
     (pod.status?.phase === 'Succeeded' ||
-      (isPodReady(pod) && !statusesOf(pod).some((status) => restartedLately(status, inquiry.nowMs))));
+      (isPodReady(pod) && !containerStatusesOf(pod).some((status) => restartedLately(status, inquiry.nowMs))));
   return followGroups(
     inquiry,
     pods.filter((pod) => !isFine(pod)),
@@ -33,7 +29,7 @@ export function followPods(pods: readonly Pod[], inquiry: Inquiry): Reading<read
 /** Equal for pods that differ only in the step of their retry loop. */
 function statusKey(pod: Pod): string {
   const { metadata, status } = pod;
-  const containers = statusesOf(pod).map(({ state, lastState, ready }) => {
+  const containers = containerStatusesOf(pod).map(({ state, lastState, ready }) => {
     const ended = state?.terminated ?? lastState?.terminated;
     return ended
       ? [ended.reason, ended.exitCode]

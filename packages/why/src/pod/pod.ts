@@ -1,5 +1,5 @@
 import { getCondition, isConditionTrue } from '@trireme/api-machinery';
-import { isPodReady } from '@trireme/pod';
+import { containerStatusesOf, isPodReady } from '@trireme/pod';
 import type { Pod } from '@trireme/schema/types/core/v1';
 import { eventsOf } from '../events.ts';
 import { type Finding, failing, ok, waiting } from '../finding.ts';
@@ -9,7 +9,6 @@ import type { Reading } from '../reads.ts';
 import { counted, listed, present } from '../wording.ts';
 import { containerProblem } from './container.ts';
 import { missingReference } from './missing-reference.ts';
-import { statusesOf } from './pod-status.ts';
 import { tryNodes } from './try-nodes.ts';
 import { explainUnscheduled } from './unscheduled.ts';
 
@@ -33,7 +32,7 @@ export function* explainPod(pod: Pod, inquiry: Inquiry): Reading<Finding> {
 }
 
 function* ready(pod: Pod, inquiry: Inquiry): Reading<Finding> {
-  const restarts = statusesOf(pod).flatMap(({ name, restartCount, lastState }) => {
+  const restarts = containerStatusesOf(pod).flatMap(({ name, restartCount, lastState }) => {
     const { finishedAt, reason, exitCode } = lastState?.terminated ?? {};
     return present(
       finishedAt &&

@@ -1,4 +1,4 @@
-import { objectKey } from '@trireme/api-machinery';
+import { joinObjectKey, objectKey } from '@trireme/api-machinery';
 import { invariant } from '@trireme/base';
 import { claimNamesOf, hostPortsOf, podRequests } from '@trireme/pod';
 import {
@@ -95,7 +95,7 @@ function* pluginInputs(pod: Pod): Reading<ObjectReader | undefined> {
   }
   const of = <T>(ref: ResourceRef<T>) => stored.get(ref.resource) as ReadonlyMap<string, T> | undefined;
   return {
-    get: (ref, name, namespace) => of(ref)?.get(namespace ? `${namespace}/${name}` : name),
+    get: (ref, name, namespace) => of(ref)?.get(joinObjectKey(namespace, name)),
     list: (ref, namespace) =>
       [...(of(ref)?.values() ?? [])].filter(({ metadata }) => !namespace || metadata.namespace === namespace),
   };

@@ -1,4 +1,4 @@
-import { isConditionTrue } from '@trireme/api-machinery';
+import { isNodeReady } from '@trireme/pod';
 import type { HttpTransport } from '@trireme/ports';
 import type { Node, Pod } from '@trireme/schema/types/core/v1';
 import { countPaths } from '@trireme/service-proxy';
@@ -35,7 +35,7 @@ export async function askNodes(transport: HttpTransport, expected: readonly stri
     const [node, routes] = [byName.get(name), paths.get(name)];
     return {
       name,
-      ready: isConditionTrue(node?.status?.conditions, 'Ready'),
+      ready: node !== undefined && isNodeReady(node),
       address: node?.status?.addresses?.find((address) => address.type === 'InternalIP')?.address ?? '',
       podCidr: node?.spec?.podCIDRs?.join() ?? '',
       pods: (pods?.items ?? []).filter((pod) => pod.spec.nodeName === name).length,

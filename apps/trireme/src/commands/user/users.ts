@@ -1,4 +1,4 @@
-import { isStatus } from '@trireme/api-machinery';
+import { isStatus, objectKey } from '@trireme/api-machinery';
 import { CodedError } from '@trireme/base';
 import type { ApiClient } from '@trireme/client';
 import { randomSuffix } from '@trireme/ports';
@@ -79,8 +79,6 @@ export async function removeUser(client: ApiClient, name: string): Promise<Remov
     ? client.resource(clusterrolebindings).delete(target)
     : client.resource(rolebindings).delete(target));
   const left = (await allBindings(client)).filter((binding) => grantsTo(binding, user));
-  const otherBindings = left.map(({ metadata }) =>
-    metadata.namespace ? `${metadata.namespace}/${metadata.name}` : `${metadata.name}`,
-  );
+  const otherBindings = left.map(objectKey);
   return { user, otherBindings };
 }

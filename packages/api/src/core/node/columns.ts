@@ -1,3 +1,4 @@
+import { getCondition } from '@trireme/api-machinery';
 import type { Node } from '@trireme/schema/types/core/v1';
 import { ageColumn, nameColumn, orNone } from '../../cells.ts';
 import { defineColumns } from '../../define-columns.ts';
@@ -6,7 +7,7 @@ const rolePrefix = 'node-role.kubernetes.io/';
 const oldRoleLabel = 'kubernetes.io/role';
 
 function statusCell(node: Node): string {
-  const ready = node.status?.conditions?.find((condition) => condition.type === 'Ready');
+  const ready = getCondition(node.status?.conditions, 'Ready');
   const words = [ready === undefined ? 'Unknown' : ready.status === 'True' ? 'Ready' : 'NotReady'];
   if (node.spec?.unschedulable) words.push('SchedulingDisabled');
   return words.join(',');

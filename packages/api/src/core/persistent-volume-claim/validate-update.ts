@@ -4,12 +4,9 @@ import {
   fieldErrors,
   fieldImmutableMessage,
   fieldPath,
-  type Quantity,
-  tryParseQuantity,
   validateImmutable,
-  zeroQuantity,
 } from '@trireme/api-machinery';
-import { betaClassAnnotation } from '@trireme/pod';
+import { betaClassAnnotation, storageOf } from '@trireme/pod';
 import { builtinTypes } from '@trireme/schema';
 import type { PersistentVolumeClaim, PersistentVolumeClaimSpec } from '@trireme/schema/types/core/v1';
 import type { Findings } from '../../field-rules.ts';
@@ -73,15 +70,11 @@ function withChangeableOf(
   };
 }
 
-function sizeOf(amounts: { readonly [name: string]: string } | undefined): Quantity {
-  return tryParseQuantity(amounts?.storage ?? '0') ?? zeroQuantity;
-}
-
 /** A claim can shrink only while an expansion fails, and never to the size of its volume. */
 function* validateShrinking(claim: PersistentVolumeClaim, old: PersistentVolumeClaim): Findings {
-  const size = sizeOf(claim.spec.resources?.requests);
-  if (compareQuantities(size, sizeOf(old.spec.resources?.requests)) >= 0) return;
-  if (compareQuantities(size, sizeOf(old.status?.capacity)) > 0) return;
+  const size = storageOf(claim.spec.resources?.requests);
+  if (compareQuantities(size, storageOf(old.spec.resources?.requests)) >= 0) return;
+  if (compareQuantities(size, storageOf(old.status?.capacity)) > 0) return;
   yield fieldErrors.forbidden('spec.resources.requests.storage', 'field can not be less than status.capacity');
 }
 

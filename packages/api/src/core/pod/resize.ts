@@ -1,5 +1,5 @@
 import { equalAsType, type FieldPath, fieldErrors, fieldPath } from '@trireme/api-machinery';
-import { isSidecar, mirrorPodAnnotation, qosClassOf, storedQosClass } from '@trireme/pod';
+import { isMirrorPod, isSidecar, qosClassOf, storedQosClass } from '@trireme/pod';
 import { builtinTypes } from '@trireme/schema';
 import type { Container, Pod, ResourceRequirements } from '@trireme/schema/types/core/v1';
 import type { Findings } from '../../field-rules.ts';
@@ -102,7 +102,7 @@ function* validateInitContainer(container: Container, old: Container, path: Fiel
 /** Checks a resize. Only amounts of CPU and memory may change, and the QoS class must stay. */
 export function* validateResize(pod: Pod, old: Pod): Findings {
   const path = fieldPath('spec');
-  if (old.metadata.annotations?.[mirrorPodAnnotation] !== undefined) {
+  if (isMirrorPod(old)) {
     yield fieldErrors.forbidden('', 'static pods cannot be resized');
     return;
   }

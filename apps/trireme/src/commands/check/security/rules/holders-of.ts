@@ -1,3 +1,4 @@
+import { joinObjectKey, objectKey } from '@trireme/api-machinery';
 import type { ClusterRole, PolicyRule, Role } from '@trireme/schema/types/rbac/v1';
 import type { ClusterObjects } from '../facts/security-facts.ts';
 
@@ -16,9 +17,11 @@ export function holdersOf(
   const allows = ({ rules }: ClusterRole | Role): boolean =>
     (rules ?? []).some((rule) => covers(rule, group, resource, verbs));
   const clusterWide = new Set(clusterRoles.filter(allows).map(({ metadata }) => metadata.name));
-  const local = new Set(roles.filter(allows).map(({ metadata }) => `${metadata.namespace}/${metadata.name}`));
+  const local = new Set(roles.filter(allows).map(objectKey));
   const bindings = [...clusterRoleBindings, ...roleBindings].filter(({ roleRef, metadata }) =>
-    roleRef.kind === 'ClusterRole' ? clusterWide.has(roleRef.name) : local.has(`${metadata.namespace}/${roleRef.name}`),
+    roleRef.kind === 'ClusterRole'
+      ? clusterWide.has(roleRef.name)
+      : local.has(joinObjectKey(metadata.namespace, roleRef.name)),
   );
   return bindings
     .flatMap(({ subjects = [] }) => subjects)

@@ -1,3 +1,4 @@
+import { objectKey } from '@trireme/api-machinery';
 import { containersOf } from '@trireme/pod';
 import type { Pod } from '@trireme/schema/types/core/v1';
 import type { SecurityFacts } from '../facts/security-facts.ts';
@@ -56,7 +57,7 @@ export const policyRules: readonly Rule[] = [
     title: 'Default service accounts are unused',
     judge: ({ objects }) =>
       unlessFound(
-        objects.pods.filter(({ spec }) => (spec.serviceAccountName ?? 'default') === 'default').map(nameOf),
+        objects.pods.filter(({ spec }) => (spec.serviceAccountName ?? 'default') === 'default').map(objectKey),
         (names) => decide(`pods with the default account: ${names}`, 'give each workload a service account of its own'),
       ),
   },
@@ -72,7 +73,7 @@ export const policyRules: readonly Rule[] = [
         );
         return pod.spec.automountServiceAccountToken ?? account?.automountServiceAccountToken ?? true;
       };
-      return unlessFound(objects.pods.filter(mounts).map(nameOf), (names) =>
+      return unlessFound(objects.pods.filter(mounts).map(objectKey), (names) =>
         decide(
           `pods with a token: ${names}`,
           'set automountServiceAccountToken: false in pods that do not call the API',
@@ -223,16 +224,12 @@ function held(objects: SecurityFacts['objects'], group: string, resource: string
   );
 }
 
-function nameOf({ metadata }: Pod): string {
-  return `${metadata.namespace}/${metadata.name}`;
-}
-
 function ofPods(id: string, title: string, isFound: (pod: Pod) => boolean): Rule {
   return {
     id,
     title,
     judge: ({ objects }) =>
-      unlessFound(objects.pods.filter(isFound).map(nameOf), (names) =>
+      unlessFound(objects.pods.filter(isFound).map(objectKey), (names) =>
         decide(`not so: ${names}`, 'change these pods, or accept the risk'),
       ),
   };
