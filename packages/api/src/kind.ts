@@ -1,4 +1,4 @@
-import type { FieldError, Shape } from '@trireme/api-machinery';
+import type { FieldError, Shape, TableColumn } from '@trireme/api-machinery';
 import type { ApiObject, ResourceRef } from '@trireme/schema';
 import type { DeleteOptions } from '@trireme/schema/types/meta/v1';
 import type { Row } from './row.ts';
@@ -84,19 +84,12 @@ export interface Kind<T extends ApiObject = ApiObject> {
   normalize?(object: T): T;
 }
 
+export type Column = TableColumn;
+
 export type Verb = 'create' | 'get' | 'list' | 'watch' | 'update' | 'patch' | 'delete' | 'deletecollection';
 
 /** The format of metadata.name. RBAC objects have 'path-segment'. */
 export type NameRule = 'dns-subdomain' | 'dns-label' | 'dns-1035-label' | 'path-segment';
-
-export interface Column {
-  readonly name: string;
-  readonly type: 'string' | 'integer' | 'number' | 'boolean' | 'date';
-  readonly format?: string | undefined;
-  readonly description: string;
-  /** Columns with a priority above 0 are shown only with `-o wide`. */
-  readonly priority: number;
-}
 
 /** Reads a field for a field selector. A method, because TypeScript then accepts a Kind<Pod> as a Kind. */
 export interface FieldReader<T extends ApiObject> {

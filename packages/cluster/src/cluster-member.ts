@@ -1,10 +1,9 @@
-import type { Audit, FrontProxy, NodeDialer } from '@trireme/apiserver';
+import type { NodeDialer } from '@trireme/apiserver';
 import { CodedError } from '@trireme/base';
-import type { Cloud, LoadBalancerAddresses } from '@trireme/controllers';
-import type { CertificateIssuer, ConnectRemoteServer, ContainerRuntime, HttpHandler } from '@trireme/ports';
-import type { Member, MemberOptions, MemberPeer } from '@trireme/store';
-import type { AddressPlan } from './address-plan.ts';
-import type { MemberAccess, MemberSettings } from './composition/start-member.ts';
+import type { ConnectRemoteServer, ContainerRuntime, HttpHandler } from '@trireme/ports';
+import type { Member, MemberPeer } from '@trireme/store';
+import type { MemberSettings } from './composition/start-member.ts';
+import type { ControlPlaneOptions } from './control-plane-options.ts';
 import type { Server } from './failover.ts';
 import { createLifetime, type Lifetime } from './lifetime.ts';
 import { type MemberProcess, startMemberProcess } from './member-process.ts';
@@ -28,19 +27,9 @@ export interface ClusterMember extends Server {
   restart(): Promise<void>;
 }
 
-export interface ClusterMemberOptions {
+export interface ClusterMemberOptions extends ControlPlaneOptions {
   readonly position: number;
   readonly peers: readonly MemberPeer[];
-  readonly addresses: AddressPlan;
-  readonly rootCa: string;
-  readonly frontProxy?: FrontProxy | undefined;
-  readonly certificates?: CertificateIssuer | undefined;
-  readonly access?: MemberAccess | undefined;
-  readonly audit?: Audit | undefined;
-  readonly cloud?: Cloud | undefined;
-  readonly loadBalancerAddresses?: LoadBalancerAddresses | undefined;
-  readonly gatewayApi?: 'on' | 'off' | undefined;
-  readonly store: Partial<MemberOptions>;
   readonly prepareStore?: MemberSettings['prepareStore'];
 }
 

@@ -1,9 +1,7 @@
-import { type Audit, createDirectTransport, type FrontProxy, importObjects, type NodeDialer } from '@trireme/apiserver';
+import { createDirectTransport, importObjects, type NodeDialer } from '@trireme/apiserver';
 import { type Bytes, CodedError, hostPort } from '@trireme/base';
 import { type ApiClient, createApiClient } from '@trireme/client';
-import type { Cloud, LoadBalancerAddresses } from '@trireme/controllers';
 import {
-  type CertificateIssuer,
   type ConnectRemoteServer,
   type ContainerRuntime,
   type HttpHandler,
@@ -15,18 +13,17 @@ import {
 } from '@trireme/ports';
 import type { ApiObject } from '@trireme/schema';
 import { nodes as nodeResource } from '@trireme/schema/resources';
-import type { MemberOptions } from '@trireme/store';
 import { type ClusterSnapshot, objectsOf } from '@trireme/what-if';
 import { takeSnapshot } from '@trireme/what-if/host';
 import type { Explanation } from '@trireme/why';
 import { askWhy, parseSubject } from '@trireme/why/host';
-import { type AddressPlan, checkSize } from './address-plan.ts';
+import { checkSize } from './address-plan.ts';
 import { applyManifest } from './apply-manifest.ts';
 import { type ClusterMember, createClusterMember, memberName } from './cluster-member.ts';
 import type { ClusterNode, InnerNode } from './cluster-node.ts';
 import { type CodeServers, createCodeServers } from './code-servers.ts';
-import type { MemberAccess } from './composition/start-member.ts';
 import { peerOf, subjects } from './composition/subjects.ts';
+import type { ControlPlaneOptions } from './control-plane-options.ts';
 import { createDrivenClient } from './driven-client.ts';
 import { createFailover } from './failover.ts';
 import { isClusterReady } from './is-cluster-ready.ts';
@@ -36,26 +33,11 @@ import { removeAddedStorageClass } from './remove-added-storage-class.ts';
 import { createWaitFor, type WaitFor } from './wait-for.ts';
 import type { ClusterWorld, NodeCapacity } from './world.ts';
 
-export interface ClusterOptions {
+export interface ClusterOptions extends ControlPlaneOptions {
   readonly members: number;
   readonly nodes: number;
   /** Of each node. */
   readonly capacity: NodeCapacity;
-  readonly addresses: AddressPlan;
-  /** PEM certificates that verify the API's server. Published to every namespace. */
-  readonly rootCa: string;
-  /** The identity of the members towards aggregated API servers. Servers in this process need none. */
-  readonly frontProxy?: FrontProxy | undefined;
-  /** Signs certificates for approved requests. Absent: the cluster does not sign any. */
-  readonly certificates?: CertificateIssuer | undefined;
-  readonly access?: MemberAccess | undefined;
-  /** Absent: requests are not recorded. */
-  readonly audit?: Audit | undefined;
-  readonly cloud?: Cloud | undefined;
-  readonly loadBalancerAddresses?: LoadBalancerAddresses | undefined;
-  /** Whether the cluster has the Gateway API. Default 'off'. */
-  readonly gatewayApi?: 'on' | 'off' | undefined;
-  readonly store: Partial<MemberOptions>;
   /** The objects and nodes to begin with. `nodes` counts the further ones. */
   readonly from?: ClusterSnapshot | undefined;
 }

@@ -1,16 +1,7 @@
-import {
-  type Audit,
-  createDirectTransport,
-  type EncryptionOptions,
-  type FrontProxy,
-  type NodeDialer,
-  type TokenSigner,
-} from '@trireme/apiserver';
+import { createDirectTransport, type EncryptionOptions, type NodeDialer, type TokenSigner } from '@trireme/apiserver';
 import { createMetrics } from '@trireme/base/metrics';
 import { createApiClient } from '@trireme/client';
-import type { Cloud, LoadBalancerAddresses } from '@trireme/controllers';
 import {
-  type CertificateIssuer,
   type ConnectRemoteServer,
   type Disk,
   type HttpHandler,
@@ -20,11 +11,11 @@ import {
   sleep,
   type VerifySignature,
 } from '@trireme/ports';
-import type { Member, MemberOptions, MemberPeer, StateLevel } from '@trireme/store';
-import type { AddressPlan } from './address-plan.ts';
-import { type MemberAccess, type MemberSettings, startMember } from './composition/start-member.ts';
+import type { Member, MemberPeer, StateLevel } from '@trireme/store';
+import { type MemberSettings, startMember } from './composition/start-member.ts';
 import { peerOf, subjects } from './composition/subjects.ts';
 import { type ControlLoop, type ControlLoops, createControlLoops } from './control-loops.ts';
+import type { ControlPlaneOptions } from './control-plane-options.ts';
 import { handlerWithLifetime, type Lifetime } from './lifetime.ts';
 import type { LinkToApi } from './world.ts';
 
@@ -43,22 +34,12 @@ export interface MemberProcessDeps {
   readonly connectRemote: ConnectRemoteServer;
 }
 
-export interface MemberProcessOptions {
+export interface MemberProcessOptions extends ControlPlaneOptions {
   readonly name: string;
   readonly position: number;
   /** Grows with every start, so that each process has its own identity in leases. */
   readonly incarnation: number;
   readonly peers: readonly MemberPeer[];
-  readonly addresses: AddressPlan;
-  readonly rootCa: string;
-  readonly frontProxy?: FrontProxy | undefined;
-  readonly certificates?: CertificateIssuer | undefined;
-  readonly access?: MemberAccess | undefined;
-  readonly audit?: Audit | undefined;
-  readonly cloud?: Cloud | undefined;
-  readonly loadBalancerAddresses?: LoadBalancerAddresses | undefined;
-  readonly gatewayApi?: 'on' | 'off' | undefined;
-  readonly store: Partial<MemberOptions>;
   readonly prepareStore?: MemberSettings['prepareStore'];
 }
 

@@ -35,6 +35,16 @@ export async function createEtcdServer(options: EtcdServerOptions): Promise<RpcS
   const methods = etcdMethods({ ...options, version, maxResponseBytes: maxRequestBytes });
   const pages = createEtcdPages({ ...options, version, metrics });
   return serveGrpc({
-    ...{ methods, pages, codec, json, listen, tls, limits, maxRequestBytes, logger, metrics, detailedMetrics },
+    methods,
+    pages,
+    codec,
+    json,
+    listen,
+    tls,
+    limits,
+    maxRequestBytes,
+    logger,
+    metrics,
+    detailedMetrics,
   });
 }

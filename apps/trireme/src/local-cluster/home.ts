@@ -1,7 +1,8 @@
-import { accessSync, constants, existsSync, mkdirSync, readdirSync, readFileSync, statSync } from 'node:fs';
+import { accessSync, constants, existsSync, mkdirSync, readdirSync, readFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { CodedError, messageOf } from '@trireme/base';
+import { isFolder } from '../file-system.ts';
 import type { ClusterSpec } from './cluster-spec.ts';
 
 /** The paths of a cluster on this machine, below ${TRIREME_HOME:-~/.trireme}/NAME. */
@@ -91,10 +92,6 @@ function makeFolders(path: string): void {
     // Another command may have created it in the meantime.
     if (!isFolder(path)) throw cause;
   }
-}
-
-function isFolder(path: string): boolean {
-  return statSync(path, { throwIfNoEntry: false })?.isDirectory() ?? false;
 }
 
 /** Names of the clusters that have a folder on this machine. */

@@ -101,7 +101,13 @@ class Decision extends Receiver {
 }
 
 const anyResource: ResourceAttributes = {
-  ...{ group: '', resource: '', subresource: '', namespace: '', name: '', fieldSelector: '', labelSelector: '' },
+  group: '',
+  resource: '',
+  subresource: '',
+  namespace: '',
+  name: '',
+  fieldSelector: '',
+  labelSelector: '',
 };
 
 /** Types of the variables `authorizer` and `authorizer.requestResource`. */

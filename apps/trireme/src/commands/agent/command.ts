@@ -7,12 +7,13 @@ import {
   folder,
   integerIn,
   ipAddresses,
+  joinTimeout,
+  logLevel,
   machineName,
   memberAddress,
   nodePodRange,
   proxyUrl,
   repeated,
-  timeout,
   withContainers,
 } from '../options/index.ts';
 import { tokenFileOption, tokenOption } from '../options/token.ts';
@@ -86,16 +87,8 @@ export function registerAgent(program: Command): void {
       "the address range of this node's pods, or one of each IP family (default: assigned by the cluster)",
       nodePodRange,
     )
-    .addOption(
-      new Option('--log-level <level>', 'the least severe level to log')
-        .choices(['debug', 'info', 'warn', 'error'])
-        .default('info'),
-    )
-    .addOption(
-      new Option('--join-timeout <duration>', 'how long to wait for the cluster to answer')
-        .default(120_000, '2m')
-        .argParser(timeout),
-    );
+    .addOption(logLevel())
+    .addOption(joinTimeout());
   withEviction(withContainers(withCloud(withNetwork(command))))
     .addHelpText('after', examples('agent --join 10.0.0.1:6443 --token-file token'))
     .action(async (options: AgentOptions) => {

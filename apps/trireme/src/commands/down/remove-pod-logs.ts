@@ -1,5 +1,6 @@
-import { readdirSync, readlinkSync, rmSync } from 'node:fs';
+import { rmSync } from 'node:fs';
 import { join } from 'node:path';
+import { linkTarget, namesIn } from '../../file-system.ts';
 
 /**
  * Removes the logs of a node's pods, and the links to them for log collectors. Other clusters can use the same folder.
@@ -11,25 +12,7 @@ export function removePodLogs(nodeDirectory: string, logDirectory = '/var/log'):
   const links = join(logDirectory, 'containers');
   const own = namesIn(logs).filter((name) => uids.includes(name.slice(name.lastIndexOf('_') + 1)));
   for (const link of namesIn(links)) {
-    if (own.some((name) => targetOf(join(links, link)).startsWith(`${join(logs, name)}/`))) rmSync(join(links, link));
+    if (own.some((name) => linkTarget(join(links, link)).startsWith(`${join(logs, name)}/`))) rmSync(join(links, link));
   }
   for (const name of own) rmSync(join(logs, name), { recursive: true, force: true });
-}
-
-/** Empty if there is no such folder. */
-function namesIn(directory: string): readonly string[] {
-  try {
-    return readdirSync(directory);
-  } catch {
-    return [];
-  }
-}
-
-/** '' if the path is no link. */
-function targetOf(path: string): string {
-  try {
-    return readlinkSync(path);
-  } catch {
-    return '';
-  }
 }

@@ -1,13 +1,10 @@
-import { resolve } from 'node:path';
 import { authorizerTypes } from '@trireme/apiserver';
 import { signatureAlgorithms } from '@trireme/ports';
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import type { AccessOptions } from '../../access/access-options.ts';
 import { duration } from './numbers.ts';
-import { file } from './paths.ts';
+import { absoluteFile, file } from './paths.ts';
 import { nonEmpty } from './repeated.ts';
-
-const path = (text: string): string => resolve(file(text));
 
 /** Keeps the text, because other processes get it as a flag. */
 function lifetime(text: string): string {
@@ -48,14 +45,14 @@ function accessOptions(): readonly Option[] {
     option(
       '--authentication-config <file>',
       'an AuthenticationConfiguration: issuers of tokens, anonymous access',
-      path,
+      absoluteFile,
     ),
     new Option('--enable-bootstrap-token-auth [bool]', 'accept bootstrap tokens of kube-system (default: false)')
       .choices(['true', 'false'])
       .preset('true'),
     option('--oidc-issuer-url <url>', 'the OpenID Connect provider of the users', nonEmpty),
     option('--oidc-client-id <id>', 'the audience of its tokens', nonEmpty),
-    option('--oidc-ca-file <file>', "the authority of the provider (default: the system's)", path),
+    option('--oidc-ca-file <file>', "the authority of the provider (default: the system's)", absoluteFile),
     option('--oidc-username-claim <claim>', 'the claim with the user name (default: sub)', nonEmpty),
     option('--oidc-username-prefix <text>', 'what to put before user names; - for nothing', nonEmpty),
     option('--oidc-groups-claim <claim>', 'the claim with the groups', nonEmpty),
@@ -64,18 +61,26 @@ function accessOptions(): readonly Option[] {
     new Option('--oidc-required-claim <pair>', 'a claim and the value that it must have; repeatable').argParser(
       requiredClaim,
     ),
-    option('--authentication-token-webhook-config-file <file>', 'a kubeconfig of a server that knows tokens', path),
+    option(
+      '--authentication-token-webhook-config-file <file>',
+      'a kubeconfig of a server that knows tokens',
+      absoluteFile,
+    ),
     new Option('--authentication-token-webhook-version <v>', 'its version of TokenReview (default: v1beta1)').choices(
       versions,
     ),
     option('--authentication-token-webhook-cache-ttl <duration>', 'how long its answers last (default: 2m)', lifetime),
-    option('--requestheader-client-ca-file <file>', 'the authority of proxies that name users in headers', path),
+    option(
+      '--requestheader-client-ca-file <file>',
+      'the authority of proxies that name users in headers',
+      absoluteFile,
+    ),
     option('--requestheader-allowed-names <names>', 'the common names of these proxies (default: any)', list),
     option('--requestheader-username-headers <names>', 'headers with the user name, like X-Remote-User', list),
     option('--requestheader-uid-headers <names>', 'headers with the uid, like X-Remote-Uid', list),
     option('--requestheader-group-headers <names>', 'headers with groups, like X-Remote-Group', list),
     option('--requestheader-extra-headers-prefix <names>', 'prefixes of further headers, like X-Remote-Extra-', list),
-    option('--authorization-config <file>', 'an AuthorizationConfiguration: a chain of authorizers', path),
+    option('--authorization-config <file>', 'an AuthorizationConfiguration: a chain of authorizers', absoluteFile),
     option(
       '--authorization-mode <names>',
       'the authorizers in their order (default: Node,RBAC)',
@@ -84,7 +89,7 @@ function accessOptions(): readonly Option[] {
     option(
       '--authorization-webhook-config-file <file>',
       'a kubeconfig of a server that decides, for mode Webhook',
-      path,
+      absoluteFile,
     ),
     new Option('--authorization-webhook-version <v>', 'its version of SubjectAccessReview (default: v1beta1)').choices(
       versions,

@@ -5,11 +5,11 @@ import { messageOf } from '@trireme/base';
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import type { AuditBackend, AuditOptions } from '../../audit/audit-options.ts';
 import { integerIn, timeout } from './numbers.ts';
-import { file } from './paths.ts';
+import { absoluteFile } from './paths.ts';
 import { nonEmpty } from './repeated.ts';
+import { trueOrFalse } from './true-or-false.ts';
 
 const amount = integerIn(0, 1_000_000);
-const existingFile = (text: string): string => resolve(file(text));
 
 /** kube-apiserver's flags for the audit log, for every command that runs API servers. */
 export function withAudit(command: Command): Command {
@@ -30,12 +30,12 @@ export function withAudit(command: Command): Command {
       '--audit-log-maxsize <megabytes>',
       'the size at which the audit log is rotated; 0: never (default: 100)',
     ).argParser(amount),
-    new Option('--audit-log-compress [boolean]', 'compress rotated audit logs (default: true)').argParser(boolean),
+    new Option('--audit-log-compress [boolean]', 'compress rotated audit logs (default: true)').argParser(trueOrFalse),
     new Option('--audit-log-format <format>', 'of the audit log (default: json)').choices(['json', 'legacy']),
     new Option(
       '--audit-webhook-config-file <file>',
       'a kubeconfig for the server that also gets the audit events',
-    ).argParser(existingFile),
+    ).argParser(absoluteFile),
     ...deliveryOptions('log'),
     ...deliveryOptions('webhook'),
     new Option('--audit-webhook-initial-backoff <duration>').argParser(timeout).hideHelp(),
@@ -49,10 +49,10 @@ function deliveryOptions(backend: AuditBackend): readonly Option[] {
     'batch-buffer-size <n>': integerIn(1, 1_000_000),
     'batch-max-size <n>': integerIn(1, 100_000),
     'batch-max-wait <duration>': timeout,
-    'batch-throttle-enable [boolean]': boolean,
+    'batch-throttle-enable [boolean]': trueOrFalse,
     'batch-throttle-qps <n>': rate,
     'batch-throttle-burst <n>': integerIn(1, 1_000_000),
-    'truncate-enabled [boolean]': boolean,
+    'truncate-enabled [boolean]': trueOrFalse,
     'truncate-max-batch-size <bytes>': bytes,
     'truncate-max-event-size <bytes>': bytes,
   };
@@ -89,18 +89,13 @@ export function auditOptionsOf(options: AuditOptions): AuditOptions {
 
 /** Reads the policy, so that a wrong one ends the command and not the servers that it starts. */
 function policyFile(text: string): string {
-  const path = existingFile(text);
+  const path = absoluteFile(text);
   try {
     readAuditPolicy(readFileSync(path, 'utf8'));
   } catch (error) {
     throw new InvalidArgumentError(`loading audit policy file: ${messageOf(error)}: from file ${path}`);
   }
   return path;
-}
-
-function boolean(text: string): boolean {
-  if (text === 'true' || text === 'false') return text === 'true';
-  throw new InvalidArgumentError('Give true or false.');
 }
 
 function rate(text: string): number {

@@ -1,4 +1,5 @@
 import { type Command, InvalidArgumentError, Option } from 'commander';
+import { trueOrFalse } from './true-or-false.ts';
 
 /** The kubelet's flags that hold containers back. Absent: its defaults. */
 export interface ContainerOptions {
@@ -14,7 +15,7 @@ export function withContainers(command: Command): Command {
       new Option(
         '--seccomp-default [boolean]',
         'containers without a seccomp profile get that of the runtime (default: true)',
-      ).argParser(truth),
+      ).argParser(trueOrFalse),
     )
     .option('--pod-max-pids <number>', 'the most processes and threads of a pod; -1: no limit (default: 4096)', pids);
 }
@@ -25,11 +26,6 @@ export function containerFlags({ seccompDefault, podMaxPids }: ContainerOptions)
     ...(seccompDefault === undefined ? [] : [`--seccomp-default=${seccompDefault}`]),
     ...(podMaxPids === undefined ? [] : [`--pod-max-pids=${podMaxPids}`]),
   ];
-}
-
-function truth(text: string): boolean {
-  if (text === 'true' || text === 'false') return text === 'true';
-  throw new InvalidArgumentError('Give true or false.');
 }
 
 function pids(text: string): number {

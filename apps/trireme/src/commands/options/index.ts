@@ -37,4 +37,13 @@ export { clusterName, domain, machineName } from './names.ts';
 export { duration, integerIn, timeout } from './numbers.ts';
 export { file, folder, newFile } from './paths.ts';
 export { nonEmpty, repeated } from './repeated.ts';
-export { examples, historyRetention, runtimeConfig, withAnyCluster, withCluster, withName } from './shared-options.ts';
+export {
+  examples,
+  historyRetention,
+  joinTimeout,
+  logLevel,
+  runtimeConfig,
+  withAnyCluster,
+  withCluster,
+  withName,
+} from './shared-options.ts';

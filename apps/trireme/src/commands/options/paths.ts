@@ -1,6 +1,7 @@
 import { statSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { InvalidArgumentError } from 'commander';
+import { isFolder } from '../../file-system.ts';
 
 /** A folder that exists or can be created later. Returned as an absolute path, because other processes use it. */
 export function folder(text: string): string {
@@ -27,6 +28,7 @@ export function newFile(text: string): string {
   return text;
 }
 
-function isFolder(path: string): boolean {
-  return statSync(path, { throwIfNoEntry: false })?.isDirectory() ?? false;
+/** As `file`, but returns an absolute path, which other processes can use. */
+export function absoluteFile(text: string): string {
+  return resolve(file(text));
 }

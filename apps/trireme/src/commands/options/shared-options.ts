@@ -2,7 +2,7 @@ import { type Command, Option } from 'commander';
 import { defaultClusterName } from '../../local-cluster/home.ts';
 import { defaultMemberDirectory } from '../../member/member-record.ts';
 import { clusterName } from './names.ts';
-import { duration } from './numbers.ts';
+import { duration, timeout } from './numbers.ts';
 import { file, folder } from './paths.ts';
 import { nonEmpty } from './repeated.ts';
 
@@ -49,6 +49,20 @@ export function runtimeConfig(): Option {
     '--runtime-config <pairs>',
     'versions of the built-in API to serve or not, like api/beta=true,storage.k8s.io/v1beta1=false (default: the stable ones)',
   ).argParser(nonEmpty);
+}
+
+/** `--log-level`, for `server` and `agent`. */
+export function logLevel(): Option {
+  return new Option('--log-level <level>', 'the least severe level to log')
+    .choices(['debug', 'info', 'warn', 'error'])
+    .default('info');
+}
+
+/** `--join-timeout`, for `server` and `agent`. */
+export function joinTimeout(): Option {
+  return new Option('--join-timeout <duration>', 'how long to wait for the cluster to answer')
+    .default(120_000, '2m')
+    .argParser(timeout);
 }
 
 /** Help text with examples. Each line is a command without its `./trireme`. */

@@ -11,7 +11,9 @@ import {
   folder,
   historyRetention,
   hostName,
+  joinTimeout,
   listenAddress,
+  logLevel,
   maxMutatingRequestsInflight,
   maxRequestsInflight,
   memberAddress,
@@ -19,7 +21,6 @@ import {
   repeated,
   runtimeConfig,
   serviceRange,
-  timeout,
   virtualAddress,
   withControlPlane,
 } from '../options/index.ts';
@@ -103,16 +104,8 @@ export function registerServer(program: Command): void {
       .addOption(maxRequestsInflight())
       .addOption(maxMutatingRequestsInflight())
       .addOption(enablePriorityAndFairness())
-      .addOption(
-        new Option('--log-level <level>', 'the least severe level to log')
-          .choices(['debug', 'info', 'warn', 'error'])
-          .default('info'),
-      )
-      .addOption(
-        new Option('--join-timeout <duration>', 'how long to wait for the cluster to answer')
-          .default(120_000, '2m')
-          .argParser(timeout),
-      )
+      .addOption(logLevel())
+      .addOption(joinTimeout())
       .addHelpText(
         'after',
         `${examples('server', 'server --join 10.0.0.1:6443 --token-file token', 'server --history-retention 24h')}

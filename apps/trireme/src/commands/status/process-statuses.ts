@@ -1,5 +1,5 @@
-import { readdirSync } from 'node:fs';
 import { basename, join, relative } from 'node:path';
+import { pathsIn } from '../../file-system.ts';
 import type { Home } from '../../local-cluster/home.ts';
 import { memberProcessTable } from '../../member/member-record.ts';
 import { isRunning, residentBytes } from '../../supervise/process-identity.ts';
@@ -31,24 +31,15 @@ export function memberProcesses(dataDirectory: string): ProcessStatus[] {
 
 /** The process tables of servers, agents and proxies. */
 export function nestedProcessTables(home: Home): readonly string[] {
-  const parts = ['members', 'nodes'].flatMap((kind) => entriesOf(join(home.directory, kind)));
+  const parts = ['members', 'nodes'].flatMap((kind) => pathsIn(join(home.directory, kind)));
   return parts.sort().flatMap(processTablesIn);
 }
 
 /** The process tables in the folder of a member or node. An agent's table comes before that of its proxy. */
 export function processTablesIn(directory: string): readonly string[] {
-  return entriesOf(join(directory, 'run'))
+  return pathsIn(join(directory, 'run'))
     .filter((file) => file.endsWith('.json'))
     .sort();
-}
-
-/** Full paths of the folder's entries; empty if there is no such folder. */
-function entriesOf(directory: string): readonly string[] {
-  try {
-    return readdirSync(directory).map((name) => join(directory, name));
-  } catch {
-    return [];
-  }
 }
 
 /** The keeper's own state is not in its table. If all its processes are 'stopped', the keeper was asked to end. */

@@ -1,9 +1,10 @@
-import { readdirSync, readFileSync, statSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { CodedError, messageOf } from '@trireme/base';
 import { readManifest } from '@trireme/cluster';
 import type { Change } from '@trireme/what-if';
+import { isFolder } from '../../file-system.ts';
 import type { WhatIfOptions } from './command-options.ts';
 
 /** Checks the arguments and reads the manifests. `drain` is undefined without that word. */
@@ -21,7 +22,7 @@ export async function readChange(
 }
 
 function filesAt(path: string): readonly string[] {
-  if (path === '-' || !statSync(path, { throwIfNoEntry: false })?.isDirectory()) return [path];
+  if (path === '-' || !isFolder(path)) return [path];
   const names = readdirSync(path).filter((name) => /\.(ya?ml|json)$/.test(name));
   if (names.length === 0)
     throw new CodedError('bad-manifest', `what-if: read ${path}: the folder has no .yaml, .yml or .json file`);

@@ -7,6 +7,7 @@ import { chain, fill, over } from '../../fill.ts';
 import { defaultPodTemplate } from '../../pod-template/default-pod-spec.ts';
 import { withTemplateLabels } from '../../pod-template/template-labels.ts';
 import { namedTemplateWarnings } from '../../pod-template/warnings/pod-spec-warnings.ts';
+import { replicaColumns } from '../../replica-columns.ts';
 import { validateReplicationController, validateReplicationControllerStatus } from './validate.ts';
 
 const defaultSpec = chain<ReplicationControllerSpec>(
@@ -37,9 +38,7 @@ export const replicationControllerKind = defineKind<ReplicationController>({
   selectableFields: { 'status.replicas': ({ status }) => status?.replicas ?? 0 },
   columns: [
     nameColumn,
-    { name: 'Desired', type: 'integer', description: 'Desired pods.', cell: ({ spec }) => spec.replicas ?? 0 },
-    { name: 'Current', type: 'integer', description: 'Existing pods.', cell: ({ status }) => status?.replicas ?? 0 },
-    { name: 'Ready', type: 'integer', description: 'Ready pods.', cell: ({ status }) => status?.readyReplicas ?? 0 },
+    ...replicaColumns,
     ageColumn,
     containersColumn,
     imagesColumn,

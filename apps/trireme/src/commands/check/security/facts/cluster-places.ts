@@ -1,7 +1,7 @@
-import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { createHttpsTransport } from '@trireme/adapter-http';
 import type { HttpTransport } from '@trireme/ports';
+import { pathsIn } from '../../../../file-system.ts';
 import { readKubeconfig } from '../../../../kubeconfig/kubeconfig-file.ts';
 import { adminTransport } from '../../../../local-cluster/admin-client.ts';
 import type { LocalCluster } from '../../../../local-cluster/find-cluster.ts';
@@ -43,7 +43,7 @@ export function placesOf(cluster: LocalCluster): ClusterPlaces {
       apiAddress: parseAddress(port ? host : `${host}:443`),
       peerAddress: peer && parseAddress(new URL(peer.url).host),
     };
-    return { members: [member], nodeDirectories: foldersIn(join(defaultAgentDirectory, 'nodes')) };
+    return { members: [member], nodeDirectories: pathsIn(join(defaultAgentDirectory, 'nodes')) };
   }
   const { spec } = cluster;
   const home = homeOf(cluster.clusterName);
@@ -59,12 +59,4 @@ export function placesOf(cluster: LocalCluster): ClusterPlaces {
     })),
     nodeDirectories: spec.nodes.map(({ name }) => home.nodeDirectory(name)),
   };
-}
-
-function foldersIn(directory: string): readonly string[] {
-  try {
-    return readdirSync(directory).map((name) => join(directory, name));
-  } catch {
-    return [];
-  }
 }

@@ -1,5 +1,6 @@
-import { readdirSync, statSync } from 'node:fs';
+import { statSync } from 'node:fs';
 import { basename, join } from 'node:path';
+import { isFolder, namesIn, pathsIn } from '../../../../file-system.ts';
 import { serviceFiles } from '../../../service/service-files.ts';
 import type { FileFact, FileRole } from './security-facts.ts';
 
@@ -16,7 +17,7 @@ export function memberFiles(directory: string): readonly FileFact[] {
 
 /** The files of a node: its identity and the configuration of its network. */
 export function nodeFiles(directory: string): readonly FileFact[] {
-  const credentials = readNames(directory).filter((name) => /^node.*\.(json|key|pem)$/.test(name));
+  const credentials = namesIn(directory).filter((name) => /^node.*\.(json|key|pem)$/.test(name));
   return [
     // The CNI plugin creates readable files with the addresses of pods, in a folder that only root can enter.
     ...factsOf('cni', [...below(join(directory, 'cni', 'net.d')), join(directory, 'cni', 'ipam')]),
@@ -48,16 +49,5 @@ export function factsOf(role: FileRole, paths: readonly string[]): readonly File
 
 /** All files below a folder. */
 export function below(directory: string): readonly string[] {
-  return readNames(directory).flatMap((name) => {
-    const path = join(directory, name);
-    return statSync(path, { throwIfNoEntry: false })?.isDirectory() ? below(path) : [path];
-  });
-}
-
-function readNames(directory: string): readonly string[] {
-  try {
-    return readdirSync(directory);
-  } catch {
-    return [];
-  }
+  return pathsIn(directory).flatMap((path) => (isFolder(path) ? below(path) : [path]));
 }

@@ -1,5 +1,6 @@
-import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import { formatIp } from '@trireme/base';
+import { linkTarget } from '../../../../file-system.ts';
 import type { ProcessTable } from '../../../../supervise/process-table.ts';
 import type { Listener } from './security-facts.ts';
 
@@ -13,21 +14,13 @@ export function listenersOf(table: ProcessTable | undefined): readonly Listener[
 function socketsOf(pid: number): readonly Omit<Listener, 'process'>[] {
   try {
     const descriptors = `/proc/${pid}/fd`;
-    const open = new Set(readdirSync(descriptors).map((name) => linkOf(`${descriptors}/${name}`)));
+    const open = new Set(readdirSync(descriptors).map((name) => linkTarget(`${descriptors}/${name}`)));
     return ['tcp', 'tcp6']
       .flatMap((file) => parseListening(readFileSync(`/proc/${pid}/net/${file}`, 'utf8')))
       .filter(({ inode }) => open.has(`socket:[${inode}]`))
       .map(({ address, port }) => ({ address, port }));
   } catch {
     return [];
-  }
-}
-
-function linkOf(path: string): string {
-  try {
-    return readlinkSync(path);
-  } catch {
-    return '';
   }
 }
 
