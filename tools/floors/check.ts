@@ -51,7 +51,7 @@ const nodeModules = new Set([...builtinModules, ...builtinModules.map((name) => 
 const importPattern =
   /(?:^|[\s;])(?:import|export)\s(?:[^'"`;]*?\sfrom\s)?['"]([^'"]+)['"]|import\(\s*['"]([^'"]+)['"]\s*\)/g;
 
-export function floorOf(owner: WorkspacePackage, path: string): Floor {
+function floorOf(owner: WorkspacePackage, path: string): Floor {
   return owner.folders.find(([folder]) => path.startsWith(`${folder}/`))?.[1] ?? owner.floor;
 }
 

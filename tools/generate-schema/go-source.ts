@@ -108,7 +108,7 @@ export class GoSource {
 /** 'X Kind = "x"', 'X = Kind("x")' or 'X = Kind(v1.X)', in a block of constants or alone. */
 const constantPattern = /^(?:const|\t) *(\w+)(?: +(\w+))? *= *(?:(\w+)\()?(?:"([^"]*)"|([\w.]+)\))/gm;
 
-export function readPackage(packageId: string, texts: readonly string[]): GoPackage {
+function readPackage(packageId: string, texts: readonly string[]): GoPackage {
   const structs = new Map<string, GoStruct>();
   const aliases = new Map<string, string>();
   const enums = new Set<string>();

@@ -46,7 +46,7 @@ type TypeJson = Readonly<Record<string, unknown>>;
 type ValueJson = Readonly<Record<string, unknown>>;
 
 /** Thrown for what Kubernetes' expressions do not have, such as protobuf messages. */
-export class OutOfScope extends Error {}
+class OutOfScope extends Error {}
 
 export function publicCases(): readonly (PublicCase | { readonly group: string; readonly outOfScope: string })[] {
   const suites = [conformance, parsing, checking] as readonly Suite[];

@@ -80,7 +80,7 @@ function withTypes<T extends ApiObject>(page: ObjectList<T>, ref: ResourceRef<T>
 }
 
 /** Follows `continue`. If the snapshot of the pages expires, all objects are requested again in one page. */
-export async function listAllPages<T extends ApiObject>(
+async function listAllPages<T extends ApiObject>(
   list: (options: ListOptions) => Promise<ObjectList<T>>,
   options: ListOptions,
 ): Promise<ObjectList<T>> {

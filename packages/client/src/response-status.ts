@@ -54,7 +54,7 @@ export function errorOfTransport(request: HttpRequest, cause: unknown): StatusEr
   );
 }
 
-export function parseStatus(text: string): Status | undefined {
+function parseStatus(text: string): Status | undefined {
   try {
     const value: unknown = JSON.parse(text);
     return isJsonObject(value) && value.kind === 'Status' ? (value as unknown as Status) : undefined;

@@ -5,7 +5,7 @@ import type { ConnectionOptions } from '../src/options.ts';
 import { ServerConnection } from '../src/server-connection.ts';
 import type { Http2Request, RequestListener } from '../src/server-stream.ts';
 
-export const smallOptions: ConnectionOptions = {
+const smallOptions: ConnectionOptions = {
   streamWindowBytes: 1_000,
   connectionWindowBytes: 100_000,
   maxConcurrentStreams: 10,

@@ -88,11 +88,11 @@ function programOf(world: World, container: Container): Program {
   return typeof program === 'function' ? program(view) : program;
 }
 
-export function logPathOf(container: Container): string {
+function logPathOf(container: Container): string {
   return `${container.sandbox.config.logDirectory}/${container.config.logPath}`;
 }
 
-export function writeLog(world: World, container: Container, stream: LogStream, line: string): void {
+function writeLog(world: World, container: Container, stream: LogStream, line: string): void {
   if (container.config.logPath !== '') {
     world.logs.appendLog(logPathOf(container), container.config.tty ? 'stdout' : stream, line, world.time.now());
   }

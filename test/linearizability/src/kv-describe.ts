@@ -18,12 +18,12 @@ export function describeKvOutput(output: KvOutput): string {
   return `${text} @${header.revision}`;
 }
 
-export function describeRange({ kvs, more, count }: RangeResponse): string {
+function describeRange({ kvs, more, count }: RangeResponse): string {
   const shown = kvs.length === 0 ? 'nothing' : kvs.map(describeKeyValue).join(' ');
   return `${shown}${more ? ' and more' : ''}${count === kvs.length ? '' : ` of ${count}`}`;
 }
 
-export function describeResponses(succeeded: boolean, responses: readonly OpResponse[]): string {
+function describeResponses(succeeded: boolean, responses: readonly OpResponse[]): string {
   return `${succeeded ? 'success' : 'failure'}[${responses.map(describeResponse).join(', ')}]`;
 }
 

@@ -95,7 +95,7 @@ export function createJoinTokens({ kv, random, nowMs, first, authorities }: Join
   };
 }
 
-export function judgeToken(record: TokenRecord | undefined, role: JoinRole, nowMs: number): TokenRuling {
+function judgeToken(record: TokenRecord | undefined, role: JoinRole, nowMs: number): TokenRuling {
   if (!record) return 'unknown';
   if (record.expiresMs !== undefined && record.expiresMs <= nowMs) return 'expired';
   return record.role === role ? 'valid' : 'other-role';

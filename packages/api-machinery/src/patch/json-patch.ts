@@ -12,7 +12,7 @@ export type JsonPatchOperation =
 /** Limits the work that a small patch can cause. */
 export const maxJsonPatchOperations = 10_000;
 /** The limit for all copies of a patch together, in characters of JSON. It equals the limit for a request body. */
-export const maxJsonPatchCopySize = 3 * 1024 * 1024;
+const maxJsonPatchCopySize = 3 * 1024 * 1024;
 
 function undecodable(value: unknown, goType: string): Error {
   const message = `error decoding patch: json: cannot unmarshal ${jsonKind(value)} into Go value of type ${goType}`;

@@ -25,7 +25,7 @@ export function labelKeyError(key: string, path: FieldPath | string): FieldError
 }
 
 /** The value of a text that Go parses as an int64; undefined for any other text. */
-export function int64Of(text: string): bigint | undefined {
+function int64Of(text: string): bigint | undefined {
   if (!integer.test(text)) return undefined;
   const value = BigInt(text.startsWith('+') ? text.slice(1) : text);
   return BigInt.asIntN(64, value) === value ? value : undefined;

@@ -16,7 +16,7 @@ import { each, fill, over } from '../fill.ts';
 /** RoleBinding and ClusterRoleBinding have the same fields: a role and its subjects. */
 export type AnyBinding = RoleBinding | ClusterRoleBinding;
 
-export const rbacGroup = 'rbac.authorization.k8s.io';
+const rbacGroup = 'rbac.authorization.k8s.io';
 
 function defaultSubject(subject: Subject): Subject {
   return subject.kind === 'User' || subject.kind === 'Group' ? fill(subject, { apiGroup: rbacGroup }) : subject;

@@ -15,7 +15,7 @@ import { fn, method, type Overload } from './signature.ts';
 
 const nanosPerUnit = 1_000_000_000n;
 
-export class QuantityValue extends Opaque {
+class QuantityValue extends Opaque {
   readonly typeName = 'kubernetes.Quantity';
   readonly quantity: Quantity;
 

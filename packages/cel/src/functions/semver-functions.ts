@@ -3,7 +3,7 @@ import { Failure, Opaque, type Value } from '../values/value.ts';
 import { fn, method, type Overload } from './signature.ts';
 
 /** A semantic version: https://semver.org. */
-export class SemverValue extends Opaque {
+class SemverValue extends Opaque {
   readonly typeName = 'kubernetes.Semver';
   /** Major, minor and patch. */
   readonly numbers: readonly [bigint, bigint, bigint];

@@ -75,7 +75,7 @@ function equalMaps(a: Mapping, b: Mapping): boolean | Failure {
 }
 
 /** Negative, zero or positive; NaN if one is NaN; undefined if one is no number. */
-export function compareNumbers(a: Value, b: Value): number | undefined {
+function compareNumbers(a: Value, b: Value): number | undefined {
   const left = a instanceof Uint ? a.value : a;
   const right = b instanceof Uint ? b.value : b;
   if (typeof left !== 'bigint' && typeof left !== 'number') return undefined;

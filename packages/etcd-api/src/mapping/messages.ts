@@ -85,8 +85,6 @@ export interface TxnResponseMessage {
   readonly responses?: readonly ResponseOpMessage[] | null | undefined;
 }
 export type CompactionRequestMessage = Message<{ revision: Int64; physical: boolean }>;
-/** Answers that contain only a header. */
-export type HeaderOnlyMessage = Message<{ header: HeaderMessage }>;
 
 export type WatchCreateMessage = Message<{
   key: Bytes;
@@ -139,7 +137,6 @@ export type MemberAddRequestMessage = Message<{ peerURLs: readonly string[]; isL
 export type MemberIdMessage = Message<{ ID: Int64 }>;
 export type MemberUpdateRequestMessage = Message<{ ID: Int64; peerURLs: readonly string[] }>;
 export type MemberListRequestMessage = Message<{ linearizable: boolean }>;
-export type MemberListResponseMessage = Message<{ header: HeaderMessage; members: readonly MemberMessage[] }>;
 export type StatusResponseMessage = Message<{
   header: HeaderMessage;
   version: string;
@@ -158,14 +155,7 @@ export type StatusResponseMessage = Message<{
 }>;
 export type AlarmRequestMessage = Message<{ action: number; memberID: Int64; alarm: number }>;
 export type AlarmMemberMessage = Message<{ memberID: Int64; alarm: number }>;
-export type AlarmResponseMessage = Message<{ header: HeaderMessage; alarms: readonly AlarmMemberMessage[] }>;
 export type HashKvRequestMessage = Message<{ revision: Int64 }>;
-export type HashKvResponseMessage = Message<{
-  header: HeaderMessage;
-  hash: number;
-  compactRevision: Int64;
-  hashRevision: Int64;
-}>;
 export type MoveLeaderRequestMessage = Message<{ targetID: Int64 }>;
 export type DowngradeRequestMessage = Message<{ action: number; version: string }>;
 export type HealthRequestMessage = Message<{ service: string }>;

@@ -4,7 +4,7 @@ import { decodeHuffman } from './huffman.ts';
 import type { HeaderField } from './static-table.ts';
 
 /** The default size of the dynamic table. */
-export const defaultTableBytes = 4_096;
+const defaultTableBytes = 4_096;
 
 export interface DecodedHeaders {
   readonly fields: readonly HeaderField[];

@@ -32,7 +32,7 @@ export function writeText(writer: ReverseWriter, value: JsonValue): void {
 
 export const textCodec: ValueCodec = { wireType: 2, write: writeText, read: (reader) => reader.text() };
 
-export const boolCodec: ValueCodec = {
+const boolCodec: ValueCodec = {
   wireType: 0,
   write: (writer, value) => writer.byte(typeof value === 'boolean' ? (value ? 1 : 0) : refuse(value, 'boolean')),
   read: (reader) => reader.varint64() !== 0,

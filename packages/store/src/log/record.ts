@@ -6,7 +6,7 @@ import { crc32cOfParts } from './crc32c-parts.ts';
  * A record in a segment: length (4 bytes), CRC-32C (4 bytes), payload; padded to 8 bytes. The checksum includes the
  * record's position (segment number, offset) and length, so that a misplaced write is not taken for a record.
  */
-export const recordHeaderBytes = 8;
+const recordHeaderBytes = 8;
 
 export function paddedSize(payloadBytes: number): number {
   return (recordHeaderBytes + payloadBytes + 7) & ~7;

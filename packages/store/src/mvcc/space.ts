@@ -213,7 +213,7 @@ function storedValue(space: Space, id: number, keep: boolean): Bytes {
 }
 
 /** The previous version, or 0 if it is missing or a tombstone. */
-export function previousLive({ versions }: Space, id: number): number {
+function previousLive({ versions }: Space, id: number): number {
   const older = versions.older(id);
   return older !== 0 && versions.version(older) > 0 ? older : 0;
 }

@@ -7,7 +7,7 @@ function majorityOf(voters: readonly MemberId[]): number {
 }
 
 /** The highest index that a majority has reached. An empty set counts as having reached every index. */
-export function majorityIndex(voters: readonly MemberId[], indexOf: (id: MemberId) => LogIndex): LogIndex {
+function majorityIndex(voters: readonly MemberId[], indexOf: (id: MemberId) => LogIndex): LogIndex {
   if (voters.length === 0) return Number.MAX_SAFE_INTEGER;
   const majority = majorityOf(voters);
   // Called several times for each message. With so few voters, counting again is cheaper than sorting.

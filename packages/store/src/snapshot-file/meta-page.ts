@@ -20,8 +20,8 @@ const checkedBytes = 56;
 /** The size of the page header and the meta data. */
 export const metaBytes = pageHeaderBytes + 64;
 
-export const smallestPageBytes = 512;
-export const largestPageBytes = 16 << 20;
+const smallestPageBytes = 512;
+const largestPageBytes = 16 << 20;
 
 export function encodeMetaPage(meta: Meta): Bytes {
   const bytes = new Uint8Array(meta.pageBytes);

@@ -15,8 +15,8 @@ import { createNumbers, type Numbers } from './numbers.ts';
 import { createTemplate, type Template } from './template.ts';
 import type { Counts } from './window.ts';
 
-export const mostConnections = 100;
-export const keysInRange = 100;
+const mostConnections = 100;
+const keysInRange = 100;
 
 /** One connection for each client, at most `most`, spread over the members in order. */
 export async function connectAll(

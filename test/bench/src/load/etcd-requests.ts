@@ -11,7 +11,7 @@ export interface EtcdRequest {
 }
 
 export const keyPrefix = 'bench/';
-export const keyDigits = 8;
+const keyDigits = 8;
 export const valueBytes = 256;
 
 export const keyOf = (index: number): string => `${keyPrefix}${String(index).padStart(keyDigits, '0')}`;

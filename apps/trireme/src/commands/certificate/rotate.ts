@@ -25,7 +25,7 @@ export async function printRotation(choice: ClusterChoice): Promise<void> {
 
 const subjects = { authorities: 'the authorities', 'service-account-key': 'the key of service accounts' } as const;
 
-export function renderRotation({ authorityEndsMs, rotation }: RotationStatus): string {
+function renderRotation({ authorityEndsMs, rotation }: RotationStatus): string {
   const authority = `The authority is valid until ${new Date(authorityEndsMs).toISOString()}.\n`;
   if (!rotation) return `${authority}No rotation is under way.\n`;
   const state =

@@ -36,7 +36,7 @@ export async function rewriteObjects(choice: ClusterChoice): Promise<void> {
   process.stdout.write(`Encrypted ${rewritten} objects as new ones are.\n`);
 }
 
-export function renderEncryption({ clusterKeys, waitsFor, isConfigured, objects }: EncryptionStatus): string {
+function renderEncryption({ clusterKeys, waitsFor, isConfigured, objects }: EncryptionStatus): string {
   const [current, ...others] = clusterKeys;
   const source = isConfigured
     ? 'The file of --encryption-provider-config chooses what is encrypted.'

@@ -19,7 +19,7 @@ export function registerInstall(program: Command): void {
  * Installs packages if real containers can run on this machine. Otherwise prints the reason and succeeds, because simulated nodes need
  * no packages.
  */
-export async function runInstall(): Promise<void> {
+async function runInstall(): Promise<void> {
   const progress = createProgress();
   const host = await checkHost();
   if (host.ready) {

@@ -3,7 +3,7 @@ import { signatureAlgorithms } from '@trireme/ports';
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import type { AccessOptions } from '../../access/access-options.ts';
 import { duration } from './numbers.ts';
-import { absoluteFile, file } from './paths.ts';
+import { absoluteFile } from './paths.ts';
 import { nonEmpty } from './repeated.ts';
 
 /** Keeps the text, because other processes get it as a flag. */

@@ -22,7 +22,7 @@ export async function runRevoke(ids: readonly string[], choice: ClusterChoice): 
   }
 }
 
-export function renderTokens(tokens: readonly ListedToken[], nowMs: number): string {
+function renderTokens(tokens: readonly ListedToken[], nowMs: number): string {
   const ends = ({ expiresMs }: ListedToken): string => {
     if (expiresMs === undefined) return 'never';
     return expiresMs <= nowMs ? 'expired' : `in ${formatDuration(expiresMs - nowMs)}`;

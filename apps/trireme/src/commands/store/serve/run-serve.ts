@@ -24,7 +24,7 @@ import { readStoreRecord, writeStoreRecord } from './store-record.ts';
 import { clientTls, peerTls } from './tls-files.ts';
 
 /** The version of etcd whose API is served. */
-export const etcdVersion = '3.6.0';
+const etcdVersion = '3.6.0';
 const handOverMs = 2_000;
 
 /** Runs a member until a signal asks it to end, or its store fails. */
