@@ -6,7 +6,7 @@ export const stateBugs: readonly PlantedBug[] = [
     breaks: 'a request that arrives twice is applied twice',
     edits: [
       {
-        file: 'member/replica/replica.ts',
+        file: 'member/replica/sessions.ts',
         find: 'sequence <= session.floor || session.done.has(sequence)) return false;',
         replace: 'sequence <= session.floor) return false;',
       },
@@ -18,8 +18,8 @@ export const stateBugs: readonly PlantedBug[] = [
     edits: [
       {
         file: 'member/replica/replica.ts',
-        find: 'sessions: Array.from(sessions, ',
-        replace: 'sessions: Array.from(new Map<number, Session>(), ',
+        find: 'sessions: sessions.meta(),',
+        replace: 'sessions: [],',
       },
     ],
   },

@@ -8,6 +8,7 @@ import { type Authority, createAuthority } from './authority.ts';
 import { type LogCommand, type PlainCommand, plainCommand, type RaisedAlarm } from './log-command.ts';
 import { createMemberRegistry, type MemberRegistry, type MemberRegistryMeta } from './member-registry.ts';
 import { decodeRequests, type Request } from './request-codec.ts';
+import { createSessions, type SessionMeta } from './sessions.ts';
 import { alarmError, takesSpace } from './space-alarm.ts';
 
 /** The replicated state beside the key space. */
@@ -19,14 +20,7 @@ export interface ReplicaMeta extends MemberRegistryMeta {
   readonly alarms?: readonly RaisedAlarm[] | undefined;
   /** Absent if users and roles were never changed. */
   readonly auth?: AuthMeta | undefined;
-  /** The applied requests of each member: [origin, incarnation, floor, sequences above the floor]. */
-  readonly sessions: readonly (readonly [number, number, number, readonly number[]])[];
-}
-
-interface Session {
-  readonly incarnation: number;
-  floor: number;
-  readonly done: Set<number>;
+  readonly sessions: readonly SessionMeta[];
 }
 
 /** `repeated`: the request had been applied before. */
@@ -83,7 +77,7 @@ export function createReplica(meta: ReplicaMeta, from: KeySpace, owner?: Replica
   let registry = createMemberRegistry(meta);
   let alarms = createAlarms(meta.alarms);
   let authority = createAuthority(meta.auth);
-  let sessions = readSessions(meta);
+  let sessions = createSessions(meta.sessions);
   let isHalted = isLost;
   const memberId = BigInt(owner?.id ?? 0);
 
@@ -96,25 +90,6 @@ export function createReplica(meta: ReplicaMeta, from: KeySpace, owner?: Replica
     revision: space.revision,
     raftTerm: owner?.raft.status().term ?? term,
   });
-
-  /** False if the request was applied before, or if its origin gave it up or was removed. */
-  const isNew = (request: Request): boolean => {
-    const { origin, incarnation, sequence, floor } = request;
-    // The session of a removed member is gone, so a repeated request of that member would look new.
-    if (!registry.members.has(origin)) return false;
-    let session = sessions.get(origin);
-    if (!session || incarnation > session.incarnation) {
-      session = { incarnation, floor: 0, done: new Set() };
-      sessions.set(origin, session);
-    }
-    if (incarnation < session.incarnation || sequence <= session.floor || session.done.has(sequence)) return false;
-    session.done.add(sequence);
-    if (floor > session.floor) {
-      session.floor = floor;
-      for (const done of session.done) if (done <= floor) session.done.delete(done);
-    }
-    return true;
-  };
 
   /** An expiry proposed by a former leader. The present leader has restarted the lease's full time. */
   const isStale = (command: LogCommand, entryTerm: number): boolean =>
@@ -132,7 +107,8 @@ export function createReplica(meta: ReplicaMeta, from: KeySpace, owner?: Replica
   };
 
   const applyRequest = (request: Request, entryTerm: number): RequestOutcome => {
-    if (!isNew(request)) return 'repeated';
+    // The session of a removed member is gone, so a repeated request of that member would look new.
+    if (!registry.members.has(request.origin) || !sessions.add(request)) return 'repeated';
     const command = plainCommand(request.command);
     if (isStale(command, entryTerm))
       return { error: new KvError('unavailable', 'Leadership changed before the lease was revoked.') };
@@ -153,7 +129,7 @@ export function createReplica(meta: ReplicaMeta, from: KeySpace, owner?: Replica
     registry.apply(entry.change, entry.data);
     for (const { type, id } of entry.change.changes) {
       if (type !== 'remove') continue;
-      sessions.delete(id);
+      sessions.forget(id);
       alarms.forget(BigInt(id));
     }
   };
@@ -217,27 +193,16 @@ export function createReplica(meta: ReplicaMeta, from: KeySpace, owner?: Replica
       ...registry.meta(),
       alarms: alarms.all(),
       auth: packAuth(authority.state),
-      sessions: Array.from(sessions, ([origin, session]) => [
-        origin,
-        session.incarnation,
-        session.floor,
-        [...session.done],
-      ]),
+      sessions: sessions.meta(),
     }),
     replace(next, nextSpace) {
       ({ index, term } = next);
       registry = createMemberRegistry(next);
       alarms = createAlarms(next.alarms);
       authority = createAuthority(next.auth);
-      sessions = readSessions(next);
+      sessions = createSessions(next.sessions);
       space = nextSpace;
       isHalted = false;
     },
   };
-}
-
-function readSessions(meta: ReplicaMeta): Map<number, Session> {
-  return new Map(
-    meta.sessions.map(([origin, incarnation, floor, done]) => [origin, { incarnation, floor, done: new Set(done) }]),
-  );
 }
