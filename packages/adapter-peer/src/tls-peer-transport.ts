@@ -1,11 +1,11 @@
 import { createServer as createPlainServer, type Server, type Socket } from 'node:net';
-import { createServer, TLSSocket } from 'node:tls';
+import { createServer } from 'node:tls';
 import { type CurrentTls, currentTls, keepCurrent } from '@trireme/adapter-system';
-import { type Bytes, CodedError, invariant, messageOf, utf8 } from '@trireme/base';
+import { type Bytes, CodedError, invariant, messageOf } from '@trireme/base';
 import type { Logger, PeerTransport, Timers } from '@trireme/ports';
-import { createFrameReader, framed } from './frames.ts';
-import { decodeOpening, type Opening, type PeerGreeting } from './greeting.ts';
-import { memberOf, type PeerTls } from './identity.ts';
+import type { PeerGreeting } from './greeting.ts';
+import type { PeerTls } from './identity.ts';
+import { createIncoming } from './incoming.ts';
 import { checkMs, createOutgoing, type Outgoing, type OutgoingLimits, type PeerTraffic } from './outgoing.ts';
 
 export interface TlsPeerTransportOptions {
@@ -31,9 +31,6 @@ const defaultLimits = {
   maxBackoffMs: 250,
   maxFrameBytes: 64 << 20,
 };
-const greetingTimeoutMs = 10_000;
-/** At most one refusal per address and minute is logged as a warning. */
-const checksPerMinute = 60_000 / checkMs;
 
 /**
  * Messages between members over mutual TLS. Each member opens one connection to every other for the messages that it sends.
@@ -47,99 +44,36 @@ export async function createTlsPeerTransport(options: TlsPeerTransportOptions): 
   );
   const limits = { ...defaultLimits, ...options.limits };
   const outgoing = new Map<bigint, Outgoing>();
-  const incoming = new Map<bigint, Socket>();
   const sockets = new Set<Socket>();
   let handler: (from: bigint, message: Bytes) => void = () => undefined;
   let disconnected: (from: bigint) => void = () => undefined;
 
   const ownGreeting = greeting && { cluster: greeting.cluster, from: options.id };
 
-  let refused = new Set<string | undefined>();
-  const refuse = (socket: Socket, why: string): void => {
-    const { remoteAddress: address } = socket;
-    // A refused peer keeps trying.
-    logger.log(refused.has(address) ? 'debug' : 'warn', `refused a connection: ${why}`, { address });
-    refused.add(address);
-    socket.destroy();
-  };
-
-  const refusalOf = (opening: Exclude<Opening, { type: 'question' }> | undefined): string | undefined => {
-    if (!opening) return 'it sent no valid greeting';
-    if (opening.cluster !== greeting?.cluster) return `it belongs to another cluster, ${opening.cluster}`;
-    if (opening.to !== options.id) return `it expects member ${opening.to}, and this is member ${options.id}`;
-    return opening.from === options.id ? "it claims this member's own id" : undefined;
-  };
-
-  /** Returns the member that sent the opening. Undefined if it was refused, or was a question, which gets its answer. */
-  const identify = (socket: Socket, frame: Bytes): bigint | undefined => {
-    const opening = decodeOpening(frame);
-    if (opening?.type === 'question') {
-      const ended = (): void => void socket.end();
-      greeting?.answer?.(opening.question).then((answer) => {
-        if (answer !== undefined) socket.write(framed(utf8(answer)));
-        ended();
-      }, ended);
-      return undefined;
-    }
-    const wrong = refusalOf(opening);
-    if (wrong) refuse(socket, wrong);
-    return wrong ? undefined : opening?.from;
-  };
-
-  const admit = (from: bigint, socket: Socket): void => {
-    // A member opens a new connection only after it has given up the old one.
-    incoming.get(from)?.destroy();
-    incoming.set(from, socket);
-    outgoing.get(from)?.reachable();
-    socket.on('close', () => {
-      if (incoming.get(from) !== socket) return;
-      incoming.delete(from);
-      disconnected(from);
-    });
-  };
-
-  const accept = (socket: Socket): void => {
-    let from = greeting || !(socket instanceof TLSSocket) ? undefined : memberOf(socket.getPeerCertificate());
-    if (from !== undefined && from !== options.id) admit(from, socket);
-    else if (!greeting) {
-      refuse(socket, 'its certificate does not name another member');
-      return;
-    }
-    const silent = greeting && timers.after(greetingTimeoutMs, () => from === undefined && socket.destroy());
-    socket.on('close', () => silent?.cancel());
-    const reader = createFrameReader(limits.maxFrameBytes, (frame) => {
-      if (from !== undefined) {
-        if (incoming.get(from) !== socket) return;
+  const incoming = createIncoming(
+    { id: options.id, greeting, logger, timers, maxFrameBytes: limits.maxFrameBytes },
+    {
+      connected: (from) => outgoing.get(from)?.reachable(),
+      received(from, frame) {
         outgoing.get(from)?.heard();
         traffic?.received(from, frame.length);
         handler(from, frame);
-        return;
-      }
-      from = identify(socket, frame);
-      if (from !== undefined) admit(from, socket);
-    });
-    socket.on('data', (chunk: Buffer) => {
-      if (reader.push(chunk)) return;
-      logger.log('warn', 'closed a connection: a peer sent a frame over the limit', { peer: String(from) });
-      socket.destroy();
-    });
-  };
-
-  const take = (socket: Socket): void => {
-    socket.on('error', (error) => logger.log('debug', 'a peer connection failed', { error: error.message }));
-    accept(socket);
-  };
-  const server = tls ? createTlsServer(tls, logger, take) : createPlainServer(socketOptions, take);
+      },
+      disconnected: (from) => disconnected(from),
+    },
+  );
+  const server = tls
+    ? createTlsServer(tls, logger, incoming.accept)
+    : createPlainServer(socketOptions, incoming.accept);
   // The server closes only after all connections, also those that are still in the TLS handshake.
   server.on('connection', (socket: Socket) => {
     sockets.add(socket);
     socket.on('close', () => sockets.delete(socket));
   });
   const address = await listenOn(server, listen);
-  let checks = 0;
   const check = (): void => {
     checking = timers.after(checkMs, check);
-    if (++checks % checksPerMinute === 0) refused = new Set();
+    incoming.check();
     for (const peer of outgoing.values()) peer.check();
   };
   let checking = timers.after(checkMs, check);
