@@ -38,8 +38,8 @@ export { type ClusterRanges, chooseRanges, routeDestinations } from './network/c
 export type { ForwardedTraffic } from './network/forward-rules.ts';
 export { enableForwarding } from './network/forwarding.ts';
 export { hostRouteDestinations } from './network/host-routes.ts';
+export type { NetworkStep } from './network/network-step.ts';
 export {
-  type NetworkStep,
   type NodeNetworkOptions,
   type NodeNetworkPlan,
   nodeNetworkPlan,

@@ -1,12 +1,13 @@
-import { spawn } from 'node:child_process';
-import { closeSync, mkdirSync, openSync } from 'node:fs';
+import { mkdirSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { invariant } from '@trireme/base';
 import { type Logger, sleep, type Time } from '@trireme/ports';
-import { isAlive, isRunning, signal, startMarkOf } from './process-identity.ts';
+import { endProcess } from './end-process.ts';
+import { isAlive, isRunning, startMarkOf } from './process-identity.ts';
 import { type ProcessSpec, type ProcessState, readProcessTable, writeProcessTable } from './process-table.ts';
 import { firstLife, type Life, nextLife, restartDelayMs } from './restart-delay.ts';
 import { boundLogs, type LogLimits } from './rotate-log.ts';
+import { spawnDetached } from './spawn-detached.ts';
 
 /**
  * Keeps processes running, and restarts a process that ends, with a growing delay. The processes outlive their supervisor: the
@@ -71,25 +72,7 @@ export function createSupervisor(deps: SupervisorDeps, options: SupervisorOption
 
   const start = (spec: ProcessSpec, state: ProcessState): void => {
     if (ending.signal.aborted) return;
-    mkdirSync(dirname(spec.logFile), { recursive: true });
-    const log = openSync(spec.logFile, 'a', 0o640);
-    const child = spawn(spec.command, spec.args, {
-      detached: true,
-      stdio: [spec.lifeline ? 'pipe' : 'ignore', log, log, ...(spec.descriptor === undefined ? [] : [spec.descriptor])],
-      env: { ...process.env, ...spec.env },
-    });
-    closeSync(log);
-    const startedMs = deps.time.monotonic();
-    let ended = false;
-    const onEnd = (lastEnd: string): void => {
-      if (ended) return;
-      ended = true;
-      onDeath(spec, lastEnd, deps.time.monotonic() - startedMs);
-    };
-    child.once('error', (error) => onEnd(`cannot start: ${error.message}`));
-    child.once('exit', (code, signalName) => onEnd(signalName ?? `exit ${code}`));
-    child.unref();
-    const pid = child.pid;
+    const pid = spawnDetached(spec, deps.time, (lastEnd, livedMs) => onDeath(spec, lastEnd, livedMs));
     const startMark = pid && startMarkOf(pid);
     if (!pid || !startMark) return;
     const running = { name: spec.name, pid, startMark, startedAtMs: deps.time.now(), logFile: spec.logFile } as const;
@@ -173,14 +156,4 @@ export function createSupervisor(deps: SupervisorDeps, options: SupervisorOption
       closed = true;
     },
   };
-}
-
-/** Sends SIGTERM, and SIGKILL after `graceMs`. Resolves when the process has ended. */
-export async function endProcess(time: Time, pid: number, startMark: string, graceMs: number): Promise<void> {
-  signal(pid, 'SIGTERM');
-  const deadlineMs = time.monotonic() + graceMs;
-  while (isAlive(pid, startMark) && time.monotonic() < deadlineMs) await sleep(time, 20);
-  if (!isAlive(pid, startMark)) return;
-  signal(pid, 'SIGKILL');
-  while (isAlive(pid, startMark)) await sleep(time, 10);
 }

@@ -3,7 +3,7 @@ import { runCommand } from '@trireme/adapter-system';
 import { CodedError } from '@trireme/base';
 import { mountPoints } from '../mounts.ts';
 import { acceptForwarding, forgetForwarding } from './accept-forwarding.ts';
-import type { NetworkStep } from './plan.ts';
+import type { NetworkStep } from './network-step.ts';
 
 /** Performs the steps in order, and stops at the first failure. Can be repeated, also after a crash. */
 export async function applyNetworkPlan(steps: readonly NetworkStep[]): Promise<void> {

@@ -1,7 +1,7 @@
 import { runCommand } from '@trireme/adapter-system';
 import type { IpFamily } from '@trireme/base';
 import { applyNetworkPlan } from './apply-plan.ts';
-import { forwardingSteps } from './plan.ts';
+import { forwardingSteps } from './forwarding-steps.ts';
 
 /** Enables packet forwarding, which nodes need. */
 export async function enableForwarding(families: readonly IpFamily[]): Promise<void> {

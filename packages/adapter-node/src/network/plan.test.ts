@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { chooseRanges, routeDestinations } from './choose-ranges.ts';
-import { type NetworkStep, nodeNetworkPlan } from './plan.ts';
+import type { NetworkStep } from './network-step.ts';
+import { nodeNetworkPlan } from './plan.ts';
 
 const options = {
   cluster: 'a-cluster-with-a-long-name',

@@ -9,38 +9,10 @@ import {
   splitRanges,
 } from '@trireme/base';
 import { shortTag } from '../node-paths.ts';
-import { type ForwardedTraffic, familyKeywords } from './forward-rules.ts';
+import { familyKeywords } from './forward-rules.ts';
+import { forwardingSteps, routerSteps } from './forwarding-steps.ts';
 import { machineFilter } from './machine-filter.ts';
-
-/** A change of the kernel's network. Every step can be repeated. */
-export type NetworkStep =
-  | { readonly do: 'netns-add' | 'netns-delete'; readonly netns: string }
-  /**
-   * `tolerates`: the error of `ip` if nothing is left to do. Without rights the kernel reports a permission error first. Then
-   * an empty output of `ip` with the arguments `shows` means that nothing is left to do.
-   */
-  | {
-      readonly do: 'ip';
-      readonly netns?: string;
-      readonly args: readonly string[];
-      readonly tolerates?: string;
-      readonly shows?: readonly string[];
-    }
-  /** `optional`: some kernels do not have it. */
-  | {
-      readonly do: 'sysctl';
-      readonly netns?: string;
-      readonly key: string;
-      readonly value: string;
-      readonly optional?: boolean;
-    }
-  /** See `acceptForwarding` and `forgetForwarding`. */
-  | ({ readonly do: 'accept-forwarding' } & ForwardedTraffic)
-  | { readonly do: 'forget-forwarding'; readonly name: string; readonly family: IpFamily }
-  /** Keeps the routes that the machine has learned from routers. The kernel drops them when IPv6 forwarding begins. */
-  | { readonly do: 'keep-ipv6-routes' }
-  /** `tolerates` and `shows` as for 'ip', with the program nft. */
-  | { readonly do: 'nft'; readonly script: string; readonly tolerates?: string; readonly shows?: readonly string[] };
+import type { NetworkStep } from './network-step.ts';
 
 /** Each address and range is one, or one of each IP family with a comma between them. */
 export interface NodeNetworkOptions {
@@ -246,16 +218,6 @@ function filterSteps(network: FamilyNetwork, bridge: string, tag: string): reado
   ];
 }
 
-/** Makes the kernel forward packets. In a namespace of our own, no route comes from a router. */
-function routerSteps(family: IpFamily, netns?: string): readonly NetworkStep[] {
-  const where = netns === undefined ? {} : { netns };
-  if (family === 'IPv4') return [{ do: 'sysctl', ...where, key: 'net/ipv4/ip_forward', value: '1' }];
-  return [
-    ...(netns === undefined ? [{ do: 'keep-ipv6-routes' } as const] : []),
-    { do: 'sysctl', ...where, key: 'net/ipv6/conf/all/forwarding', value: '1' },
-  ];
-}
-
 function tableOf(tag: string): string {
   return `trireme_${tag}`;
 }
@@ -296,20 +258,4 @@ function undoSteps(
       ),
     ),
   ];
-}
-
-/** Kernel settings for pods and Services that are off by default. */
-export function forwardingSteps(families: readonly IpFamily[], netns?: string): readonly NetworkStep[] {
-  const where = netns === undefined ? {} : { netns };
-  return families.flatMap((family): readonly NetworkStep[] => [
-    ...routerSteps(family, netns),
-    // Pods on the same bridge can connect through a Service. The proxy must also translate the replies.
-    {
-      do: 'sysctl',
-      ...where,
-      key: `net/bridge/bridge-nf-call-${family === 'IPv4' ? 'iptables' : 'ip6tables'}`,
-      value: '1',
-      optional: true,
-    },
-  ]);
 }

@@ -1,9 +1,9 @@
 import { listProcesses } from '@trireme/adapter-node';
 import type { Time } from '@trireme/ports';
 import type { Home } from '../../local-cluster/home.ts';
+import { endProcess } from '../../supervise/end-process.ts';
 import { isRunning, startMarkOf } from '../../supervise/process-identity.ts';
 import { readProcessTable } from '../../supervise/process-table.ts';
-import { endProcess } from '../../supervise/supervisor.ts';
 import { nestedProcessTables } from '../status/process-statuses.ts';
 
 const graceMs = 10_000;

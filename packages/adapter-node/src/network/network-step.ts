@@ -1,0 +1,32 @@
+import type { IpFamily } from '@trireme/base';
+import type { ForwardedTraffic } from './forward-rules.ts';
+
+/** A change of the kernel's network. Every step can be repeated. */
+export type NetworkStep =
+  | { readonly do: 'netns-add' | 'netns-delete'; readonly netns: string }
+  /**
+   * `tolerates`: the error of `ip` if nothing is left to do. Without rights the kernel reports a permission error first. Then
+   * an empty output of `ip` with the arguments `shows` means that nothing is left to do.
+   */
+  | {
+      readonly do: 'ip';
+      readonly netns?: string;
+      readonly args: readonly string[];
+      readonly tolerates?: string;
+      readonly shows?: readonly string[];
+    }
+  /** `optional`: some kernels do not have it. */
+  | {
+      readonly do: 'sysctl';
+      readonly netns?: string;
+      readonly key: string;
+      readonly value: string;
+      readonly optional?: boolean;
+    }
+  /** See `acceptForwarding` and `forgetForwarding`. */
+  | ({ readonly do: 'accept-forwarding' } & ForwardedTraffic)
+  | { readonly do: 'forget-forwarding'; readonly name: string; readonly family: IpFamily }
+  /** Keeps the routes that the machine has learned from routers. The kernel drops them when IPv6 forwarding begins. */
+  | { readonly do: 'keep-ipv6-routes' }
+  /** `tolerates` and `shows` as for 'ip', with the program nft. */
+  | { readonly do: 'nft'; readonly script: string; readonly tolerates?: string; readonly shows?: readonly string[] };
