@@ -8,7 +8,7 @@ export interface World {
   readonly logger: Logger;
 }
 
-/** Those of this machine. Log lines go to standard error. */
+/** The real clock and randomness. Log lines go to standard error. */
 export function createSystemWorld(level: 'debug' | 'info' | 'warn' | 'error' = 'info'): World {
   const time = createSystemTime();
   const write = (line: string): void => void process.stderr.write(line);

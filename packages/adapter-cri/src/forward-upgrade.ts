@@ -66,8 +66,8 @@ function refusal(message: IncomingMessage, body: Uint8Array, upgrade: HttpReques
   const { statusCode = 502 } = message;
   const protocols = upgrade.headers['sec-websocket-protocol'];
   if (statusCode === 403 && body.length === 0 && protocols !== undefined) {
-    // containerd 1.x answers so to unknown channel protocols, such as v5. With a 403 clients would give up, and with a 400
-    // they try an older protocol.
+    // This is how containerd 1.x answers unknown channel protocols, such as v5. With a 403 clients would give up, and
+    // with a 400 they try an older protocol.
     return plainRefusal(400, utf8(`the container runtime does not speak the WebSocket protocol ${protocols}\n`));
   }
   // A response without an upgrade is a failure. With a 2xx the client would wait for a stream.

@@ -31,7 +31,7 @@ export async function openNodeLevel(directory: string): Promise<StateLevel> {
       `open the database in ${directory}: ${marker} names ${inUse}, which is missing. Restore it from a backup of the folder; or remove the member from its cluster, delete its data, and add it again.`,
     );
   const level = await open(join(directory, inUse));
-  // Only now: the lock of the open database proves that no other process uses the folder.
+  // Remove the others only after opening: the lock of the database proves that no other process uses the folder.
   await removeOthers(directory, inUse);
   return level;
 }

@@ -1,6 +1,6 @@
 /** A write that takes longer blocks the event loop for too long. */
 const quickMs = 2;
-/** Quick writes in a row before writes block the calling thread. */
+/** After this many quick writes in a row, writes run in the calling thread. */
 const quickBefore = 16;
 /** Larger writes always go to another thread. */
 const maxInlineBytes = 64 * 1024;

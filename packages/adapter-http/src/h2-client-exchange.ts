@@ -6,7 +6,7 @@ import { cancellation, explain, lengthHeader, pathAt } from './client-exchange.t
 import { nodeHeaders, plainHeaders } from './exchange.ts';
 import type { Http2Pool } from './h2-client-pool.ts';
 
-/** Unread chunks of a body, of at most 16 KiB each, at which the server has to wait. */
+/** The server has to wait when this many chunks of a body are unread. A chunk has at most 16 KiB. */
 const maxUnreadChunks = 64;
 
 /** As `exchangeWith`, on a shared connection. */
@@ -51,7 +51,7 @@ function exchangeOnStream(
     chunks.fail(error);
   };
   const cancel = (): void => {
-    // The server may be dead. A new connection finds that out sooner than a ping.
+    // The server may be dead, and a new connection detects that sooner than a ping.
     if (!isAnswered) pool.retire(stream);
     fail(cancellation(request));
     reset();

@@ -87,7 +87,7 @@ function createConnections(options: HttpsTransportOptions): { current(): Connect
     current() {
       const current = currentTls(options.tls);
       if (!shown || !isSame(current, shown)) {
-        // Requests on the former connections end as usual, and then the connections do.
+        // The former connections close when their requests have finished.
         all.push(create(current));
         shown = current;
       }
@@ -104,7 +104,7 @@ function connectHttp1(options: AgentOptions, connectTimeoutMs: number): Connecti
     ...options,
     keepAlive: true,
     keepAliveMsecs: 15_000,
-    // A burst of requests needs as many connections, again and again. Each costs both sides a handshake.
+    // Keep enough connections for the next burst of requests: each new one costs both sides a handshake.
     maxFreeSockets: 128,
     // Close idle connections well before the server does, so that no request is sent on a closing one.
     timeout: 60_000,

@@ -1,7 +1,10 @@
 import type { Server } from 'node:https';
 import type { Socket } from 'node:net';
 
-/** The limits for one turn of the event loop. A handshake takes a millisecond, half of it when the client answers. */
+/**
+ * The limits for one turn of the event loop. A handshake takes a millisecond, half of which is spent when the client's
+ * answer arrives.
+ */
 const perTurn = { most: 8, holdMs: 5 };
 /** The most handshakes in progress, because many clients can answer in the same turn. */
 const mostAtOnce = 16;

@@ -40,7 +40,7 @@ export function createIncoming(options: IncomingOptions, peers: PeerEvents): Inc
   const refused = new Set<string | undefined>();
   const refuse = (socket: Socket, why: string): void => {
     const { remoteAddress: address } = socket;
-    // A refused peer keeps trying.
+    // A refused peer retries often, so only its first refusal is a warning.
     logger.log(refused.has(address) ? 'debug' : 'warn', `refused a connection: ${why}`, { address });
     refused.add(address);
     socket.destroy();

@@ -128,7 +128,8 @@ export function createOutgoing(
     urls: peer.urls,
     heard() {
       silence.heard();
-      // Not when a connection opens: a peer that refuses this member accepts each connection first.
+      // Reset the backoff here, not when a connection opens: a peer that refuses this member accepts the connection
+      // first.
       failures = 0;
     },
     send(message) {

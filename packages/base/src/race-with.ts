@@ -1,4 +1,4 @@
-/** Waits for `work`, or for the end that `raceWith` was given. */
+/** Waits for `work`, or for the promise that was passed to `raceWith`. */
 export type Race<End> = <Value>(work: Promise<Value> | Value) => Promise<Value | End>;
 
 /**

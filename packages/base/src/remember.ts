@@ -1,4 +1,4 @@
-/** Returns `compute` with a memory for each argument, which lasts as long as the argument. It must not change. */
+/** Memoizes `compute` by the identity of its argument, in a WeakMap. Arguments must be immutable. */
 export function remember<Argument extends object, Result extends object>(
   compute: (argument: Argument) => Result,
 ): (argument: Argument) => Result {

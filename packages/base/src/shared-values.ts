@@ -3,7 +3,7 @@
  * in memory, and functions that read only such a part compute their result once for it. Sharing never changes a result.
  */
 
-/** The text of shared values in each of two generations, in characters. A pod's spec has a few thousand. */
+/** The size limit of each of the two generations, in characters of JSON. A pod's spec has a few thousand. */
 const generationLength = 1_000_000;
 
 let recent = new Map<string, object>();
@@ -47,8 +47,8 @@ export function isShared(value: unknown): value is object {
 }
 
 /**
- * Returns `compute` with a memory for shared values, which lasts as long as they do. It computes all others each time. Remembers one
- * `context` for each value: the schema by which it was read last.
+ * Memoizes `compute` for shared values, in a WeakMap; other values are computed each time. For each value it keeps only
+ * the result for the last `context`, such as a schema.
  */
 export function rememberShared<Value, Result, Context = void>(
   compute: (value: Value, context: Context) => Result,

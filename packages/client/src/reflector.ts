@@ -26,7 +26,7 @@ export interface ReflectorOptions {
 
 // If the server has not ended the watch by then, the connection is dead.
 const watchGraceMs = 30_000;
-/** Doubled by chance at most. Upstream waits up to 30 s, for clusters of thousands of nodes. */
+/** Jitter can double it. Upstream waits up to 30 s, for clusters of thousands of nodes. */
 const maxRetryMs = 5000;
 // A watch that ends sooner without an event is retried with backoff, not in a tight loop.
 const shortWatchMs = 1000;

@@ -38,7 +38,7 @@ export interface ClusterOptions extends ControlPlaneOptions {
   readonly nodes: number;
   /** Of each node. */
   readonly capacity: NodeCapacity;
-  /** The objects and nodes to begin with. `nodes` counts the further ones. */
+  /** The objects and nodes to begin with. The option `nodes` counts only additional nodes. */
   readonly from?: ClusterSnapshot | undefined;
 }
 
@@ -131,7 +131,7 @@ function createMembers<R extends ContainerRuntime>(
     name: memberName(position),
   }));
   let imported: Promise<void> | undefined;
-  // One member imports, once. All wait for it, because their controllers must not see a part of the objects.
+  // Only one member imports the objects. All members wait for it, so that no controller sees an incomplete import.
   const { from } = options;
   const prepareStore = from && ((kv: Kv) => (imported ??= importObjects(kv, from.resources)));
   return peers.map((_, position) =>

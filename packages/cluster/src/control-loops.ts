@@ -83,7 +83,7 @@ const leases = {
   ownControllers: 'trireme-controllers',
 } as const;
 
-/** Each pod gets an event. In a burst, bindings take most of the API server, and the events follow. */
+/** Each pod gets an event. In a burst, bindings keep the API server busy, so many events have to wait. */
 const schedulerEvents = { component: 'default-scheduler', writers: 16, maxQueued: 20_000 };
 
 export function createControlLoops(deps: ControlLoopsDeps, options: ControlLoopsOptions): ControlLoops {

@@ -45,6 +45,6 @@ function encoder(type: Type): (message: object) => Buffer {
 }
 
 function decoder(type: Type): (bytes: Buffer) => object {
-  // Decoding a Uint8Array gives fields of that type. Callers rely on its `slice`, which copies; that of a Buffer does not.
+  // Decode from a Uint8Array, not a Buffer: the fields get the same type, and callers rely on a `slice` that copies.
   return (bytes) => type.decode(new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.length));
 }

@@ -55,7 +55,7 @@ export function createEtcdWatch(deps: EtcdWatchDeps, request: WatchRequest): Wat
     deps.onEnd();
   };
 
-  /** Converts a message for the reader, if it contains anything for it, and advances `next`. */
+  /** Converts a message to a response and advances `next`. Undefined if the reader need not see the message. */
   const take = (message: WatchResponseMessage): WatchResponse | undefined => {
     const revision = toNumber(message.header?.revision);
     if (message.canceled) return cancelled(message);

@@ -36,7 +36,9 @@ export class RequestTable implements StreamOwner {
   readonly #window: ReceiveWindow;
   readonly #open = new Map<number, ServerStream>();
   #last = 0;
-  /** The last stream that began, accepted or not. A peer can have sent more before it receives GOAWAY. */
+  /**
+   * The id of the last stream that the peer opened, accepted or not. A peer can open streams until it receives GOAWAY.
+   */
   #lastBegun = 0;
   #isClosed = false;
 

@@ -120,7 +120,7 @@ export class ServerConnection {
 
   #endIfDrained(): void {
     if (!this.#isDraining || this.#isOver || this.#requests.size > 0) return;
-    // Not while a frame is handled: its answer may not be written yet.
+    // Close at the end of the turn: the answer to the current frame may not be written yet.
     this.#events.soon(() => {
       if (!this.#isOver) this.#end();
     });

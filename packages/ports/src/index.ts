@@ -1,5 +1,5 @@
 /**
- * Every door to the world, as an interface: time, randomness, disks, sockets, storage, containers. Production code takes
+ * An interface for every effect: time, randomness, disks, sockets, storage, containers. Production code takes
  * these and nothing else, so the whole control plane can run in one process under a virtual clock and one seed.
  *
  * @example

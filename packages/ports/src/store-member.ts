@@ -77,7 +77,7 @@ export interface StoreAlarm {
 
 export interface StoreSnapshot {
   readonly revision: Revision;
-  /** Of all pieces together, known from the start. */
+  /** The total size of all pieces, known from the start. */
   readonly sizeBytes: number;
   /** Read once. Leaving the loop frees what the copy holds. */
   readonly pieces: AsyncIterable<Bytes>;
@@ -85,7 +85,7 @@ export interface StoreSnapshot {
 
 export type StoreMemberErrorCode =
   | 'member-not-found'
-  /** An id that is taken, or was and may not be used again. */
+  /** The id belongs to a current or a removed member. */
   | 'member-exists'
   | 'peer-url-exists'
   | 'not-learner'

@@ -102,7 +102,7 @@ function createByApply(
   fieldManager: string,
 ): Promise<ApiObject> {
   const { name, namespace } = object.metadata;
-  // No object has this version, because the store begins with it.
+  // No object has version 1, the revision of an empty store, so the apply conflicts with any existing object.
   const body = { ...object, metadata: { ...object.metadata, resourceVersion: '1' } } as unknown as JsonObject;
   return client.resource(ref).patch({ name, namespace }, { type: 'apply', body }, { fieldManager });
 }

@@ -205,7 +205,7 @@ function reasonOf(error: unknown): StatusReason {
   return error instanceof StatusError ? error.code : 'Unknown';
 }
 
-/** True if the wanted state exists already, or cannot be wanted any more in a deleted namespace. */
+/** True if the object is already deleted or created as wanted, or if its namespace is being deleted. */
 function isHarmless(action: WriteAction, error: unknown): boolean {
   if (action.type === 'delete' && isStatus(error, 'NotFound')) return true;
   if (action.type !== 'create') return false;

@@ -10,7 +10,7 @@ export interface ReconcileMetrics {
 export interface ControllerSeries {
   readonly queue: WorkQueueObserver;
   readonly seconds: Histogram;
-  /** Reconciles by their end. */
+  /** Reconciles by result. */
   readonly results: Readonly<Record<ReconcileResult, Counter>>;
   /** Reconciles that threw, which is a bug. */
   readonly panics: Counter;

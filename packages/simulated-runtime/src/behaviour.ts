@@ -93,8 +93,8 @@ export interface ImageBehaviour {
   /** Serves a forwarded connection, and must end it. Default: HTTP with the answers of `serve`. */
   readonly connect?: ((port: number, stream: ByteStream) => void) | undefined;
   /**
-   * The resource usage of running containers. It is asked at each measurement, and holds since the one before, so a test can
-   * change it at any time.
+   * The resource usage of running containers. It is called at each measurement and applies to the time since the
+   * previous one, so a test can change it at any time.
    */
   readonly usage?: ((container: ContainerView) => SimulatedUsage) | undefined;
   /** Its containers report no resource usage. */

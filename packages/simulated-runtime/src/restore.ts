@@ -5,7 +5,7 @@ import { addContainer, startContainer } from './containers.ts';
 import { behaviourOf } from './images.ts';
 import { type Container, newId, type Sandbox, type World } from './world.ts';
 
-/** The content of another runtime. */
+/** The images, sandboxes and containers of another runtime, to be restored in this one. */
 export interface RuntimeState {
   readonly images: readonly string[];
   readonly sandboxes: readonly {

@@ -33,7 +33,7 @@ export interface Difference {
   readonly pods: readonly PodChange[];
   /** Pods that have no node before and after. */
   readonly stillPending: readonly Obstacle[];
-  /** Those with other numbers of pods. */
+  /** Workloads whose numbers of pods changed, or whose pods are newly refused or accepted. */
   readonly workloads: readonly WorkloadChange[];
   /** All nodes, changed or not. */
   readonly nodes: readonly NodeChange[];

@@ -9,7 +9,7 @@ import type { Node, Pod } from '@trireme/schema/types/core/v1';
  */
 export type PodState = 'ready' | 'pending' | 'unready' | 'terminating' | 'lost' | 'failed' | 'succeeded';
 
-/** It stays the same while a pod goes through the steps of a retry loop. */
+/** The state does not change while a pod goes through the steps of a retry loop. */
 export function podStateOf(pod: Pod, node: Node | undefined): PodState {
   if (pod.status?.phase === 'Succeeded') return 'succeeded';
   if (pod.status?.phase === 'Failed') return 'failed';

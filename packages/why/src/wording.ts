@@ -21,7 +21,7 @@ export function labelsText(labels: Labels | undefined): string {
   return selectorOfLabels(labels).toString();
 }
 
-/** The texts that are there, for the details of a finding. */
+/** The non-empty texts, trimmed, for the details of a finding. */
 export function present(...texts: readonly (string | false | undefined)[]): readonly string[] {
   return texts.flatMap((text) => (text ? [text.trim()] : []));
 }

@@ -41,7 +41,7 @@ export interface AgentJoinAnswer {
   readonly network: ClusterNetwork;
   /** URLs of the API at every live member, the member that answers first. */
   readonly endpoints: readonly string[];
-  /** Names the authorities of the moment. Absent in answers of older members. */
+  /** Identifies the current authorities. Absent in answers of older members. */
   readonly trustId?: string;
 }
 

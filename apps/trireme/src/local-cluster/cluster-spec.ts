@@ -37,7 +37,7 @@ export interface ClusterSpec extends ControlLoopOptions, ContainerOptions {
   readonly runtimeConfig?: string;
   /** Absent: the default admission plugins. */
   readonly admission?: AdmissionOptions;
-  /** Absent: certificates and service account tokens, Node and RBAC. */
+  /** Absent: users authenticate with certificates and service account tokens, and the authorizers are Node and RBAC. */
   readonly access?: AccessOptions;
   /** The path of an EncryptionConfiguration. Absent: the cluster's own keys encrypt Secrets. */
   readonly encryptionProviderConfig?: string;

@@ -37,7 +37,7 @@ async function takeStep(deps: RotationDeps): Promise<void> {
   const secrets = deps.held.current();
   const step = await findStep(deps);
   if (step.type !== 'change') return;
-  // Tokens in Secrets have no end, so they are replaced before their key goes.
+  // Tokens in Secrets never expire, so they are replaced before their signing key is retired.
   if (secrets.rotation?.phase === 'retire' && secrets.rotation.keys.serviceAccountKey)
     await renewSecretTokens(deps.client, secrets.serviceAccountKey);
   const changed = await changeSecrets(deps, (newest) =>

@@ -18,7 +18,7 @@ export async function rotateEncryptionKey(deps: Deps): Promise<boolean> {
   return changed !== undefined;
 }
 
-/** For when no Secret is encrypted with the former key any more. */
+/** Drops the former key. Call it only when no Secret is encrypted with that key any more. */
 export async function dropOldEncryptionKey(deps: Deps): Promise<void> {
   await changeSecrets(deps, (secrets) => {
     const { current, old } = secrets.encryptionKey;

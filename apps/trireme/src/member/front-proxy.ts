@@ -48,8 +48,9 @@ export async function createFrontProxy(
 const validDays = 3650;
 
 /**
- * The authority that signs only this certificate: who has one may act as any user towards aggregated servers. Its key is
- * derived from the cluster's authority, so all members have the same, also in clusters that are older than it.
+ * The authority of the front proxy. It signs nothing else, because its certificates can act as any user towards
+ * aggregated servers. Its key is derived from the cluster's authority, so all members have the same, also in clusters
+ * that are older than it.
  */
 async function ensureAuthority(
   directory: string,

@@ -101,7 +101,7 @@ function judgeToken(record: TokenRecord | undefined, role: JoinRole, nowMs: numb
   return record.role === role ? 'valid' : 'other-role';
 }
 
-/** Registers the tokens of the first release once, so that they go on and a revoked one does not come back. */
+/** Registers the tokens of the first release once, so that they stay valid and a revoked token stays revoked. */
 async function adoptFirstTokens(kv: Kv, first: JoinTokenDeps['first'], createdMs: number): Promise<void> {
   const tokens = (['server', 'agent'] as const).flatMap((role) => {
     const secret = first[role];

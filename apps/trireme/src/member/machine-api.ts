@@ -54,7 +54,7 @@ async function removeMember({ store }: MachineDeps, name: string): Promise<HttpR
   if (named.length > 1)
     return text(409, `several members are called ${name}. Use an id: ${named.map(({ id }) => id).join(', ')}`);
   if (members.length === 1) return text(409, `${name} is the only member, and has the data of the cluster`);
-  // The answer could be lost with the member.
+  // A member that removes itself could stop before it has answered.
   if (found.id === store.id) return text(409, `${name} cannot remove itself. Run this command on another member`);
   await store.removeMember(found.id);
   return json({});

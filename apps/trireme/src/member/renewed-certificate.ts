@@ -12,10 +12,10 @@ export interface OwnTls {
   readonly key: string;
 }
 
-/** How the cluster's secrets of the moment sign a certificate. */
+/** How a certificate is signed with the cluster's current secrets. */
 export interface Signing<T> {
   readonly authority: Authority;
-  /** Certificates in PEM that are shown after the own one. */
+  /** Intermediate certificates in PEM, sent after the certificate itself. */
   readonly chainPem?: string | undefined;
   /** Returned with the certificate, like the authorities to trust. */
   readonly more: T;

@@ -27,7 +27,7 @@ export async function answerRotationRequest(
   const nowMs = deps.time.now();
   const { ca } = deps.held.current();
   const keys = await createRotatingKeys(subject, { ca }, deps.clusterName, nowMs);
-  // A new authority is signed by the present one, so that one must not have changed meanwhile.
+  // The new authority is cross-signed by `ca`, so the rotation begins only if `ca` is still current.
   const begun = await changeSecrets(deps, (secrets) =>
     secrets.ca.certificatePem === ca.certificatePem ? beginRotation(secrets, keys, { nowMs, overlapMs }) : undefined,
   );

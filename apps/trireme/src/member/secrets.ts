@@ -38,8 +38,8 @@ export interface ClusterSecrets {
   /** Signs the API's serving certificates and all client certificates. */
   readonly ca: Authority;
   /**
-   * The certificate of `ca` by the authority before it. Servers show it, so that pods and kubeconfigs that know only the former
-   * authority go on.
+   * The certificate of `ca`, cross-signed by the former authority. Servers send it, so that pods and kubeconfigs that
+   * trust only the former authority keep working.
    */
   readonly caCrossPem?: string;
   /** Signs only certificates between members, so an API client cannot act as a member. */
@@ -120,7 +120,7 @@ export function writeSecrets(directory: string, secrets: ClusterSecrets): void {
   writeFileAtomically(join(directory, fileName), JSON.stringify(secrets, null, 2), 0o600);
 }
 
-/** Marks what an authority has signed: the beginning of its fingerprint. */
+/** A short identifier of an authority: the beginning of its fingerprint. */
 export function authorityMark(certificatePem: string): string {
   return authorityHash(certificatePem).slice(0, 16);
 }

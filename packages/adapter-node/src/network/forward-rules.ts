@@ -68,7 +68,7 @@ function isOwnOrIptables({ family, table, name }: { family: string; table: strin
 
 /** Identifies this cluster's rules in the chains of other programs. */
 function commentOf({ name }: Pick<ForwardedTraffic, 'name'>, family: IpFamily): string {
-  // A chain of the family inet can have the rules of both.
+  // A chain of the family inet can hold rules of IPv4 and of IPv6, so their comments differ.
   return family === 'IPv4' ? `trireme ${name}` : `trireme ${name} IPv6`;
 }
 

@@ -5,8 +5,8 @@ import type { ForwardedTraffic } from './forward-rules.ts';
 export type NetworkStep =
   | { readonly do: 'netns-add' | 'netns-delete'; readonly netns: string }
   /**
-   * `tolerates`: the error of `ip` if nothing is left to do. Without rights the kernel reports a permission error first. Then
-   * an empty output of `ip` with the arguments `shows` means that nothing is left to do.
+   * Runs `ip`. The error `tolerates` means that the step is already done. Without rights the kernel reports a
+   * permission error instead; the step then counts as done if `ip` with the arguments `shows` prints nothing.
    */
   | {
       readonly do: 'ip';

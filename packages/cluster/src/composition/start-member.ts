@@ -38,7 +38,10 @@ export interface MemberPorts {
   readonly tokens: TokenSigner;
   /** For the tokens of other issuers. Absent: no such token is valid. */
   readonly verifySignature?: VerifySignature | undefined;
-  /** Creates the way to kubelets. `client` reaches this member as an administrator, for example to look up a node's address. */
+  /**
+   * Creates the dialer for kubelets. `client` reaches this member as an administrator, for example to look up a node's
+   * address.
+   */
   readonly dialNodes: (client: ApiClient) => NodeDialer;
   /** Absent: requests to pods cannot be proxied over HTTPS. */
   readonly startTls?: StartTls;

@@ -89,7 +89,7 @@ function callOf(client: string, request: HttpRequest): ApiCall {
   return { client, verb, resource, subresource, path };
 }
 
-/** The stream of a watch. It ends for the server with the client's process, which then reads nothing more. */
+/** The stream of a watch. When the client's process ends, the stream is closed at the server too. */
 function disturbedStream(
   body: AsyncIterable<Bytes>,
   life: Lifetime,

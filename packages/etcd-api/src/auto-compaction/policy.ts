@@ -5,7 +5,7 @@ export type AutoCompaction =
   | { readonly mode: 'periodic'; readonly retentionMs: number }
   | { readonly mode: 'revision'; readonly retention: number };
 
-/** Decides which history to compact, from the revisions that it is told every `everyMs`. */
+/** Decides which history to compact. It gets the current revision every `everyMs`. */
 export interface CompactionPolicy {
   readonly everyMs: number;
   /** Records the current revision. Every member calls it, so that a new leader knows the past revisions. */
@@ -24,8 +24,9 @@ export function createCompactionPolicy(options: AutoCompaction, nowMs: number): 
 }
 
 /**
- * Keeps revisions younger than `retentionMs`: notes the revision ten times in each interval, and compacts to the oldest note at
- * the interval, which is the retention but at most an hour. The first time it waits for the whole retention.
+ * Keeps revisions younger than `retentionMs`. The interval is the retention, but at most an hour. The policy records
+ * the revision ten times in each interval, and compacts to the oldest record once in each. The first compaction waits
+ * for the whole retention.
  */
 function periodic(retentionMs: number, startMs: number): CompactionPolicy {
   const intervalMs = Math.min(retentionMs, hourMs);

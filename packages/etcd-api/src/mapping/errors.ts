@@ -15,7 +15,7 @@ export const etcdErrors: Readonly<Record<KvErrorCode, Failure>> = {
   compacted: ['out-of-range', 'etcdserver: mvcc: required revision has been compacted'],
   'future-revision': ['out-of-range', 'etcdserver: mvcc: required revision is a future revision'],
   'no-space': ['resource-exhausted', 'etcdserver: mvcc: database space exceeded'],
-  // This text does not say whether a write happened, like the code of the port.
+  // Like the code `unavailable`, this text leaves open whether a write took effect.
   unavailable: ['unavailable', 'etcdserver: request timed out'],
   'too-many-requests': ['resource-exhausted', 'etcdserver: too many requests'],
   'request-too-large': ['invalid-argument', 'etcdserver: request is too large'],

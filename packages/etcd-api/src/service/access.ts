@@ -77,7 +77,7 @@ export function createAccess({ kv, users }: { readonly kv: Kv; readonly users?: 
 
   return {
     identify,
-    // Before the first user exists, nothing can be limited, and the store needs no checks.
+    // At revision 1 no user or role was ever created, so the store needs no checks.
     kvOf: (caller) => (store.state().revision === 1 ? kv : store.kvFor(() => identify(caller))),
     check(path, request, caller) {
       const who = allowed.get(path);

@@ -4,7 +4,7 @@ import { authError, type NamedRequestMessage, permissionToMessage, type RoleRequ
 import type { Access, UserDeps } from './access.ts';
 import { type RpcCaller, type RpcMethod, unary } from './rpc.ts';
 
-/** The permission that the role root is said to have. */
+/** The permission that is reported for the role root. */
 const everything = permissionToMessage({ access: 'read-write', key: emptyBytes, rangeEnd: new Uint8Array(1) });
 
 /** Methods that return users and roles. A user without the role root sees itself and its roles. */

@@ -43,7 +43,7 @@ export function createGuard(deps: ServiceDeps, access: Access): (method: RpcMeth
           try {
             return await method.handle(request, signal, caller);
           } catch (error) {
-            // Without a leader etcd reports that for reads. The outcome of a write is unknown.
+            // Like etcd, report 'no leader' for reads only. A write keeps its error, because its outcome is unknown.
             if (path === rangePath && hasCode(error, 'unavailable') && !hasLeader()) throw etcdFailure('no-leader');
             throw error;
           }

@@ -56,7 +56,7 @@ async function streamRange(
     sent += answer.kvs.length;
     const last = answer.kvs.at(-1);
     const kvs = answer.kvs.map(keyValueToMessage);
-    // A later part reads the revision of the first one, which this member has already.
+    // Later parts can be serializable: they read at the revision of the first part, which this member has applied.
     part = { ...part, revision: request.revision || header.revision, serializable: true };
     if (last) part = { ...part, key: keyAfter(last.key) };
     if (!answer.more || sent >= limit) {

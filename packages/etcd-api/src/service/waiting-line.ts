@@ -65,7 +65,10 @@ async function joinLine(
   return place;
 }
 
-/** Undefined if no place was earlier; otherwise the header of the answer that showed that the caller's key still exists. */
+/**
+ * Waits until all earlier places are gone. Returns the header of a read that found the caller's key still present;
+ * undefined if there was no earlier place.
+ */
 async function waitForEarlier(
   kv: Kv,
   line: Bytes,

@@ -52,7 +52,10 @@ function writeText(out: Buffer, at: number, text: string): number {
   return start + out.write(text, start, 'latin1');
 }
 
-/** Writes an integer (RFC 7541, 5.1) with `bits` in the first octet. The upper bits of that are `pattern`. */
+/**
+ * Writes an integer (RFC 7541, 5.1) with `bits` in the first octet. `pattern` fills the remaining high bits of that
+ * octet.
+ */
 function writeInteger(out: Buffer, at: number, value: number, bits: number, pattern: number): number {
   const limit = 2 ** bits - 1;
   if (value < limit) {

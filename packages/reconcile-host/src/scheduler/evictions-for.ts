@@ -10,7 +10,9 @@ export interface Preemption {
   readonly nodeName: string | undefined;
 }
 
-/** Evicts the bound victims with their own grace period, and tells all victims for which pod. */
+/**
+ * Evicts the bound victims with their own grace period, and records an event that names the preemptor for every victim.
+ */
 export function evictionsFor(
   preemptor: Pod,
   { victims, bound, nodeName }: Preemption,

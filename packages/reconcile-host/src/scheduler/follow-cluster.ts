@@ -20,11 +20,14 @@ export interface Followed {
   readonly state: ClusterState;
   readonly queue: SchedulingQueue;
   readonly now: () => number;
-  /** The queue may have a pod. */
+  /** Called after a change that may have made a pod due. */
   readonly onQueue: () => void;
 }
 
-/** Keeps the scheduler's state and queue current, and tells the queue of changes that may help. Returns how to stop. */
+/**
+ * Keeps the scheduler's state and queue current, and tells the queue of changes that may help. Returns a function that
+ * stops it.
+ */
 export function followCluster(followed: Followed, reads: readonly ResourceRef<ApiObject>[]): () => void {
   const { informers, profiles, state, queue, now, onQueue } = followed;
   const isOurs = (pod: Pod): boolean =>

@@ -5,9 +5,9 @@ import type { ConfigChange, Entry, HardState } from '../raft/index.ts';
 /** What one write of the log makes durable. */
 export interface LogBatch {
   readonly hardState?: HardState | undefined;
-  /** A snapshot at this place replaced everything before it. */
+  /** The position of a snapshot that replaced all earlier entries. */
   readonly mark?: { readonly index: number; readonly term: number } | undefined;
-  /** They replace the log from the index of the first entry on. */
+  /** These entries replace the log from the index of the first one on. */
   readonly entries: readonly Entry[];
 }
 
@@ -19,7 +19,9 @@ type Packed = [version: 1, hardState: number[] | null, mark: number[] | null, en
 
 /** A decoded record. */
 export interface LogRecord extends LogBatch {
-  /** The last index of the log with this record. It tells how much is lost if earlier records are unreadable. */
+  /**
+   * The last index of the log after this record. It shows how many entries are lost if earlier records are unreadable.
+   */
   readonly last: number | undefined;
 }
 

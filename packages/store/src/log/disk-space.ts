@@ -3,7 +3,7 @@ import { type Logger, sleep, type Timers } from '@trireme/ports';
 
 const retryMs = 500;
 
-/** Waits while the disk is full. Appends stay pending meanwhile, so no promise is broken. */
+/** Waits while the disk is full. Appends stay pending meanwhile, so nothing is acknowledged that is not on disk. */
 export class DiskSpace {
   readonly #deps: { readonly time: Timers; readonly logger: Logger };
   /** The number of waiting actions: one may fit before another does. */

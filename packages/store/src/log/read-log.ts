@@ -24,7 +24,7 @@ export class LogDamagedError extends CodedError<'log-damaged'> {
 /** The contents of all segments. */
 export interface LogContents {
   readonly hardState: HardState;
-  /** The place just before the first entry. It is not after the last applied entry. */
+  /** The position before the first entry. Its index is at most the applied index. */
   readonly mark: LogPlace;
   readonly entries: readonly Entry[];
   /** The state is newer than the segments: the log starts again after the state, and must record that. */
@@ -225,7 +225,7 @@ function alignTo(applied: LogPlace, { hardState, mark, entries }: Replayed): Log
   }
   if (first.index > applied.index)
     return { hardState: raise(hardState, applied.index), mark: applied, entries, replaced: false };
-  // Older entries are kept for followers that lag. The first one serves as the mark before the others.
+  // Older entries are kept for followers that lag. The first entry becomes the mark.
   return {
     hardState: raise(hardState, applied.index),
     mark: { index: first.index, term: first.term },

@@ -27,7 +27,7 @@ export class SpareSegment {
     this.#preparing = this.#space
       .until(() => this.#make(sizeBytes))
       .catch((error: unknown) => {
-        // Tried again when the segment is needed; then an error counts.
+        // Only a warning: `take` tries again, and throws if that fails too.
         this.#logger.log('warn', 'could not prepare the next segment of the log', { error: messageOf(error) });
       });
   }

@@ -16,7 +16,7 @@ import {
 } from './runtime/index.ts';
 import type { StartState } from './start-up.ts';
 
-/** What most parts of a member work with. Each part names the fields that it takes. */
+/** The dependencies that most parts of a member share. Each part picks the fields that it needs. */
 export interface Core {
   readonly id: number;
   /** Grows with every start of this member. */

@@ -40,8 +40,8 @@ export interface MemberDeps {
   readonly random: Random;
   readonly logger: Logger;
   /**
-   * Asked before each write. Returns what this process lacks to hold more keys, and the remedy, in sentences for
-   * clients; undefined while it lacks nothing. The store then refuses writes as if it had reached its quota.
+   * Asked before each write. Returns a message for clients if this process has no resources for more keys, such as free
+   * heap; otherwise undefined. With a message, the store refuses writes as if it had reached its quota.
    */
   readonly shortage?: (() => string | undefined) | undefined;
   /**

@@ -26,7 +26,7 @@ export interface StartState {
   readonly space: KeySpace;
   /** Compacted versions that are still stored. */
   readonly leftover: readonly GoneVersion[];
-  /** The stored state could not be read: the log has its place, but there is no key space that belongs to it. */
+  /** The stored state is unreadable: the position in the log is known, but the key space for it is lost. */
   readonly isLost: boolean;
   readonly damage: Damage;
   readonly repairs: RepairHistory;

@@ -21,7 +21,7 @@ export interface ReadRequest {
   readonly context: number;
 }
 
-/** The effects of a ready when it is on disk. */
+/** The changes that take effect when a ready is on disk. */
 export interface PendingPersist {
   readonly number: number;
   readonly lastIndex: LogIndex;
@@ -143,8 +143,8 @@ export function losePeer(node: Node, id: MemberId): void {
   node.leaderLost = true;
   node.lostTries = 0;
   node.electionElapsed = 0;
-  // All followers notice this at the same moment. They try one after another, so that the first can win before the next
-  // begins.
+  // All followers lose the connection at the same moment. Their timeouts differ, so that the first can win before the
+  // next starts.
   const others = [...new Set([...node.config.voters, ...node.config.votersOutgoing])].filter((voter) => voter !== id);
   node.electionTimeout = 1 + 2 * Math.max(0, others.sort((a, b) => a - b).indexOf(node.id));
 }

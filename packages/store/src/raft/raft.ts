@@ -126,7 +126,7 @@ const defaults = {
   leaseMs: 0,
   maxAppendBytes: 1 << 20,
   maxInflightMessages: 256,
-  // More would not help a follower that is far behind, and one turn would encode all of it.
+  // A larger window would not speed up a follower that is far behind, and a single turn would have to encode it.
   maxInflightBytes: 4 << 20,
   maxUncommittedBytes: 64 << 20,
   maxApplyBytes: 1 << 20,

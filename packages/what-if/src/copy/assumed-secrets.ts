@@ -7,8 +7,9 @@ import type { Secret } from '@trireme/schema/types/core/v1';
 import { type ClusterSnapshot, isSameResource, objectsOf, withObjects } from '../snapshot.ts';
 
 /**
- * A snapshot knows at most the names of Secrets. This gives them an empty value for each key that its objects or the `coming`
- * ones use, unless a pod reports that the key is missing. If Secrets could not be listed, the same holds for the Secrets themselves.
+ * A snapshot has at most the names of Secrets. This adds an empty value for each key that an object of the snapshot or
+ * of `coming` uses, unless a pod reports the key as missing. If Secrets could not be listed, it adds the Secrets
+ * themselves by the same rule.
  */
 export function withAssumedSecrets(snapshot: ClusterSnapshot, coming: readonly ApiObject[]): ClusterSnapshot {
   const found = new Map(objectsOf(snapshot, secrets).map((secret) => [objectKey(secret), secret]));

@@ -13,7 +13,7 @@ interface Seen {
   readonly workload: string;
 }
 
-/** A pod at both times. At least one side is set. */
+/** A pod before and after the change. At least one side is set. */
 interface Pair {
   readonly workload: string;
   readonly old: Seen | undefined;

@@ -22,7 +22,7 @@ export function workloadChanges(before: ClusterSnapshot, after: ClusterSnapshot)
   const [olds, nexts] = [workloadsOf(before), workloadsOf(after)];
   return [...new Set([...olds.keys(), ...nexts.keys()])].sort().flatMap((workload) => {
     const [old, next] = [olds.get(workload), nexts.get(workload)];
-    // A rollout whose new pods are refused keeps its numbers.
+    // Compare the reasons too: if the new pods of a rollout are refused, its replica counts do not change.
     const isSame = equalJson(old?.replicas, next?.replicas) && !old?.reason === !next?.reason;
     return isSame ? [] : { workload, before: old?.replicas, after: next?.replicas, reason: next?.reason };
   });

@@ -8,7 +8,10 @@ import type { ClusterSnapshot } from '../snapshot.ts';
 export interface CopyObserver {
   /** The objects that an outcome is made of, as they are now. */
   snapshot(): ClusterSnapshot;
-  /** Waits until nothing moves, and calls `push` every few seconds meanwhile. Resolves to false if it gives up, after an hour. */
+  /**
+   * Waits until the cluster is at rest, and calls `push` every few seconds meanwhile. Resolves to false after an hour
+   * without rest.
+   */
   untilRest(push?: () => Promise<void>): Promise<boolean>;
   stop(): void;
 }

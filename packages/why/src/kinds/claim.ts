@@ -49,7 +49,7 @@ export function* usersOf({ metadata }: PersistentVolumeClaim): Reading<readonly 
   );
 }
 
-/** Without a cause in classes and volumes, which many users may not read, the latest event of the binder tells the most. */
+/** Falls back to the latest event of the binder, if classes and volumes show no cause or the user may not read them. */
 function* unbound(claim: PersistentVolumeClaim): Reading<Finding> {
   const [event] = yield* eventsOf(claim);
   const reason = event?.reason?.startsWith('WaitFor') ? 'WaitForFirstConsumer' : 'Unbound';
@@ -66,7 +66,7 @@ function* awaitedConsumer(claim: PersistentVolumeClaim, inquiry: Inquiry): Readi
   });
 }
 
-/** A provisioner that runs has created a volume or reported an error after this time. */
+/** A running provisioner creates a volume or reports an error within this time. */
 const patienceMs = 60_000;
 
 function* provisioning(claim: PersistentVolumeClaim, provisioner: string, { nowMs }: Inquiry): Reading<Finding> {

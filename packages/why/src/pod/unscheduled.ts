@@ -40,7 +40,7 @@ function* awaitedRoom(pod: Pod, nodeName: string, inquiry: Inquiry): Reading<Fin
   });
 }
 
-/** A scheduler that runs has looked at a new pod after this time. */
+/** A running scheduler tries a new pod within this time. */
 const patienceMs = 30_000;
 
 function* refusedOrUnseen(pod: Pod, inquiry: Inquiry): Reading<Finding> {

@@ -15,7 +15,8 @@ export function connectNode(
   joined: readonly string[],
   signal: CancelSignal,
 ): HttpTransport {
-  // These are tried last, for a node that was off while all other members were replaced.
+  // The addresses of --join are tried last. They help a node that was off while all members that it knows were
+  // replaced.
   const transport = nodeTransport(held.current, joined.map(memberUrl));
   const deps = { ...world, transport };
   let trustId: string | undefined;

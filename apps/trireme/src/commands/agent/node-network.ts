@@ -5,7 +5,7 @@ import { type NodeLink, nftFamily, nodeLinkAnnotation, podMtu } from '@trireme/s
 import type { AgentOptions } from './command-options.ts';
 
 export interface NodeNetwork {
-  /** For the Node. The proxies of all nodes, this one included, choose their routes by them. */
+  /** Annotations for the Node. The proxies of all nodes, this one included, choose their routes by them. */
   readonly annotations: Readonly<Record<string, string>>;
   /** For new pods. */
   readonly mtu: number;

@@ -23,9 +23,9 @@ export function createProcessWatchdog(clock: Clock, supervisor: Supervisor, path
     async arm(podUids, deadlineMs) {
       if (podUids.length === 0 && !existsSync(file)) return;
       const cgroups = podUids.flatMap((uid) => possiblePodCgroups(uid, rootCgroupOf(paths)));
-      // In this order, a pause between the two readings makes the deadline earlier.
+      // Read the uptime first: a pause between the two readings then makes the deadline earlier, never later.
       writeOrder(file, { cgroups, deadlineMs: uptimeMs() - clock.monotonic() + deadlineMs });
-      // Also without pods: the process of an earlier agent must be adopted before it can be dropped.
+      // Call `keep` even without pods: the watchdog of an earlier agent must be adopted before it can be dropped.
       supervisor.keep({ name, command: self.node, args, logFile: join(paths.root, 'logs', 'watchdog.log') });
       if (podUids.length > 0) return;
       await supervisor.drop(name);

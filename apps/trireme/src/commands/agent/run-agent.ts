@@ -42,7 +42,7 @@ const maxPods = 110;
 
 /** Runs a node until a signal asks it to end. Containers, containerd and the proxy continue to run. */
 export async function runAgent(options: AgentOptions): Promise<void> {
-  // Checked first, because the user has to correct them.
+  // Check these options first, so that a mistake ends the command before it changes anything.
   const health = { eviction: evictionPolicy(options), imageDiskLimits: imageDiskLimits(options) };
   const grace = shutdownGrace(options);
   const world = createSystemWorld(options.logLevel);

@@ -46,7 +46,7 @@ export async function runControllers(options: ControllersOptions): Promise<void>
     throw new CodedError('no-member', `read ${options.dataDir}: it holds no member. Start one with: ./trireme server`);
   const rootCa = caBundle(secrets);
   const held = holdSecrets(secrets, () => undefined);
-  // The own member first, then the others: while the own member restarts, this process keeps its leases through them.
+  // The local member comes first. While it restarts, this process renews its leases through the other members.
   let members: readonly string[] = [];
   const endpoints = (): readonly string[] => [...new Set([options.server, ...members])];
   const connect = async (part: 'controllers' | 'scheduler'): Promise<HttpTransport> => {

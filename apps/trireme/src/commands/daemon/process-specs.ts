@@ -107,7 +107,7 @@ function agentSpec(
   const name = `agent-${ordinal}`;
   const flags = [
     ['--data-dir', home.directory],
-    // Nodes on one machine have separate logs. Log collectors expect those of an only node in /var/log.
+    // Nodes on one machine have separate logs. A single node writes to /var/log, where log collectors look.
     spec.nodes.length > 1 ? ['--log-dir', join(home.directory, 'nodes', node.name, 'pod-logs')] : [],
     ['--node-name', node.name],
     ['--node-ip', node.address],

@@ -10,8 +10,8 @@ import { removeNodes } from '../down/remove-nodes.ts';
 const pollMs = 2000;
 
 /**
- * Resolves when the user has removed the cluster's folder without `down`, which the keeper sees by its open lock file: it has no
- * name left. Commands cannot find such a cluster, so it would run for ever.
+ * Resolves when the user has deleted the cluster's folder without `down`: the keeper's open lock file then has no
+ * links. No command can find such a cluster, so it would run for ever.
  */
 export async function untilRemoved(time: Time, lock: number): Promise<void> {
   while (fstatSync(lock).nlink > 0) await sleep(time, pollMs);

@@ -1,7 +1,7 @@
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import { trueOrFalse } from './true-or-false.ts';
 
-/** The kubelet's flags that hold containers back. Absent: its defaults. */
+/** The kubelet's flags that restrict containers. An absent flag has the kubelet's default. */
 export interface ContainerOptions {
   readonly seccompDefault?: boolean;
   /** -1: no limit. */

@@ -38,7 +38,7 @@ export async function runServer(options: ServerOptions): Promise<void> {
   const { logger } = world;
   const { dataDir, etcdListen, schedulerConfig, encryptionProviderConfig: encryptionFile } = options;
   hideToken();
-  // A wrong file ends this command and not, again and again, the process that uses it.
+  // Read the file now, so that a mistake ends this command instead of restarting the scheduler's process for ever.
   if (schedulerConfig) await readSchedulerSetup(schedulerConfig);
   await loadCloud(options.cloudProvider);
   checkVirtualAddress(options.virtualAddress);
@@ -60,7 +60,7 @@ export async function runServer(options: ServerOptions): Promise<void> {
       )
     : undefined;
   const { client, store } = member;
-  // Otherwise the name is published with the address of etcd's API.
+  // A member that serves etcd's API publishes its name later, together with that address.
   if (!etcdListen) void publishMember(world, store, { name: identity.record.name, clientUrls: [] }, stopping.signal);
   const sharing = { ...world, kv: store.kv, held: identity.held, memberId: identity.record.id, store, client };
   void followSharedSecrets(sharing, stopping.signal);

@@ -26,7 +26,7 @@ The token, the proxy variables and the TRIREME_ variables of your environment go
 Run install again to change the flags. Pods and other processes of the service continue while it restarts.`,
     )
     .action(async (name: ServicePart, flags: readonly string[], options: InstallOptions) => {
-      // After the part, commander passes --print on with the flags. Neither `server` nor `agent` has an option of that name.
+      // A --print after `server` or `agent` arrives among their flags. Neither command has an option of that name.
       const rest = flags.filter((flag) => flag !== '--print');
       const print = options.print || rest.length < flags.length;
       await installService(thisHost(), program, name, rest, { ...options, print });

@@ -19,7 +19,9 @@ export function chooseRuntime(options: UpOptions, host: HostVerdict, progress: P
   return 'containerd';
 }
 
-/** Installs the system packages that real nodes need. Throws 'packages-missing' if it may or can not. */
+/**
+ * Installs the system packages that real nodes need. Throws 'packages-missing' if installing is not allowed or fails.
+ */
 export async function installMissing(
   options: UpOptions,
   host: HostVerdict,

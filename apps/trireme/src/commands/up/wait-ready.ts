@@ -52,7 +52,8 @@ export async function waitUntilReady(spec: ClusterSpec, progress: Progress, wait
     const wanted = presentNodes(spec).length;
     if (wanted === 0) return;
     if (spec.disableControllerManager) {
-      // It gives nodes their range of pod addresses, and the user can only start it now.
+      // The user's controller manager assigns the pod ranges of nodes, and it can only be started after `up` has
+      // returned.
       progress.line(`  - ${wanted} node(s) become Ready when your controller manager runs`);
       return;
     }

@@ -42,7 +42,7 @@ export function withSettings(spec: ClusterSpec, options: UpOptions): ClusterSpec
     ...(Object.keys(access).length > 0 && { access: { ...spec.access, ...access } }),
     ...(Object.keys(audit).length > 0 && { audit: { ...spec.audit, ...audit } }),
   };
-  // A wrong file or limit ends this command and not, again and again, the members that use it.
+  // Check files and limits now, so that a mistake ends this command instead of restarting the members for ever.
   if (wanted.admission) readAdmissionControl(wanted.admission);
   for (const backend of ['log', 'webhook'] as const) deliveryLimits(backend, wanted.audit ?? {});
   if (!isDeepStrictEqual(wanted, present)) requireStopped(homeOf(spec.name), spec.name);

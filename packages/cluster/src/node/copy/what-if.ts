@@ -83,7 +83,7 @@ async function makeChange(
       node.kill();
       node.runtime.killAll();
     }
-    // Nothing moves until the Leases of the nodes have expired.
+    // The cluster reacts only after the Leases of the nodes have expired.
     await copy.sleep(fencingTimes.revokeMs);
     isAtRest = await untilRest();
   }

@@ -2,7 +2,7 @@ import type { Simulation } from '../simulation.ts';
 
 const windowMs = 5000;
 const maxRepeats = 200;
-/** Successful creations share a path, and a large workload needs many. */
+/** Creations have a limit of their own: they all use the same path, and a large workload needs many. */
 const maxCreations = 1000;
 
 /** No client repeats a request without pause. */

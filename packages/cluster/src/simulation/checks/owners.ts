@@ -1,7 +1,7 @@
 import { describeObject } from '../describe-change.ts';
 import type { Simulation } from '../simulation.ts';
 
-/** Nothing survives its owners, and each deletion ends. */
+/** No object outlives its owners, and each deletion completes. */
 export function checkOwners({ eventually }: Simulation): void {
   eventually('gone-with-owner', (state) => {
     const objects = state.all();

@@ -46,7 +46,7 @@ export const conflicts: Fault = async (strike) => {
   const { cluster, random } = strike;
   const { name, affects } = pickClients(strike);
   const headers = { 'content-type': 'application/merge-patch+json', 'user-agent': 'simulation' };
-  // Each annotation makes controllers write again, so the conflicts could feed themselves.
+  // Limit the conflicts: each annotation makes controllers write again, which would cause the next one.
   let left = 10;
   await interfere(strike, strike.last(`another client annotates objects just before ${name} can write them`), {
     affects: (call) => ['update', 'patch'].includes(call.verb) && call.resource !== 'leases' && affects(call),

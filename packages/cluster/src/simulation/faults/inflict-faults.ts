@@ -37,7 +37,7 @@ export const faultNames = Object.keys(faults) as readonly FaultName[];
 
 /** A seed has only a few kinds of faults, so that each occurs often and meets the others (swarm testing). */
 const kindsPerSeed = 4;
-/** The longest one outlasts the leases of leaders. */
+/** The longest duration exceeds the leases of leader elections. */
 const usualDurationsMs = [1000, 1000, 3000, 3000, 3000, 8000, 8000, 8000, 8000, 25_000];
 
 interface FaultDeps {

@@ -1,6 +1,6 @@
 import { breakConnection, type Fault, interfere, startInBackground } from './fault.ts';
 
-/** The longest one lets the cluster give the node up. */
+/** The longest absence is long enough for the cluster to mark the node as unreachable. */
 const absencesMs = [3000, 20_000, 90_000];
 
 export const nodeCrash: Fault = async ({ cluster, reserve, last }) => {

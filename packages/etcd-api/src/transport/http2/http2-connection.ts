@@ -41,7 +41,7 @@ const connectionWindowBytes = 16 * 1024 * 1024;
 const streamWindowBytes = 1024 * 1024;
 const maxHeaderListBytes = 64 * 1024;
 
-/** More than the answer to a ping and other automatic frames take in TLS. */
+/** An upper bound for the encrypted size of automatic frames, such as the answer to a ping. */
 const answeredPingBytes = 256;
 
 /** Serves HTTP/2 on a socket. Bytes that were read before must have been returned to it. */

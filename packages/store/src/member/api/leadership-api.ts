@@ -26,7 +26,7 @@ export function createLeadershipApi(core: Core): Pick<StoreMember, 'transferLead
   };
 }
 
-/** Resolves when a member other than `from` leads. `to` 0: any. */
+/** Resolves when a member other than `from` leads. If `to` is 0, any voter may take over. */
 async function transfer(core: Core, from: number, to: number, { signal }: CallOptions): Promise<void> {
   const { raft, time, options, leadership, loop, log } = core;
   const done = createDeferred<void>();

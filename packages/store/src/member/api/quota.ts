@@ -19,7 +19,7 @@ export interface Quota {
 export interface QuotaDeps {
   readonly barrier: Pick<ReadBarrier, 'wait'>;
   readonly proposals: Pick<Proposals, 'submit'>;
-  /** What this process lacks to hold more keys, and the remedy; undefined while it lacks nothing. */
+  /** Returns a message if this process has no resources for more keys, such as free heap; otherwise undefined. */
   readonly shortage: (() => string | undefined) | undefined;
 }
 

@@ -58,7 +58,8 @@ export function createLogRepair(core: Core, started: Repair | undefined, peers: 
   };
 
   channel.on('repairing', (from) => {
-    // Answer at once: this member may stop because of the news, and the other should know the reason too.
+    // Answer at once: this member may now stop for lack of intact logs, and the sender should learn of the damage
+    // first.
     if (repair && !damagedMs.has(from)) channel.send(from, { type: 'repairing' });
     damagedMs.set(from, time.monotonic());
   });

@@ -159,7 +159,7 @@ class Scrubber implements Scrub {
     };
   }
 
-  /** Reads by name the records that memory knows and the pass did not meet. */
+  /** Reads by name the records that the index in memory lists but the pass did not find. */
   #readUnmet(pass: Pass, waiting: readonly DamagedValue[]): Step {
     return async () => {
       const names = waiting.length > 0 ? waiting : pass.audit.unmet(checkedAtOnce);

@@ -100,7 +100,7 @@ export class StateHealth implements WatchService, StateTrust {
     this.problem.nextMs = 0;
   }
 
-  /** False if only a person can tell which member is right, or if repairs do not last. */
+  /** False if no majority shows which member is right, or if this member was repaired too often lately. */
   mayRepair(problem: Problem): boolean {
     const { replica, logger } = this.#core;
     if (!problem.isOwn && !replica.alarms.find('corrupt', this.#ownId)?.isRepairable) return false;

@@ -9,7 +9,7 @@ export type PeerMessage =
   | { readonly type: 'raft'; readonly message: Message }
   /** Requests for the leader's log, encoded. */
   | { readonly type: 'forward'; readonly data: Bytes }
-  /** The leader refuses these requests. This sending of them will not be applied. */
+  /** The leader refuses these requests. The copies that it received will not be applied. */
   | { readonly type: 'refuse'; readonly sequences: readonly number[]; readonly code: string }
   | { readonly type: 'call'; readonly id: number; readonly method: string; readonly body: unknown }
   | {

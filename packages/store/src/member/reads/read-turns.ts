@@ -3,7 +3,7 @@ import type { ReadBudget } from '../../mvcc/index.ts';
 
 /** Keys that reads may look at in one turn: some milliseconds of work. */
 export const keysPerTurn = 8_000;
-/** The least budget of a read whose turn it is, so that a small read always finishes in one turn. */
+/** The minimum budget of a read, so that a small read always finishes in one turn. */
 const leastKeys = 2_000;
 
 /**

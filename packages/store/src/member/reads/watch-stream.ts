@@ -17,7 +17,9 @@ export function createWatchStream(
     readonly hub: WatchHub;
     readonly time: Timers;
     readonly onEnd: () => void;
-    /** Its error replaces that of a damaged value, so that the reader watches through another member. */
+    /**
+     * If a value is damaged, the reader gets `watchRefusal` instead of that error, and retries through another member.
+     */
     readonly service: { readonly watchRefusal: KvError | undefined };
   },
   request: WatchRequest,

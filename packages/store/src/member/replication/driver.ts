@@ -67,7 +67,7 @@ export function startDriver(core: Core, { proposals, reads, snapshots, heartbeat
     });
   };
 
-  /** Runs `keep` when `kept` is durable. Readies are kept in order. */
+  /** Runs `keep` when the write `kept` is durable. Readies become durable in order. */
   const keepAfter = (kept: Promise<void>, keep: () => void): void => {
     unkept += 1;
     lastKept = kept.then(

@@ -9,8 +9,8 @@ export interface LeaderHandover {
 }
 
 /**
- * The member with the longest log is asked first. It may have the same trouble and hand leadership back, so every other
- * member is asked before one is asked again.
+ * The member with the longest log is asked first. It may have the same problem and hand leadership back, so no member
+ * is asked twice before all others were asked.
  */
 export function createLeaderHandover({ raft, log, leadership }: Pick<Core, 'raft' | 'log' | 'leadership'>) {
   const asked = new Set<number>();

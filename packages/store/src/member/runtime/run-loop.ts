@@ -2,8 +2,8 @@ import type { Timers } from '@trireme/ports';
 import type { Lifecycle } from './lifecycle.ts';
 
 /**
- * Runs the member's work once for all that one turn of the event loop brings. Each connection delivers its bytes in a
- * callback of its own; what they bring together then goes in one log write, and in one message for each peer.
+ * Runs the member's work once for each turn of the event loop. Each connection delivers its bytes in a separate
+ * callback; batching them gives one log write and one message for each peer.
  */
 export interface RunLoop {
   /** Asks for a run at the end of this turn. Further calls before that run have no effect. */

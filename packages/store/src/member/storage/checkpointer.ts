@@ -84,7 +84,7 @@ class StateCheckpointer implements Checkpointer {
 
   check(): void {
     const { queue, logger, time, damage } = this.#deps;
-    // During an installation nothing can be written, and due work would be found due again at once, for ever.
+    // No checkpoint can be written during an installation. Starting one would only lead back here, in an endless loop.
     if (this.#busy || queue.isClosed || queue.isInstalling || !this.#isDue()) return;
     this.#busy = true;
     const again = (): void => {

@@ -46,7 +46,7 @@ export interface Checkpoints {
   remove(gone: readonly GoneVersion[], archive: boolean): Promise<void>;
   /** Deletes archived versions that were superseded at or before this revision. */
   clearArchive(upTo: number): Promise<void>;
-  /** Does the same because one of them is damaged, and reports that. */
+  /** Deletes archived versions up to this revision because one of them is damaged, and reports the damage. */
   giveUpArchive(upTo: number): Promise<void>;
   /** Reads records of the present generation for a key space. */
   reader(): StoredRecords;

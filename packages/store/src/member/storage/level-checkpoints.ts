@@ -29,10 +29,13 @@ const smallBatchBytes = 128 << 10;
 const largeBatchBytes = 1 << 20;
 const pauseBytes = 8 << 20;
 const removedAtOnce = 500;
-/** Fewer, since archiving reads the values first. */
+/** Archiving uses smaller batches, because it reads the values first. */
 const archivedAtOnce = 64;
 
-/** The generation after next, so that records for a new database are never mixed up with the next generation of this one. */
+/**
+ * A new database skips one generation, so that its records cannot be confused with the next generation of this
+ * database.
+ */
 const freshAhead = 2;
 
 const wholeRange = [new Uint8Array([0]), new Uint8Array([0xff])] as const;

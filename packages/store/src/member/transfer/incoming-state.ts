@@ -22,7 +22,7 @@ export interface IncomingState {
 
 /** The receiving member's own state. */
 export interface OwnState {
-  /** The own state is damaged, so nothing of it is reused. */
+  /** This member's state is damaged, so no part of it is reused. */
   readonly isFresh: boolean;
   /** Versions superseded up to this revision are archived. Later ones may not be archived yet, and are lost with the state. */
   readonly archivedTo: number;
@@ -31,14 +31,14 @@ export interface OwnState {
 const nothing: VersionPlace = { revision: 0, sub: 0 };
 
 /**
- * Versions never change and arrive in the order of their revisions, so versions that are here already are used again:
+ * Chooses where a transfer starts. Versions never change and arrive in revision order, so stored versions can be reused:
  *
- * - the own state, if the sender has not compacted beyond its revision: only newer versions are sent;
- * - else the part that an earlier transfer left in the next generation, if the sender has not compacted beyond its end.
- *   Each version that replaced or deleted one in the part is then in the part too, or arrives. After a later compaction the
- *   sender may have deleted it, and old values would reappear; unless the part is of the same compaction and held no
- *   compacted versions;
- * - else nothing: the transfer starts from the beginning.
+ * 1. This member's own state, if the sender has not compacted beyond its revision. Only newer versions are sent.
+ * 2. Otherwise the part that an earlier transfer left in the next generation, if the sender has not compacted beyond
+ *    the end of that part. After such a compaction, the sender may lack the versions that replaced or deleted those in
+ *    the part, and old values would reappear. That cannot happen if the part has the sender's compact revision and
+ *    holds no compacted versions, so such a part is reused too.
+ * 3. Otherwise nothing: the transfer starts from the beginning.
  */
 export async function openIncoming(
   checkpoints: Checkpoints,

@@ -49,7 +49,7 @@ export function createStateInstaller(deps: StateInstallerDeps, cacheBytes: numbe
     } catch (error) {
       // Delete the received data, or the next transfer would continue from it.
       if (place.generation !== checkpoints.generation) await checkpoints.clearGeneration(place.generation);
-      // An incremental transfer began with this member's own records, so the damage is its own.
+      // An incremental transfer reuses this member's records, so a damaged record means local damage.
       else if (error instanceof RecordDamagedError) damage.report({ key: new Uint8Array(0), revision: 0, sub: 0 });
       throw error;
     }

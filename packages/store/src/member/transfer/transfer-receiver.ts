@@ -6,7 +6,7 @@ import type { PeerMessage, SnapshotAck, SnapshotOffer, SnapshotPart } from '../p
 import { type Checkpoints, decodeMeta, type StateMeta, type StatePlace } from '../storage/index.ts';
 import { type IncomingState, type OwnState, openIncoming } from './incoming-state.ts';
 
-/** After this time without a message the sender is taken for stopped. The sender waits as long. */
+/** After this time without a message the sender counts as stopped. The sender waits as long. */
 const silentMs = 30_000;
 
 export interface TransferReceiverDeps {
@@ -35,7 +35,7 @@ export interface TransferReceiver {
 
 export function createTransferReceiver(deps: TransferReceiverDeps): TransferReceiver {
   let current: Receiving | undefined;
-  /** Ends when the last transfer has ended its writes, so that the next one can begin. */
+  /** Settles when the previous transfer has finished its writes. The next transfer waits for it. */
   let tail: Promise<void> = Promise.resolve();
 
   const refuse = (to: number, transfer: number): void =>
@@ -139,7 +139,8 @@ class Receiving {
 
   take(part: SnapshotPart): void {
     this.#heardMs = this.#deps.time.monotonic();
-    // A repeated part lost its acknowledgement: acknowledge it again. A part that arrives too early will be repeated.
+    // If a part is repeated, its acknowledgement was lost: send it again. A part that arrives too early is dropped, and
+    // the sender repeats it.
     if (part.part !== this.#expected || this.ended) {
       this.#acknowledge();
       return;

@@ -10,7 +10,7 @@ export type SnapshotMessage = Message & { readonly type: 'snapshot' };
 /** Parts sent and not acknowledged. */
 const windowParts = 8;
 const resendMs = 1_000;
-/** After this time without a message the receiver is taken for stopped. */
+/** After this time without a message the receiver counts as stopped. */
 const silentMs = 30_000;
 /** A longer transfer would hold a snapshot of the database for too long. The next one continues where it ended. */
 const maxMs = 15 * 60_000;

@@ -45,7 +45,7 @@ async function* noted({ pieces }: SnapshotPlace, note: (text: string) => void): 
   }
 }
 
-/** As etcdctl: a password of its own leaves a colon in the name. */
+/** As in etcdctl, --user is split at its first colon only if no separate password is given. */
 function userOf({ user, password }: SaveOptions): EtcdUser | undefined {
   if (user === undefined) return undefined;
   if (password !== undefined) return { name: user, password };

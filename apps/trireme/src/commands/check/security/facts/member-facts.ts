@@ -33,7 +33,7 @@ export async function readMember(place: MemberPlace, ca: string): Promise<Member
   };
 }
 
-/** Sends a change that is only tried, and looks for it in the audit log. */
+/** Sends a dry-run request, and looks for it in the audit log. */
 async function isRecorded(api: HttpTransport, log: string | undefined): Promise<boolean | undefined> {
   const before = log && statSync(log, { throwIfNoEntry: false });
   if (!log || !before) return undefined;
@@ -48,7 +48,10 @@ async function isRecorded(api: HttpTransport, log: string | undefined): Promise<
   return false;
 }
 
-/** The text that a log has got since it had this size. A smaller log is a new one. */
+/**
+ * The text that was appended since the log had `sizeBytes`. If the log is smaller now, it was rotated and is read
+ * whole.
+ */
 function textAfter(log: string, sizeBytes: number): string {
   const size = statSync(log).size;
   const from = size < sizeBytes ? 0 : sizeBytes;

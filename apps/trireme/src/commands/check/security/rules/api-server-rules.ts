@@ -155,7 +155,7 @@ export const apiServerRules: readonly Rule[] = [
   {
     id: '1.2.25',
     title: 'Clients identify themselves by certificates of the cluster',
-    // The administrator's certificate is what read the settings.
+    // The check has read the flags with a client certificate, which proves that the server accepts one.
     judge: (facts) =>
       eachMember(
         facts,
@@ -252,7 +252,7 @@ function requiredPlugin(id: string, name: string, title: string): Rule {
   };
 }
 
-/** A plugin that changes what users can do, so they decide about it. */
+/** A rule for an admission plugin that restricts users. Whether to enable it is their decision. */
 function plugin(id: string, name: string, title: string, when: string): Rule {
   return {
     id,

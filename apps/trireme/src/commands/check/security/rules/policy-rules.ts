@@ -7,7 +7,10 @@ import { holdersOf, isDefault } from './holders-of.ts';
 
 type Container = Parameters<typeof containersOf>[0]['containers'][number];
 
-/** Checks of rights and workloads. Users decide about their own, so only default objects of the cluster can fail. */
+/**
+ * Checks of rights and workloads. Only the cluster's default objects can fail them; findings about other objects are
+ * left to the user.
+ */
 export const policyRules: readonly Rule[] = [
   {
     id: '5.1.1',
