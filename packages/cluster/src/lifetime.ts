@@ -48,8 +48,7 @@ export function createLifetime(time: Time, name: string): Lifetime {
     onEnd,
     during(work) {
       return new Promise((resolve, reject) => {
-        const broken = (): void =>
-          reject(new CodedError('broken-off', `${name} was stopped while it was being asked.`));
+        const broken = (): void => reject(new CodedError('broken-off', `${name} stopped before it answered.`));
         const forget = onEnd(broken);
         if (ended) broken();
         work.then(resolve, reject).finally(forget);

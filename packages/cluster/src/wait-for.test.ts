@@ -32,7 +32,7 @@ it("rejects after the timeout, with the API's last error", async () => {
   const refused = () => Promise.reject(statusErrors.serviceUnavailable('no leader'));
   await expect(setup().waitFor('it', refused, { timeoutMs: 100 })).rejects.toMatchObject({
     code: 'timeout',
-    message: "wait for it: it did not come within 100 ms. The API's last answer: no leader",
+    message: "wait for it: timed out after 100 ms. The API's last answer: no leader",
   });
 });
 

@@ -45,7 +45,7 @@ function isResult<T>(answer: Absent | T | StatusError): answer is T {
 
 function timeoutError(what: string, timeoutMs: number, answer: unknown): CodedError {
   const why = answer instanceof StatusError ? ` The API's last answer: ${messageOf(answer)}` : '';
-  return new CodedError('timeout', `wait for ${what}: it did not come within ${timeoutMs} ms.${why}`, {
+  return new CodedError('timeout', `wait for ${what}: timed out after ${timeoutMs} ms.${why}`, {
     cause: answer,
   });
 }

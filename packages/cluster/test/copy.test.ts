@@ -109,5 +109,5 @@ it('needs neither webhooks nor the right to list Secrets, and reports refusals',
 it('refuses to answer without the facts', async () => {
   await expect(snapshotWithout('nodes')).rejects.toThrow(/list the nodes .*forbidden.*Use an account/);
   await expect(whatIf(snapshot, { kill: ['node-9'] })).rejects.toThrow('the cluster has no node "node-9"');
-  await expect(createCluster({ from: JSON.parse('{}') })).rejects.toThrow('the value is no snapshot');
+  await expect(createCluster({ from: JSON.parse('{}') })).rejects.toThrow('the value is not a snapshot');
 });

@@ -119,7 +119,7 @@ describe('a cluster on the real clock, without a socket', () => {
   it('names the condition that was not met in time', async () => {
     await expect(cluster.waitFor('a miracle', () => false, { timeoutMs: 50 })).rejects.toMatchObject({
       code: 'timeout',
-      message: 'wait for a miracle: it did not come within 50 ms.',
+      message: 'wait for a miracle: timed out after 50 ms.',
     });
   });
 });

@@ -47,7 +47,7 @@ export async function* readEtcdSnapshot(options: EtcdSnapshotOptions): AsyncGene
     if (remainingBytes !== 0)
       throw new KvError(
         'unavailable',
-        `copy the store of ${endpoint}: it ended before all of it was there. Try again.`,
+        `copy the store of ${endpoint}: the stream ended before the snapshot was complete. Try again.`,
       );
   } finally {
     channel.close();

@@ -47,14 +47,14 @@ const channelOptions = {
 } as const;
 
 export function createGrpcChannel(endpoints: readonly string[], tls: EtcdClientTls | undefined): GrpcChannel {
-  if (endpoints.length === 0) throw new KvError('unavailable', 'connect to etcd: no endpoint is given. Give one.');
+  if (endpoints.length === 0) throw new KvError('unavailable', 'connect to etcd: no endpoint was given.');
   const codec = createEtcdCodec();
   const clients = endpoints.map((endpoint) => createClient(endpoint, tls));
   let current = 0;
   let closed = false;
 
   const client = (): Client => {
-    if (closed) throw new KvError('stopped', 'call etcd: this client was closed. Make another one.');
+    if (closed) throw new KvError('stopped', 'call etcd: this client was closed. Create a new client.');
     return clients[current % clients.length] as Client;
   };
   const failed = (from: Client, error: ServiceError): void => {
@@ -110,7 +110,7 @@ function callUnary(
   request: object,
   signal: CancelSignal | undefined,
 ): Promise<object> {
-  if (signal?.aborted) throw new KvError('cancelled', `${path}: given up before it was called`);
+  if (signal?.aborted) throw new KvError('cancelled', `${path}: cancelled before the call was sent`);
   const { encodeRequest, decodeResponse } = codec(path);
   return new Promise((resolve, reject) => {
     const abort = (): void => call.cancel();

@@ -41,7 +41,7 @@ export function createLeaseKeeper(channel: GrpcChannel): LeaseKeeper {
   return {
     async keepAlive(id, options) {
       const signal = options?.signal;
-      const givenUp = (): KvError => new KvError('cancelled', `${path}: given up by the caller`);
+      const givenUp = (): KvError => new KvError('cancelled', `${path}: cancelled by the caller`);
       if (signal?.aborted) throw givenUp();
       const line = current ?? open();
       const answer = createDeferred<LeaseStatus>();
@@ -59,7 +59,7 @@ export function createLeaseKeeper(channel: GrpcChannel): LeaseKeeper {
       }
     },
     close() {
-      if (current) drop(current, new KvError('stopped', `${path}: this client was closed. Make another one.`));
+      if (current) drop(current, new KvError('stopped', `${path}: this client was closed. Create a new client.`));
     },
   };
 }
@@ -72,6 +72,6 @@ async function read({ call, waiting }: Line): Promise<void> {
     if (queue?.length === 0) waiting.delete(id);
     const ttl = toNumber(message.TTL);
     if (ttl > 0) first?.resolve({ id, grantedTtlSeconds: ttl, ttlSeconds: ttl });
-    else first?.reject(new KvError('lease-not-found', `Lease ${id} is not there: it has expired or was revoked.`));
+    else first?.reject(new KvError('lease-not-found', `Lease ${id} does not exist: it has expired or was revoked.`));
   }
 }

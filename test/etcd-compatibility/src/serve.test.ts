@@ -101,7 +101,7 @@ describe('store serve', () => {
     expect(await get(old)).toBe('1');
     writeFileSync(renewed.key, 'half of a ke');
     expect(await get(trusting(renewed))).toBe('1');
-    expect(only.output()).toContain('the one before it goes on');
+    expect(only.output()).toContain('keeping the previous one');
   });
 
   it('keeps data and id over restarts, and hands over leadership before it stops', async () => {

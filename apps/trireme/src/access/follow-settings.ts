@@ -39,10 +39,13 @@ export function followSettings<T>(
     try {
       current = read();
       reloaded('success');
-      logger.log('info', 'uses the changed file', { file });
+      logger.log('info', 'reloaded a changed file', { file });
     } catch (error) {
       reloaded('failure');
-      logger.log('error', 'keeps the previous settings', { file, error: messageOf(error) });
+      logger.log('error', 'cannot reload a changed file; keeping the previous settings', {
+        file,
+        error: messageOf(error),
+      });
     }
   };
   time.after(lookMs, look);

@@ -140,7 +140,7 @@ async function openLog(
     path === '-'
       ? { append: async (text: string) => void process.stdout.write(text) }
       : await openRotatingFile(path, rotation, time.now, (error) =>
-          logger.log('warn', 'cannot tidy the rotated audit logs', { path, error }),
+          logger.log('warn', 'cannot remove or compress rotated audit logs', { path, error }),
         );
   return createBufferedSink(
     {

@@ -44,7 +44,7 @@ async function takeStep(deps: RotationDeps): Promise<void> {
     newest.generation === secrets.generation ? step.next : undefined,
   );
   if (changed)
-    deps.logger.log('info', 'took a step in the rotation of keys', { phase: changed.rotation?.phase ?? 'finished' });
+    deps.logger.log('info', 'the rotation of keys has advanced', { phase: changed.rotation?.phase ?? 'finished' });
 }
 
 /** The next step, or what the rotation waits for. */

@@ -21,7 +21,7 @@ export async function runAutoCompaction(
     if (revision === undefined) return;
     try {
       await kv.compact(revision, { signal });
-      logger.log('info', 'compacted by itself', { revision, mode: options.mode });
+      logger.log('info', 'compacted history automatically', { revision, mode: options.mode });
     } catch (error) {
       // Another client has already compacted to this revision.
       if (!hasCode(error, 'compacted')) throw error;
@@ -36,7 +36,7 @@ export async function runAutoCompaction(
       if (!signal.aborted && deps.leads()) await compact();
     } catch (error) {
       if (signal.aborted) return;
-      logger.log('warn', 'could not compact; it is tried again', { error: messageOf(error) });
+      logger.log('warn', 'automatic compaction failed, retrying', { error: messageOf(error) });
       await sleep(time, policy.everyMs, signal);
     }
   }

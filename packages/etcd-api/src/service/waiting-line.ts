@@ -122,7 +122,7 @@ export async function* eventsOf(kv: Kv, request: WatchRequest, signal: CancelSig
     signal.removeEventListener('abort', cancel);
     stream.cancel();
   }
-  if (signal.aborted) throw new KvError('cancelled', 'wait for a key: the caller gave up.');
+  if (signal.aborted) throw new KvError('cancelled', 'wait for a key: the caller cancelled the request.');
   throw new KvError('unavailable', 'wait for a key: the watch ended.');
 }
 

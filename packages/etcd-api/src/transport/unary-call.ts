@@ -52,7 +52,10 @@ export class UnaryCall extends ServerCall implements HttpCallListener {
     this.#asked = true;
     this.#reader = undefined;
     if (message.length > maxRequestBytes)
-      throw new KvError('request-too-large', `A request may take ${maxRequestBytes} bytes and took ${message.length}.`);
+      throw new KvError(
+        'request-too-large',
+        `The request has ${message.length} bytes, and the limit is ${maxRequestBytes}.`,
+      );
     method.handle(decode(message), this, this).then(this.#answered, this.#failed);
   }
 

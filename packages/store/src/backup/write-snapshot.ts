@@ -43,7 +43,7 @@ export async function writeSnapshot(
   try {
     const measured = createDatabaseWriter({ pageBytes });
     for await (const _ of writeBuckets(measured, copy, takenAtMs, true))
-      if (signal?.aborted) throw new KvError('cancelled', 'take a snapshot: the caller gave up.');
+      if (signal?.aborted) throw new KvError('cancelled', 'take a snapshot: the caller cancelled the request.');
     const layout = measured.finish();
     return {
       revision: copy.meta.revision,

@@ -71,7 +71,7 @@ const member = await createMember({
   logger,
 });
 member.onFailure((error) => {
-  logger.log('error', 'the store had to stop', { error });
+  logger.log('error', 'the store failed and has stopped', { error });
   process.exit(1);
 });
 const server = await createEtcdServer({

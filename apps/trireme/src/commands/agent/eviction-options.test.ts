@@ -39,8 +39,12 @@ it('replaces all hard thresholds, and adds soft ones', () => {
 });
 
 it.each([
-  ['--eviction-hard', 'memory.available=1Gi', 'has another form than memory.available<100Mi'],
-  ['--eviction-hard', 'memory<1Gi', '"memory" is no signal. Use one of: memory.available, nodefs.available'],
+  ['--eviction-hard', 'memory.available=1Gi', 'does not have the form memory.available<100Mi'],
+  [
+    '--eviction-hard',
+    'memory<1Gi',
+    '"memory" is not an eviction signal. Use one of: memory.available, nodefs.available',
+  ],
   ['--eviction-hard', 'memory.available<much', '"much" is not an amount. Write 500Mi or 10%'],
   ['--eviction-hard', 'nodefs.available<101%', 'is not an amount'],
   ['--eviction-hard', 'nodefs.available<0', 'must be positive'],

@@ -86,8 +86,9 @@ function bySignal<T>(
       const [name = '', value, ...more] = entry.split(separator).map((part) => part.trim());
       const signal = signals.find((known) => known === name);
       if (value === undefined || more.length > 0)
-        throw new InvalidArgumentError(`"${entry}" has another form than ${example}`);
-      if (!signal) throw new InvalidArgumentError(`"${name}" is no signal. Use one of: ${signals.join(', ')}`);
+        throw new InvalidArgumentError(`"${entry}" does not have the form ${example}`);
+      if (!signal)
+        throw new InvalidArgumentError(`"${name}" is not an eviction signal. Use one of: ${signals.join(', ')}`);
       return [signal, parse(value)];
     });
     return new Map([...(before ?? []), ...parsed]);

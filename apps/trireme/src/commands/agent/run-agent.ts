@@ -108,7 +108,7 @@ export async function runAgent(options: AgentOptions): Promise<void> {
   });
   const isAsked = await Promise.race([untilEndSignal().then(() => true), lost.then(() => false)]);
   if (isAsked && grace && (await isMachineStopping())) await kubelet.shutDown(grace);
-  else logger.log('info', 'ending; containers go on');
+  else logger.log('info', 'ending; containers keep running');
   stopping.abort();
   supervisor.release();
   await kubelet.stop();

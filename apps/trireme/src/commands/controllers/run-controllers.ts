@@ -96,7 +96,7 @@ export async function runControllers(options: ControllersOptions): Promise<void>
     members = found;
   };
   void followMembers({ transport, time, logger }, members, learnt, stopping.signal);
-  logger.log('info', 'campaigning', { identity });
+  logger.log('info', 'starting leader election', { identity });
   await loops.run(stopping.signal);
   process.exit();
 }

@@ -36,7 +36,7 @@ export async function runProxy(options: ProxyOptions): Promise<void> {
   void http.start();
   await Promise.all(parts.map((part) => part.start()));
   await untilEndSignal();
-  logger.log('info', 'ending; the rules stay');
+  logger.log('info', 'ending; the service rules stay in place');
   await Promise.all([http, ...parts].map((part) => part.stop()));
   informers.stop();
   process.exit();

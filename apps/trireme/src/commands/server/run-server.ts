@@ -72,7 +72,7 @@ export async function runServer(options: ServerOptions): Promise<void> {
   const loops = keepControlLoops(world, options, identity, api.localUrl);
   const storeFailure = new Promise<string>((resolve) => {
     member.store.onFailure((error) => {
-      logger.log('error', 'the store had to stop', { error });
+      logger.log('error', 'the store failed and has stopped', { error });
       process.exitCode = 1;
       resolve('store failure');
     });

@@ -15,7 +15,10 @@ export async function readChange(
   if (drain?.length === 0)
     throw new CodedError('bad-options', 'what-if drain: the node is missing. Write: what-if drain node-1');
   if ((count === undefined) !== (like === undefined)) {
-    throw new CodedError('bad-options', 'what-if: --nodes and --like need each other. Write: --nodes +3 --like node-1');
+    throw new CodedError(
+      'bad-options',
+      'what-if: --nodes and --like must be given together. Write: --nodes +3 --like node-1',
+    );
   }
   const apply = await Promise.all(filename.flatMap(filesAt).map(readChecked));
   return { apply, drain, kill, addNodes: count && like ? { count, like } : undefined };

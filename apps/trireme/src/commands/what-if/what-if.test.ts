@@ -5,7 +5,7 @@ import { readChange } from './read-change.ts';
 
 it.each([
   [[], {}, 'the node is missing'],
-  [undefined, { nodes: 3 }, '--nodes and --like need each other'],
+  [undefined, { nodes: 3 }, '--nodes and --like must be given together'],
   [undefined, { filename: ['absent.yaml'] }, 'read absent.yaml: ENOENT'],
   [undefined, { filename: [import.meta.dirname] }, 'the folder has no .yaml'],
 ])('refuses the drain of %j with %j', async (drain, options, message) => {

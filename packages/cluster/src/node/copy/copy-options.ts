@@ -9,7 +9,7 @@ export function copyOptions(snapshot: ClusterSnapshot) {
   if (!Array.isArray(snapshot.resources) || !Array.isArray(snapshot.unread) || !Number.isFinite(snapshot.takenAtMs)) {
     throw new CodedError(
       'bad-options',
-      'copy a cluster: the value is no snapshot. Take one with takeSnapshot or cluster.snapshot.',
+      'copy a cluster: the value is not a snapshot. Take one with takeSnapshot or cluster.snapshot.',
     );
   }
   const ranges = serviceRanges(snapshot);

@@ -36,6 +36,6 @@ describe('JsonReader', () => {
     const reader = new JsonReader(10);
     for (let count = 0; count < 3; count += 1) expect([...reader.read(Buffer.from('{"a":1234}'))]).toHaveLength(1);
     expect([...reader.read(Buffer.from('{"a":12345'))]).toEqual([]);
-    expect(() => [...reader.read(Buffer.from('6'))]).toThrow('may take 10 bytes');
+    expect(() => [...reader.read(Buffer.from('6'))]).toThrow('exceeds the limit of 10 bytes');
   });
 });

@@ -65,7 +65,7 @@ export class JsonReader {
   #hold(bytes: Buffer): void {
     const size = this.#heldBytes + bytes.length;
     if (size > this.#maxBytes)
-      throw new RpcError('resource-exhausted', `A request may take ${this.#maxBytes} bytes of JSON, and took more.`);
+      throw new RpcError('resource-exhausted', `The JSON of the request exceeds the limit of ${this.#maxBytes} bytes.`);
     if (size > this.#room.length) {
       const room = Buffer.allocUnsafeSlow(Math.max(2 * this.#heldBytes, size));
       this.#room.copy(room, 0, 0, this.#heldBytes);

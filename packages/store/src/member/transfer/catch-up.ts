@@ -36,7 +36,7 @@ export function createCatchUp(
     async run() {
       for (let waitedMs = 0; next.index > raft.status().applied; waitedMs += waitMs) {
         if (waitedMs > maxWaitMs)
-          throw new Error(`the received state is of entry ${next.index}, which this member does not get`);
+          throw new Error(`the received state is at log index ${next.index}, which this member did not reach in time`);
         await sleep(time, waitMs);
       }
       while (next.index < raft.status().applied) {

@@ -101,12 +101,12 @@ export function createStateInstaller(deps: StateInstallerDeps, cacheBytes: numbe
       queue.run(async () => {
         // The transfer began before the damage was found, and continued from this member's own records.
         if (place.generation === checkpoints.generation)
-          throw new Error('a part of the received state was taken from this member');
+          throw new Error("the received state reuses records of this member's damaged state");
         damage.clear();
         const built = await build(place);
         if (damage.size > 0) {
           await checkpoints.clearGeneration(place.generation);
-          throw new Error('the received state is damaged on the disk already');
+          throw new Error("the received state was damaged on this member's disk");
         }
         const prepared = { ...built, place };
         if (take(prepared)) return 'taken';

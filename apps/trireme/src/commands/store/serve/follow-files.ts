@@ -27,7 +27,7 @@ export function followFiles<T extends FollowedTls>(paths: readonly string[], rea
       current = next;
       logger.log('info', 'reloaded a certificate', { file: paths[0] });
     } catch (error) {
-      logger.log('warn', 'a renewed certificate cannot be used; the one before it goes on', {
+      logger.log('warn', 'cannot use a renewed certificate; keeping the previous one', {
         error: messageOf(error),
       });
     }

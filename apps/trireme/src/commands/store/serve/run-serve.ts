@@ -77,7 +77,7 @@ async function runUntilEnd(
     );
   const why = await ended;
   if (why instanceof Error) {
-    logger.log('error', 'the store had to stop', { error: why });
+    logger.log('error', 'the store failed and has stopped', { error: why });
     process.exitCode = 1;
   } else logger.log('info', 'ending', { why });
   stopping.abort();

@@ -33,7 +33,7 @@ export async function saveSnapshot(file: string, options: SaveOptions): Promise<
       refusals.push(`${place.name}: ${messageOf(error)}`);
     }
   }
-  throw new CodedError('no-snapshot', `save a snapshot: no member could be copied. ${refusals.join('; ')}`);
+  throw new CodedError('no-snapshot', `save a snapshot: no member delivered one. ${refusals.join('; ')}`);
 }
 
 async function* noted({ pieces }: SnapshotPlace, note: (text: string) => void): AsyncGenerator<Bytes> {
