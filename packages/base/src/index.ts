@@ -44,6 +44,7 @@ export { InvariantError, invariant, unreachable } from './invariant.ts';
 export { formatIp, type IpAddress, isIpv4, isIpv6, parseIp } from './ip-address.ts';
 export { hostPort, type IpFamily, ipFamilyOf, rangeOfFamily, splitRanges, urlHost } from './ip-family.ts';
 export { cloneJson, deepFreeze, equalJson, isJsonObject, type JsonObject, type JsonValue, setOwn } from './json.ts';
+export { parseDurationMs, parseDurationNanos } from './parse-duration.ts';
 export { raceWith } from './race-with.ts';
 export { remember } from './remember.ts';
 export { changeShared, isShared, rememberShared, shareValue } from './shared-values.ts';

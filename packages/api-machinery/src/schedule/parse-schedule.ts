@@ -1,3 +1,4 @@
+import { parseDurationMs } from '@trireme/base';
 import { goQuote } from '../errors/go-quote.ts';
 import { isTimeZone } from './time-zone.ts';
 
@@ -92,41 +93,22 @@ function parseField(text: string, bounds: Bounds): ReadonlySet<number> {
   return new Set(ranges.flatMap((range) => parseRange(range, bounds)));
 }
 
-const unitMs: Readonly<Record<string, number>> = {
-  ns: 1e-6,
-  us: 1e-3,
-  µs: 1e-3,
-  μs: 1e-3,
-  ms: 1,
-  s: 1000,
-  m: 60_000,
-  h: 3_600_000,
-};
-
-/** Parses a duration as Go writes it: '1h30m'. */
-function parseDuration(text: string, descriptor: string): number {
-  const fail = (reason: string): never => {
-    throw new ScheduleError(`failed to parse duration ${descriptor}: time: ${reason}`);
-  };
-  const unsigned = text.replace(/^[+-]/, '');
-  if (unsigned === '0') return 0;
-  if (unsigned === '') fail(`invalid duration ${goQuote(text)}`);
-  let ms = 0;
-  for (let rest = unsigned; rest !== ''; ) {
-    const [whole = '', digits = '', unit = ''] = /^(\d+\.?\d*|\.\d+)([^\d.]*)/.exec(rest) ?? [];
-    if (digits === '') fail(`invalid duration ${goQuote(text)}`);
-    if (unit === '') fail(`missing unit in duration ${goQuote(text)}`);
-    const size = unitMs[unit] ?? fail(`unknown unit ${goQuote(unit)} in duration ${goQuote(text)}`);
-    ms += Number(digits) * size;
-    rest = rest.slice(whole.length);
+/** Go's message for a text that is not a duration. */
+function durationProblem(text: string): string {
+  for (const [, unit = ''] of text.replace(/^[+-]/, '').matchAll(/(?:\d+\.?\d*|\.\d+)([^\d.]*)/gy)) {
+    if (unit === '') return `missing unit in duration ${goQuote(text)}`;
+    if (parseDurationMs(`1${unit}`) === undefined) return `unknown unit ${goQuote(unit)} in duration ${goQuote(text)}`;
   }
-  return text.startsWith('-') ? -ms : ms;
+  return `invalid duration ${goQuote(text)}`;
 }
 
 function parse(text: string): Schedule {
   const every = '@every ';
   if (text.startsWith(every)) {
-    const ms = parseDuration(text.slice(every.length), text);
+    const duration = text.slice(every.length);
+    const ms = parseDurationMs(duration);
+    if (ms === undefined)
+      throw new ScheduleError(`failed to parse duration ${text}: time: ${durationProblem(duration)}`);
     // In whole seconds, at least one.
     return { type: 'interval', ms: Math.max(Math.trunc(ms / 1000), 1) * 1000 };
   }

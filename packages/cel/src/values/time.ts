@@ -1,3 +1,4 @@
+import { parseDurationNanos } from '@trireme/base';
 import { maxInt, minInt } from './integers.ts';
 import { Duration, Failure, Timestamp } from './value.ts';
 
@@ -6,31 +7,10 @@ const nanosPerSecond = 1_000_000_000n;
 const minTimestamp = -62_135_596_800n * nanosPerSecond;
 const maxTimestamp = 253_402_300_799n * nanosPerSecond + (nanosPerSecond - 1n);
 
-const unitNanos: Readonly<Record<string, bigint>> = {
-  ns: 1n,
-  us: 1000n,
-  µs: 1000n,
-  μs: 1000n,
-  ms: 1_000_000n,
-  s: nanosPerSecond,
-  m: 60n * nanosPerSecond,
-  h: 3600n * nanosPerSecond,
-};
-const durationForm = /^[+-]?(?:(?:\d+(?:\.\d*)?|\.\d+)(?:ns|us|µs|μs|ms|s|m|h))+$/;
-const durationPart = /(\d*)\.?(\d*)(ns|us|µs|μs|ms|s|m|h)/g;
-
 /** Reads Go's notation: '1h30m', '-1.5s', '0'. */
 export function parseDuration(text: string): Duration | undefined {
-  if (/^[+-]?0$/.test(text)) return new Duration(0n);
-  if (text.length > 1000 || !durationForm.test(text)) return undefined;
-  let nanos = 0n;
-  for (const [, whole = '', fraction = '', unit = ''] of text.matchAll(durationPart)) {
-    const scale = unitNanos[unit] as bigint;
-    nanos += BigInt(whole || 0) * scale;
-    if (fraction !== '') nanos += (BigInt(fraction) * scale) / 10n ** BigInt(fraction.length);
-  }
-  const signed = text.startsWith('-') ? -nanos : nanos;
-  return signed < minInt || signed > maxInt ? undefined : new Duration(signed);
+  const nanos = parseDurationNanos(text);
+  return nanos === undefined || nanos < minInt || nanos > maxInt ? undefined : new Duration(nanos);
 }
 
 /** Seconds without trailing zeros: '5400s', '1.5s'. */

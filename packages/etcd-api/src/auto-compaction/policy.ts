@@ -1,3 +1,4 @@
+import { parseDurationMs } from '@trireme/base';
 import type { Revision } from '@trireme/ports';
 
 /** The values of etcd's --auto-compaction-mode and --auto-compaction-retention. */
@@ -85,13 +86,8 @@ function badRetention(retention: string, wanted: string): Error {
   return new Error(`read --auto-compaction-retention: '${retention}' is not ${wanted}.`);
 }
 
-const units: Readonly<Record<string, number>> = { ms: 1, s: 1_000, m: 60_000, h: hourMs };
-
-/** Parses a duration in Go's format, such as '1h30m'; undefined if it is invalid. */
+/** The whole milliseconds of a flag such as '1h30m'; undefined if it is invalid or negative. */
 export function durationMs(text: string): number | undefined {
-  if (!/^(\d+(\.\d+)?(ms|s|m|h))+$/.test(text)) return text === '0' ? 0 : undefined;
-  let total = 0;
-  for (const [, number = '', unit = ''] of text.matchAll(/(\d+(?:\.\d+)?)(ms|s|m|h)/g))
-    total += Number(number) * (units[unit] ?? 0);
-  return Math.round(total);
+  const ms = parseDurationMs(text);
+  return ms === undefined || ms < 0 ? undefined : Math.round(ms);
 }

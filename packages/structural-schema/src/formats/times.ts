@@ -1,3 +1,5 @@
+import { parseDurationNanos } from '@trireme/base';
+
 /** '2006-01-02', with days that the month has. */
 export function isDate(text: string): boolean {
   const match = /^(\d{4})-(\d{2})-(\d{2})$/.exec(text);
@@ -15,7 +17,6 @@ export function isDateTime(text: string): boolean {
   return isDate(date) && match !== null && Number(match[1]) <= 23 && Number(match[2]) <= 59 && Number(match[3]) <= 59;
 }
 
-const goDuration = /^[+-]?(?:0|(?:(?:\d+(?:\.\d*)?|\.\d+)(?:ns|us|µs|μs|ms|s|m|h))+)$/;
 /** Short names match as a whole, the last of each unit also as a prefix: '3 hours', '2 days'. */
 const units = [
   ['ns', 'nano'],
@@ -30,7 +31,7 @@ const units = [
 
 /** A duration of Go ('1h30m'), or any text that contains one of Scala ('2 days'). */
 export function isDuration(text: string): boolean {
-  if (goDuration.test(text)) return true;
+  if (parseDurationNanos(text) !== undefined) return true;
   return [...text.matchAll(/(?<!\d)\d+\s*([A-Za-zµ]+)/g)].some(([, found = '']) => {
     const unit = found.toLowerCase();
     return units.some((names) => names.includes(unit) || unit.startsWith(names.at(-1) ?? unit));

@@ -1,3 +1,4 @@
+import { parseDurationMs } from '@trireme/base';
 import { InvalidArgumentError } from 'commander';
 
 /** Accepts a whole number in decimal digits, and not '', '0x2', '1e3' or ' 2'. */
@@ -9,20 +10,13 @@ export function integerIn(least: number, most: number): (text: string) => number
   };
 }
 
-const unitsMs = { ms: 1, s: 1000, m: 60_000, h: 3_600_000 } as const;
 /** The longest delay of Node's timers. A longer one would fire at once. */
 const longestTimerMs = 2 ** 31 - 1;
 
 /** Parses '90s', '5m', '1h30m' or plain seconds. Returns milliseconds. */
 export function duration(text: string): number {
-  const parts = [...text.matchAll(/(\d+(?:\.\d+)?)(ms|s|m|h)/g)];
-  const isWhole = parts.length > 0 && parts.map(([part]) => part).join('') === text;
-  const ms = isWhole
-    ? parts.reduce((sum, [, amount, unit]) => sum + Number(amount) * unitsMs[unit as keyof typeof unitsMs], 0)
-    : /^\d+(\.\d+)?$/.test(text)
-      ? Number(text) * 1000
-      : Number.NaN;
-  if (Number.isFinite(ms)) return ms;
+  const ms = parseDurationMs(/^\d+(\.\d+)?$/.test(text) ? `${text}s` : text);
+  if (ms !== undefined && ms >= 0 && Number.isFinite(ms)) return ms;
   throw new InvalidArgumentError('Give a duration like 90s, 5m or 1h.');
 }
 

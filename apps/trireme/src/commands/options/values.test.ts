@@ -19,7 +19,7 @@ it.each<[string, Parse, readonly string[], readonly string[]]>([
     ['0', '2', '50', '007'],
     ['', ' ', ' 2', '0x2', '1e1', '51', '-1', '2.0', 'x'],
   ],
-  ['a duration', options.duration, ['90', '1.5h', '1h30m', '5ms', '0'], ['', 'soon', '5 m', '5d', 'm', '5m!']],
+  ['a duration', options.duration, ['90', '1.5h', '1h30m', '5ms', '0'], ['', 'soon', '5 m', '5d', 'm', '5m!', '-5m']],
   ['a timeout', options.timeout, ['24h'], ['', '600h']],
   ['a cluster', options.clusterName, ['a', 'a-1'], ['', 'A', '-a', 'a-', 'a_b', '../x', 'a'.repeat(33)]],
   ['a node', options.machineName, ['n1', 'n1.example'], ['', 'N1', 'n_1', '.', 'n1.', 'a/b', 'a'.repeat(254)]],
