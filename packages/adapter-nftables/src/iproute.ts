@@ -1,3 +1,4 @@
+import { ipFamilyOf } from '@trireme/base';
 import { runTool, type ToolDeps, toolError } from './run-tool.ts';
 
 export interface IprouteOptions {
@@ -26,12 +27,12 @@ export async function iproute<Entry extends object>(
 /** ip omits the prefix length of a single address. */
 export function withPrefix(destination: string): string {
   if (destination.includes('/') || destination === 'default') return destination;
-  return `${destination}/${destination.includes(':') ? 128 : 32}`;
+  return `${destination}/${ipFamilyOf(destination) === 'IPv6' ? 128 : 32}`;
 }
 
 /** The flag of ip for the family of an address or range. */
 export function versionFlagOf(text: string): string {
-  return text.includes(':') ? '-6' : '-4';
+  return ipFamilyOf(text) === 'IPv6' ? '-6' : '-4';
 }
 
 /** An entry of `ip -j route`. */

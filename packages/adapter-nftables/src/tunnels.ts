@@ -1,3 +1,4 @@
+import { ipFamilyOf } from '@trireme/base';
 import type { Tunnel, Tunnels } from '@trireme/ports';
 import { iproute, type ShownLink, versionFlagOf, withPrefix } from './iproute.ts';
 import type { ToolDeps } from './run-tool.ts';
@@ -44,7 +45,7 @@ async function replaceDevice(deps: ToolDeps, tunnel: Tunnel): Promise<void> {
     ...(present && !fits ? [`link delete ${device}`] : []),
     ...(fits ? [] : [create]),
     `link set ${device} mtu ${mtu} up`,
-    `address replace ${withPrefix(innerAddress)} dev ${device}${innerAddress.includes(':') ? ' nodad' : ''}`,
+    `address replace ${withPrefix(innerAddress)} dev ${device}${ipFamilyOf(innerAddress) === 'IPv6' ? ' nodad' : ''}`,
   ]);
 }
 

@@ -1,3 +1,4 @@
+import { ipFamilyOf } from '@trireme/base';
 import type { VirtualAddresses } from '@trireme/ports';
 import { iproute, type ShownLink, type ShownRoute, withPrefix } from './iproute.ts';
 import { runTool, type ToolDeps } from './run-tool.ts';
@@ -48,7 +49,7 @@ export function createVirtualAddresses(deps: ToolDeps): VirtualAddresses {
       // If this fails, the link may be gone, and the next call looks for another one.
       held.delete(address);
       const lifetime = ['valid_lft', String(seconds), 'preferred_lft', '0'];
-      const isIpv6 = address.includes(':');
+      const isIpv6 = ipFamilyOf(address) === 'IPv6';
       const options = [...lifetime, ...(isIpv6 ? ['nodad'] : [])];
       const args = ['address', 'replace', withPrefix(address), 'dev', link, ...options];
       await ip(args, `add the address ${address}`);

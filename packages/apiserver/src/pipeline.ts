@@ -1,5 +1,5 @@
 import { goQuote, StatusError, statusErrors } from '@trireme/api-machinery';
-import { createDeferred, hasCode } from '@trireme/base';
+import { createDeferred, hasCode, parseDurationMs } from '@trireme/base';
 import {
   createPace,
   type HttpHandler,
@@ -28,7 +28,6 @@ import { measureAnswer } from './metrics/measure-answer.ts';
 import type { ServerMetrics } from './metrics/server-metrics.ts';
 import type { RequestContext } from './request/context.ts';
 import { negotiateOutput, type Output } from './request/negotiate.ts';
-import { parseDuration } from './request/query-values.ts';
 import { connectingSubresources, parseRequestInfo, type RequestInfo } from './request/request-info.ts';
 import { respondStatus, respondText } from './request/respond.ts';
 import { statusOfKvError } from './store/object-store.ts';
@@ -253,7 +252,7 @@ function timeoutOf({ verb }: RequestInfo, query: URLSearchParams): number {
   // A watch ends after its timeoutSeconds. Here only its start is limited.
   const text = verb === 'watch' ? null : query.get('timeout');
   if (!text) return requestTimeoutMs;
-  const ms = parseDuration(text);
+  const ms = parseDurationMs(text);
   if (ms === undefined) {
     const reason = `time: invalid duration ${goQuote(text)}`;
     throw statusErrors.badRequest(`invalid timeout specified in the request URL - ${reason}`);

@@ -1,9 +1,8 @@
-import { type Bytes, createDeferred, fromUtf8, utf8 } from '@trireme/base';
+import { type Bytes, createDeferred, fromUtf8, parseDurationMs, utf8 } from '@trireme/base';
 import type { ByteStream, Kv } from '@trireme/ports';
 import { createFrameDecoder } from '@trireme/streaming';
 import { createMemoryKv, createVirtualTime } from '@trireme/testkit';
 import { beforeEach, describe, expect, it } from 'vitest';
-import { parseDuration } from './request/query-values.ts';
 import { addServiceAccount, configMap, pod, startTestServer, type TestServer } from './testing/harness.ts';
 
 let test: TestServer;
@@ -84,7 +83,7 @@ describe('?timeout=', () => {
     ['1m x', undefined],
     ['soon', undefined],
   ])('%j is %s ms', (text, ms) => {
-    expect(parseDuration(text)).toBe(ms);
+    expect(parseDurationMs(text)).toBe(ms);
   });
 
   it('ends a request that takes longer, and is refused if invalid', async () => {

@@ -1,6 +1,6 @@
 /**
  * Rules about pods that the API, the controllers, the scheduler and the kubelet must agree on: effective requests and
- * limits, QoS class, readiness, phases, image names, and which volume fits a claim. Pure functions, which behave as
+ * limits, QoS class, readiness, phases, pull policies, and which volume fits a claim. Pure functions, which behave as
  * Kubernetes' own.
  *
  * @example
@@ -11,7 +11,6 @@
  * qosClassOf(pod); // 'Burstable'
  * isPodReady(pod); // true
  */
-export { type ImageReference, parseImageReference, withDefaultTag } from '@trireme/base';
 export { apiObjectReference } from './api-object-reference.ts';
 export { type CloudNode, cloudNodeSpec, providedNodeIpAnnotation, uninitializedTaint } from './cloud-node.ts';
 export { containerStatusesOf, containersOf, isSidecar, sidecarsOf } from './containers.ts';

@@ -1,3 +1,4 @@
+import { ipFamilyOf } from '@trireme/base';
 import type { Node, Service } from '@trireme/schema/types/core/v1';
 import type { EndpointSlice } from '@trireme/schema/types/discovery/v1';
 
@@ -61,7 +62,7 @@ export function dnsSlice(options: ClusterDnsOptions, node: Node | undefined): En
       },
       ...owner,
     },
-    addressType: nodeAddress.includes(':') ? 'IPv6' : 'IPv4',
+    addressType: ipFamilyOf(nodeAddress),
     endpoints: [
       {
         addresses: [nodeAddress],

@@ -1,3 +1,4 @@
+import { joinObjectKey } from '@trireme/api-machinery';
 import type { Informer } from '@trireme/client';
 import type { EndpointSlice } from '@trireme/schema/types/discovery/v1';
 
@@ -16,7 +17,7 @@ export function followServiceSlices(informer: Informer<EndpointSlice>, changed: 
   const byService = new Map<string, Map<string, EndpointSlice>>();
   let dirty = new Set<string>();
   const serviceOf = ({ metadata }: EndpointSlice): string =>
-    `${metadata.namespace}/${metadata.labels?.[serviceNameLabel] ?? ''}`;
+    joinObjectKey(metadata.namespace, metadata.labels?.[serviceNameLabel] ?? '');
   const touch = (service: string): void => {
     dirty.add(service);
     changed();

@@ -1,4 +1,4 @@
-import { objectKey } from '@trireme/api-machinery';
+import { objectKey, splitObjectKey } from '@trireme/api-machinery';
 import { equalJson } from '@trireme/base';
 import type { Informer } from '@trireme/client';
 import type { Service } from '@trireme/schema/types/core/v1';
@@ -44,7 +44,7 @@ export function followServiceTables(
       for (const { table, node } of tables) setBaseRules(table, node);
       for (const key of slices.takeChanged()) changed.add(key);
       for (const key of changed) {
-        const [namespace, name = ''] = key.split('/');
+        const { namespace, name } = splitObjectKey(key);
         const [service, own] = [services.lister.get(name, namespace), slices.of(key)];
         for (const { table, node } of tables) {
           if (service) setServiceRules(table, service, own, node);

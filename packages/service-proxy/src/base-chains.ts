@@ -1,4 +1,4 @@
-import type { Family, NftChain } from './rule-set.ts';
+import { type Family, isOfFamily, type NftChain } from './rule-set.ts';
 
 export interface BaseContext {
   readonly family: Family;
@@ -82,7 +82,7 @@ function egressChains({
   clusterAddresses,
 }: BaseContext): readonly NftChain[] {
   if (clusterAddresses === undefined || podCidr === undefined) return [{ name: 'egress', rules: [] }];
-  const addresses = [...new Set(clusterAddresses)].filter((each) => each.includes(':') === (family === 'ip6')).sort();
+  const addresses = [...new Set(clusterAddresses)].filter((each) => isOfFamily(each, family)).sort();
   const ranges = [podCidr, clusterCidr, ...(serviceCidr === undefined ? [] : [serviceCidr]), ...linkRanges[family]];
   const others = ranges.map((range) => `${family} daddr != ${range}`);
   const toOthers = [...others, ...(addresses.length > 0 ? [`${family} daddr != { ${addresses.join(', ')} }`] : [])];
@@ -93,7 +93,7 @@ function egressChains({
 function lookupChains({ family, nodeAddresses, serviceCidr, nodePortsOn }: BaseContext): readonly NftChain[] {
   const byService = `${family} daddr . meta l4proto . th dport vmap`;
   const loopback = family === 'ip' ? '127.0.0.0/8' : '::1';
-  const onFamily = nodeAddresses.filter((address) => address.includes(':') === (family === 'ip6'));
+  const onFamily = nodeAddresses.filter((address) => isOfFamily(address, family));
   const toNode =
     nodePortsOn === 'every-address'
       ? `fib daddr type local ${family} daddr != ${loopback}`

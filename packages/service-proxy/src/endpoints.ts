@@ -1,3 +1,5 @@
+import { joinObjectKey } from '@trireme/api-machinery';
+import { hostPort } from '@trireme/base';
 import type { Endpoint, EndpointSlice } from '@trireme/schema/types/discovery/v1';
 
 /** An endpoint of one port of a Service. */
@@ -43,7 +45,7 @@ export function groupSlices(
     const { labels = {}, namespace = '' } = slice.metadata;
     const service = labels[serviceNameLabel];
     if (!service || slice.addressType !== addressType || headlessLabel in labels) continue;
-    const key = `${namespace}/${service}`;
+    const key = joinObjectKey(namespace, service);
     const group = groups.get(key);
     if (group) group.push(slice);
     else groups.set(key, [slice]);
@@ -78,7 +80,7 @@ export function targetsOf(slices: readonly EndpointSlice[], portName: string, pr
 
 /** '10.244.0.5:80', '[fd00::5]:80'. */
 export function endpointText({ address, port }: Pick<Target, 'address' | 'port'>): string {
-  return address.includes(':') ? `[${address}]:${port}` : `${address}:${port}`;
+  return hostPort(address, port);
 }
 
 function targetOf(endpoint: Endpoint, port: number, { nodeName, zone }: Place): Target | undefined {

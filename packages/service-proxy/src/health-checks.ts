@@ -1,3 +1,4 @@
+import { joinObjectKey } from '@trireme/api-machinery';
 import type { Service } from '@trireme/schema/types/core/v1';
 import type { EndpointSlice } from '@trireme/schema/types/discovery/v1';
 import { groupSlices } from './endpoints.ts';
@@ -23,7 +24,7 @@ export function healthChecks(
     const family = spec?.ipFamilies?.[0] === 'IPv6' ? 'IPv6' : 'IPv4';
     const group = groups.get(family) ?? groupSlices(endpointSlices, family);
     groups.set(family, group);
-    return group.get(`${metadata.namespace ?? ''}/${metadata.name}`) ?? [];
+    return group.get(joinObjectKey(metadata.namespace, metadata.name)) ?? [];
   };
   return [...services].flatMap((service) => {
     const { metadata, spec } = service;

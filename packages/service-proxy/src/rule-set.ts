@@ -1,10 +1,15 @@
-import type { IpFamily } from '@trireme/base';
+import { type IpFamily, ipFamilyOf } from '@trireme/base';
 
 /** nftables' name of the IP version. */
 export type Family = 'ip' | 'ip6';
 
 export function nftFamily(family: IpFamily): Family {
   return family === 'IPv4' ? 'ip' : 'ip6';
+}
+
+/** `text` is an address or a range. */
+export function isOfFamily(text: string, family: Family): boolean {
+  return nftFamily(ipFamilyOf(text)) === family;
 }
 
 /** One nftables table as data. Names are unique within their list. Lists whose order has no meaning are sorted. */

@@ -2,7 +2,7 @@ import { objectKey } from '@trireme/api-machinery';
 import type { Service, ServicePort } from '@trireme/schema/types/core/v1';
 import type { EndpointSlice } from '@trireme/schema/types/discovery/v1';
 import { groupSlices, type Place, type Targets, targetsOf } from './endpoints.ts';
-import type { Family } from './rule-set.ts';
+import { type Family, isOfFamily } from './rule-set.ts';
 
 /** One port of a Service with everything that its rules depend on. */
 export interface ServicePortPlan {
@@ -88,8 +88,4 @@ export function ofFamily(addresses: readonly string[] = [], family: Family): rea
   return [...new Set(addresses.map((address) => address.trim()))]
     .filter((address) => isOfFamily(address, family))
     .sort();
-}
-
-function isOfFamily(address: string, family: Family): boolean {
-  return address.includes(':') === (family === 'ip6');
 }

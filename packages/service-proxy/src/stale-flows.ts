@@ -1,3 +1,4 @@
+import { ipFamilyOf } from '@trireme/base';
 import type { UdpFlow } from '@trireme/ports';
 import { endpointText } from './endpoints.ts';
 import type { RuleSet } from './rule-set.ts';
@@ -12,7 +13,7 @@ export function staleFlows(flows: readonly UdpFlow[], { udp }: RuleSet): readonl
     const { source, sourcePort, destination, destinationPort, answeredBy, answeredByPort } = flow;
     const endpoints = frontends.get(`${destination}:${destinationPort}`) ?? frontends.get(`:${destinationPort}`);
     if (!endpoints || endpoints.has(endpointText({ address: answeredBy, port: answeredByPort }))) return [];
-    const family = destination.includes(':') ? ['-f', 'ipv6'] : [];
+    const family = ipFamilyOf(destination) === 'IPv6' ? ['-f', 'ipv6'] : [];
     const from = ['--orig-src', source, '--orig-port-src', String(sourcePort)];
     return [[...family, '-p', 'udp', ...from, '--orig-dst', destination, '--orig-port-dst', String(destinationPort)]];
   });

@@ -1,5 +1,5 @@
 import { parseFieldSelector } from '@trireme/api-machinery';
-import { mirrorPodAnnotation, nodeLeaseNamespace, podReferences } from '@trireme/pod';
+import { isMirrorPod, nodeLeaseNamespace, podReferences } from '@trireme/pod';
 import type { PersistentVolume, Pod } from '@trireme/schema/types/core/v1';
 import type { UserInfo } from '../auth/user-info.ts';
 import { objectKey } from '../store/keys.ts';
@@ -116,7 +116,7 @@ function referenced({ node, resource, nodePods, feed }: Question): Verdict {
   const asked = resource.resource === 'persistentvolumes' ? claimOf(feed, resource.name) : resource;
   for (const pod of asked ? nodePods.of(node) : []) {
     if (asked && pod.metadata.namespace === asked.namespace && references(pod, asked)) return allow;
-    if (resource.resource === 'secrets' && !isMirror(pod) && isVolumeSecret(feed, pod, resource)) return allow;
+    if (resource.resource === 'secrets' && !isMirrorPod(pod) && isVolumeSecret(feed, pod, resource)) return allow;
   }
   return refuse(`no relationship found between node '${node}' and this object`);
 }
@@ -150,13 +150,9 @@ function claimOf(
   return claim && { resource: 'persistentvolumeclaims', namespace: claim.namespace ?? '', name: claim.name ?? '' };
 }
 
-/** A node creates its mirror pods itself, so their references must not extend its permissions. */
-function isMirror({ metadata }: Pod): boolean {
-  return metadata.annotations?.[mirrorPodAnnotation] !== undefined;
-}
-
 function references(pod: Pod, { resource, name }: Pick<ResourceAttributes, 'resource' | 'name'>): boolean {
-  if (isMirror(pod)) return false;
+  // A node creates its mirror pods itself, so their references must not extend its permissions.
+  if (isMirrorPod(pod)) return false;
   return podReferences(pod).some((reference) => reference.resource === resource && reference.name === name);
 }
 

@@ -1,6 +1,5 @@
-import { fromBase64 } from '@trireme/base';
+import { fromBase64, parseDurationMs } from '@trireme/base';
 import type { KeyService } from '@trireme/ports';
-import { parseDuration } from '../request/query-values.ts';
 import type { EncryptionConfiguration, KmsConfiguration, ProviderConfiguration } from './encryption-configuration.ts';
 import { createEnvelopeProvider, type EnvelopeDeps } from './envelope-provider.ts';
 import { createKeyedProvider, type KeyedProviderName, type NamedKey } from './keyed-provider.ts';
@@ -40,7 +39,7 @@ function createProvider(configuration: ProviderConfiguration, deps: ProviderDeps
 }
 
 function createKmsProvider({ name, endpoint, timeout = '3s' }: KmsConfiguration, deps: ProviderDeps): Provider {
-  const service = deps.connectKeyService?.(endpoint, parseDuration(timeout) ?? 3000);
+  const service = deps.connectKeyService?.(endpoint, parseDurationMs(timeout) ?? 3000);
   if (!service)
     throw new Error(`could not configure KMSv2-Plugin's probe "${name}", error: this server cannot connect`);
   return createEnvelopeProvider(name, createServiceKeys(name, { ...deps, service }), deps);

@@ -1,6 +1,5 @@
 import { type FieldError, type FieldPath, fieldErrors, fieldPath } from '@trireme/api-machinery';
-import { fromBase64 } from '@trireme/base';
-import { parseDuration } from '../request/query-values.ts';
+import { fromBase64, parseDurationMs } from '@trireme/base';
 import type {
   EncryptionConfiguration,
   KeysConfiguration,
@@ -135,7 +134,7 @@ function validateKms(kms: KmsConfiguration, at: FieldPath, names: Set<string>): 
   );
   check(names.has(name), () => invalid(atName, name, `duplicate KMS provider name ${name}, names must be unique`));
   names.add(name);
-  check(!((parseDuration(timeout) ?? 0) > 0), () =>
+  check(!((parseDurationMs(timeout) ?? 0) > 0), () =>
     invalid(at.child('timeout'), timeout, 'timeout should be a positive value'),
   );
   const scheme = /^([a-z][a-z0-9+.-]*):/i.exec(endpoint)?.[1] ?? '';

@@ -1,5 +1,5 @@
 import type { Kind } from '@trireme/api';
-import { statusErrors } from '@trireme/api-machinery';
+import { joinObjectKey, statusErrors } from '@trireme/api-machinery';
 import type { ApiObject, ResourceRef } from '@trireme/schema';
 import { nodes, pods } from '@trireme/schema/resources';
 import type { Pod } from '@trireme/schema/types/core/v1';
@@ -73,7 +73,7 @@ function metricsEndpoint(core: ServerCore, { kind, measures, metricsOf }: Measur
         const [found] = object ? await measured(object) : [];
         // metrics-server names its resources differently in this error.
         const missing = { ...ref, resource: ref.kind.toLowerCase() };
-        if (!found) throw statusErrors.notFound(missing, namespaced ? `${namespace}/${name}` : name);
+        if (!found) throw statusErrors.notFound(missing, joinObjectKey(namespaced ? namespace : '', name));
         return respondStored(core, kind, context, 200, found);
       }
       const selection = selectionOf(kind, namespace, context.query);

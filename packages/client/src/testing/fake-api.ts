@@ -1,4 +1,4 @@
-import { failedDeletePrecondition, StatusError, statusErrors } from '@trireme/api-machinery';
+import { failedDeletePrecondition, joinObjectKey, StatusError, statusErrors } from '@trireme/api-machinery';
 import { cloneJson, equalJson } from '@trireme/base';
 import type { Clock, Random } from '@trireme/ports';
 import {
@@ -94,7 +94,7 @@ function createFakeResource<T extends ApiObject>(world: World, ref: ResourceRef<
   // The table of a resource holds only its objects.
   const typed = (object: ApiObject): T => object as T;
   const mustGet = ({ name, namespace }: Target): T => {
-    const found = store.get(ref, namespace && ref.namespaced ? `${namespace}/${name}` : name);
+    const found = store.get(ref, joinObjectKey(ref.namespaced ? namespace : '', name));
     if (!found) throw statusErrors.notFound(ref, name);
     return typed(found);
   };
@@ -135,7 +135,7 @@ function createFakeResource<T extends ApiObject>(world: World, ref: ResourceRef<
       refuseTerminating(store, ref, object.metadata.name, namespace);
       const made = cloneJson(prepareCreate(object, namespace, clock.now(), random));
       const { name } = made.metadata;
-      if (store.get(ref, namespace ? `${namespace}/${name}` : name)) throw statusErrors.alreadyExists(ref, name);
+      if (store.get(ref, joinObjectKey(namespace, name))) throw statusErrors.alreadyExists(ref, name);
       return typed(store.put(ref, made));
     },
     async createSubresource<Body extends object, Answer>(target: Target, subresource: string, body: Body) {

@@ -1,5 +1,5 @@
 import { semanticEqual } from '@trireme/api-machinery';
-import { attachmentName, claimNamesOf } from '@trireme/pod';
+import { attachmentName, claimNamesOf, isNodeReady } from '@trireme/pod';
 import { nodes, persistentvolumeclaims } from '@trireme/schema/resources';
 import type { AttachedVolume, Node, Pod } from '@trireme/schema/types/core/v1';
 import { unchangedTargetOf } from '../actions.ts';
@@ -48,13 +48,9 @@ export function hasNewVolumes(node: Node, old: Node | undefined): boolean {
     status?.volumesInUse,
     status?.volumesAttached,
     spec?.taints,
-    isHealthy({ status }),
+    isNodeReady({ status }),
   ];
   return !old || !semanticEqual(relevant(node), relevant(old));
-}
-
-export function isHealthy({ status }: Pick<Node, 'status'>): boolean {
-  return status?.conditions?.find(({ type }) => type === 'Ready')?.status === 'True';
 }
 
 /** The names of the persistent volumes of a pod. */

@@ -3,6 +3,7 @@ import {
   attachmentVolumeName,
   claimNamesOf,
   fencingOf,
+  isNodeReady,
   isPodTerminal,
   nodeLeaseNamespace,
 } from '@trireme/pod';
@@ -21,7 +22,7 @@ import type { VolumeAttachment } from '@trireme/schema/types/storage/v1';
 import { createAction, eventAction, targetOf } from '../actions.ts';
 import { type Action, type Controller, type Plan, type View, watchOf, watchSelf } from '../controller.ts';
 import { isOutOfService } from '../pod-gc/reconcile.ts';
-import { hasNewVolumes, isHealthy, isInUse, isListed, list, unlist, volumesOf } from './attachments.ts';
+import { hasNewVolumes, isInUse, isListed, list, unlist, volumesOf } from './attachments.ts';
 
 /** Names that `attachmentName` makes. Attachments with other names belong to other programs. */
 const ownName = /^csi-[0-9a-f]{64}$/;
@@ -165,7 +166,7 @@ function detach(attachment: VolumeAttachment, view: View, forceAfterMs: number):
   const node = view.get(nodes, attachment.spec.nodeName);
   const isFree = node && !isInUse(node, name);
   const isOut = node && isOutOfService(node);
-  const hasFailed = !node || !isHealthy(node);
+  const hasFailed = !node || !isNodeReady(node);
   const lease = view.get(leases, attachment.spec.nodeName, nodeLeaseNamespace);
   const isDue = forceAfterMs <= 0 || revokedVolumes(lease).includes(attachment.spec.source.persistentVolumeName ?? '');
   if (!isFree && !isOut && !(hasFailed && isDue)) {

@@ -1,5 +1,5 @@
-import { isConditionTrue, semanticEqual } from '@trireme/api-machinery';
-import { providedNodeIpAnnotation, uninitializedTaint } from '@trireme/pod';
+import { semanticEqual } from '@trireme/api-machinery';
+import { isNodeReady, providedNodeIpAnnotation, uninitializedTaint } from '@trireme/pod';
 import { nodes } from '@trireme/schema/resources';
 import type { Node, NodeAddress, Taint } from '@trireme/schema/types/core/v1';
 import { eventAction, unchangedTargetOf, updateAction, updateStatusAction } from '../actions.ts';
@@ -16,7 +16,7 @@ const monitorMs = 5000;
 /** Gives nodes the identity, labels and addresses of their machines, and deletes those whose machine is gone. */
 export function createCloudNodeController(): Controller {
   const factsOf = (node: Node) => [
-    isReady(node),
+    isNodeReady(node),
     hasTaint(node, uninitializedTaint),
     node.spec?.providerID,
     providedIps(node),
@@ -44,7 +44,7 @@ function reconcileNode(name: string, view: View): Plan {
       onError: (message) => [failure(node, message)],
     },
   );
-  return { actions: [describe], requeueAfterMs: isReady(node) && !isNew ? refreshMs : monitorMs };
+  return { actions: [describe], requeueAfterMs: isNodeReady(node) && !isNew ? refreshMs : monitorMs };
 }
 
 function initialize(node: Node, machine: CloudMachine): readonly Action[] {
@@ -65,7 +65,7 @@ function initialize(node: Node, machine: CloudMachine): readonly Action[] {
 function follow(node: Node, machine: CloudMachine): readonly Action[] {
   if (machine.state === 'gone') {
     // A kubelet that reports proves the cloud wrong.
-    if (isReady(node)) return [];
+    if (isNodeReady(node)) return [];
     const message = `Deleting node ${node.metadata.name} because it does not exist in the cloud provider`;
     return [
       eventAction(node, 'Normal', 'DeletingNode', message),
@@ -73,7 +73,7 @@ function follow(node: Node, machine: CloudMachine): readonly Action[] {
     ];
   }
   const wasShutDown = hasTaint(node, shutdownTaint);
-  const isShutDown = !isReady(node) && (wasShutDown || machine.state === 'stopped');
+  const isShutDown = !isNodeReady(node) && (wasShutDown || machine.state === 'stopped');
   const added: readonly Taint[] = isShutDown ? [{ key: shutdownTaint, effect: 'NoSchedule' }] : [];
   const spec = { ...node.spec, taints: [...taintsWithout(node, shutdownTaint), ...added] };
   return [
@@ -117,10 +117,6 @@ function failure(node: Node, why: string): Action {
 
 function providedIps({ metadata }: Node): readonly string[] {
   return metadata.annotations?.[providedNodeIpAnnotation]?.split(',') ?? [];
-}
-
-function isReady({ status }: Node): boolean {
-  return isConditionTrue(status?.conditions, 'Ready');
 }
 
 function hasTaint({ spec }: Node, key: string): boolean {

@@ -1,5 +1,6 @@
-const firstDelayMs = 1000;
-const maxDelayMs = 15 * 60_000;
+import { backoffMs } from '@trireme/base';
+
+const limits = { initialMs: 1000, maxMs: 15 * 60_000 };
 
 /**
  * Limits how often failed pods are replaced on a node, so that the controller and a kubelet that refuses the pod do not keep
@@ -25,7 +26,7 @@ export interface PodFailure {
 
 interface Replacement extends PodFailure {
   readonly atMs: number;
-  readonly delayMs: number;
+  readonly failures: number;
 }
 
 export function createFailureBackoff(): FailureBackoff {
@@ -36,13 +37,12 @@ export function createFailureBackoff(): FailureBackoff {
       const nodes = sets.get(setKey) ?? new Map<string, Replacement>();
       sets.set(setKey, nodes);
       const known = nodes.get(nodeName);
-      const isRecent = known && known.generation === generation && nowMs - known.atMs < 2 * maxDelayMs;
+      const isRecent = known && known.generation === generation && nowMs - known.atMs < 2 * limits.maxMs;
       const last = isRecent ? known : undefined;
       if (last && last.podUid === podUid) return 0;
-      const remainingMs = last ? last.atMs + last.delayMs - nowMs : 0;
+      const remainingMs = last ? last.atMs + backoffMs(last.failures, limits) - nowMs : 0;
       if (remainingMs > 0) return remainingMs;
-      const delayMs = last ? Math.min(last.delayMs * 2, maxDelayMs) : firstDelayMs;
-      nodes.set(nodeName, { ...failure, atMs: nowMs, delayMs });
+      nodes.set(nodeName, { ...failure, atMs: nowMs, failures: (last?.failures ?? 0) + 1 });
       return 0;
     },
     forget: (setKey) => void sets.delete(setKey),

@@ -1,5 +1,6 @@
 import {
   goLabelSelector,
+  objectKey,
   parseTime,
   selectorOf,
   semanticEqual,
@@ -51,7 +52,7 @@ function selects({ spec }: PodDisruptionBudget, pod: Pod): boolean {
 function budgetKeys(pod: Pod, view: View): readonly string[] {
   const { namespace } = pod.metadata;
   const budgets = view.list(poddisruptionbudgets, namespace).filter((budget) => selects(budget, pod));
-  return budgets.map(({ metadata }) => `${namespace}/${metadata.name}`);
+  return budgets.map(objectKey);
 }
 
 function reconcileBudget(key: string, view: View, nowMs: number): Plan {

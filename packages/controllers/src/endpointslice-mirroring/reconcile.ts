@@ -1,4 +1,4 @@
-import { newControllerRef, semanticEqual, splitObjectKey } from '@trireme/api-machinery';
+import { joinObjectKey, newControllerRef, semanticEqual, splitObjectKey } from '@trireme/api-machinery';
 import { endpointslices, endpoints as endpointsRef, services } from '@trireme/schema/resources';
 import type { Endpoints } from '@trireme/schema/types/core/v1';
 import type { EndpointSlice } from '@trireme/schema/types/discovery/v1';
@@ -26,7 +26,9 @@ export function createEndpointSliceMirroringController(): Controller {
       watchSelf(services),
       watchSelf(endpointsRef),
       watchOf(endpointslices, (slice) =>
-        isMirror(slice) ? [`${slice.metadata.namespace}/${slice.metadata.labels?.[serviceNameLabel]}`] : [],
+        isMirror(slice)
+          ? [joinObjectKey(slice.metadata.namespace, slice.metadata.labels?.[serviceNameLabel] ?? '')]
+          : [],
       ),
     ],
     reconcile: reconcileMirror,

@@ -1,4 +1,4 @@
-import { newControllerRef, objectKey, semanticEqual, splitObjectKey } from '@trireme/api-machinery';
+import { joinObjectKey, newControllerRef, objectKey, semanticEqual, splitObjectKey } from '@trireme/api-machinery';
 import type { IpFamily } from '@trireme/base';
 import { endpointslices, nodes, pods, services } from '@trireme/schema/resources';
 import type { Service } from '@trireme/schema/types/core/v1';
@@ -37,7 +37,7 @@ export function createEndpointSliceController(): Controller {
       watchSelf(services),
       watchOf(endpointslices, ({ metadata }) => {
         const name = metadata.labels?.[serviceNameLabel];
-        return name && metadata.labels?.[managedByLabel] === managedBy ? [`${metadata.namespace}/${name}`] : [];
+        return name && metadata.labels?.[managedByLabel] === managedBy ? [joinObjectKey(metadata.namespace, name)] : [];
       }),
       podToServices,
       watchFacts(

@@ -1,4 +1,5 @@
-import { isConditionTrue, quantityMilliValue, tryParseQuantity } from '@trireme/api-machinery';
+import { quantityMilliValue, tryParseQuantity } from '@trireme/api-machinery';
+import { isNodeReady } from '@trireme/pod';
 import type { Node, Service } from '@trireme/schema/types/core/v1';
 import type { Endpoint } from '@trireme/schema/types/discovery/v1';
 
@@ -17,7 +18,7 @@ export function wantsZoneHints({ metadata: { annotations } }: Service): boolean 
 /** What a node adds to its zone. Undefined for nodes from which no traffic is expected. */
 export function capacityOf({ metadata: { labels = {} }, status }: Node) {
   const isControlPlane = ['control-plane', 'master'].some((role) => `node-role.kubernetes.io/${role}` in labels);
-  if (isControlPlane || !isConditionTrue(status?.conditions, 'Ready')) return undefined;
+  if (isControlPlane || !isNodeReady({ status })) return undefined;
   const cpu = tryParseQuantity(status?.allocatable?.cpu ?? '0');
   return { zone: labels[zoneLabel] ?? '', cpuMillis: cpu ? quantityMilliValue(cpu) : 0 };
 }

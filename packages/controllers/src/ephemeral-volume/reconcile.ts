@@ -1,4 +1,4 @@
-import { isControlledBy, newControllerRef, splitObjectKey } from '@trireme/api-machinery';
+import { isControlledBy, joinObjectKey, newControllerRef, splitObjectKey } from '@trireme/api-machinery';
 import { claimNameOf, isPodTerminal } from '@trireme/pod';
 import { persistentvolumeclaims, pods } from '@trireme/schema/resources';
 import type { PersistentVolumeClaim, Pod, Volume } from '@trireme/schema/types/core/v1';
@@ -15,7 +15,7 @@ export function createEphemeralVolumeController(): Controller {
       // A deleted claim is created again while its pod exists.
       watchOf(persistentvolumeclaims, ({ metadata }) =>
         (metadata.ownerReferences ?? []).flatMap(({ kind, name }) =>
-          kind === 'Pod' ? [`${metadata.namespace}/${name}`] : [],
+          kind === 'Pod' ? [joinObjectKey(metadata.namespace, name)] : [],
         ),
       ),
     ],

@@ -4,6 +4,7 @@ import {
   fencingMarkOf,
   fencingOf,
   fencingTimes,
+  isNodeReady,
   nodeLeaseNamespace,
   withFencing,
 } from '@trireme/pod';
@@ -19,7 +20,7 @@ import type { StatefulSet } from '@trireme/schema/types/apps/v1';
 import type { Lease } from '@trireme/schema/types/coordination/v1';
 import type { Pod } from '@trireme/schema/types/core/v1';
 import { eventAction, unchangedTargetOf, updateAction } from '../actions.ts';
-import { isHealthy, volumesOf } from '../attach-detach/attachments.ts';
+import { volumesOf } from '../attach-detach/attachments.ts';
 import { type Action, type Controller, nothing, type Plan, type View, watchOf } from '../controller.ts';
 import { otherNodesFor } from './other-nodes.ts';
 import { wantsFailover } from './wants-failover.ts';
@@ -111,7 +112,7 @@ function failOver(pod: Pod, lease: Lease, view: View, silenceMs: number): Plan {
     return { actions: [], requeueAfterMs: Math.ceil(fencingTimes.revokeMs - silenceMs) };
   const node = view.get(nodes, lease.metadata.name);
   // The scheduler would choose a node again that still counts as ready.
-  const canMove = !(node && isHealthy(node)) && otherNodesFor(pod, view).some(isHealthy);
+  const canMove = !(node && isNodeReady(node)) && otherNodesFor(pod, view).some(isNodeReady);
   if (!canMove) return { actions: [], requeueAfterMs: recheckMs };
   const revoked = [...fencing.revoked, { uid, volumes: volumesOf(pod, view) }];
   return { actions: [updateAction(leases, withFencing(lease, { ...fencing, revoked })), ...deletion] };

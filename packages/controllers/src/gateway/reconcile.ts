@@ -1,4 +1,4 @@
-import { objectKey, semanticEqual, splitObjectKey, timeText } from '@trireme/api-machinery';
+import { joinObjectKey, objectKey, semanticEqual, splitObjectKey, timeText } from '@trireme/api-machinery';
 import {
   type AnyRoute,
   type Gateway,
@@ -116,7 +116,7 @@ function statusPlan<T extends WithStatus>(ref: ResourceRef<T>, object: T, status
 
 function parentKeys({ metadata, spec }: AnyRoute): readonly string[] {
   return (spec.parentRefs ?? []).flatMap(({ kind, name, namespace = metadata.namespace }) =>
-    kind === 'Gateway' ? [`${namespace}/${name}`] : [],
+    kind === 'Gateway' ? [joinObjectKey(namespace, name)] : [],
   );
 }
 

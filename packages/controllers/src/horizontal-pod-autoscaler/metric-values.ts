@@ -1,5 +1,5 @@
 import { formatQuantity, milliQuantity, parseQuantity, parseTime, quantityMilliValue } from '@trireme/api-machinery';
-import { messageOf } from '@trireme/base';
+import { messageOf, parseDurationMs } from '@trireme/base';
 import type { ApiAnswer } from '../controller.ts';
 import type { PodValue, PodValues } from './pod-groups.ts';
 import { NoCountError } from './replica-count.ts';
@@ -39,7 +39,9 @@ export function resourceValues(answer: ApiAnswer, resource: string, container: s
       // A pod whose containers are not all measured counts as missing.
       if (amounts.includes(undefined)) return [];
       const milli = amounts.reduce((sum, amount) => sum + milliOf(amount ?? '0'), 0);
-      return [[metadata.name, { milli, measuredAtMs: parseTime(timestamp) ?? 0, windowMs: durationMs(window) }]];
+      return [
+        [metadata.name, { milli, measuredAtMs: parseTime(timestamp) ?? 0, windowMs: parseDurationMs(window) ?? 0 }],
+      ];
     }),
   );
   return new Map(found);
@@ -85,22 +87,4 @@ function readItems<Item, T>(answer: ApiAnswer, from: string, read: (items: reado
     if (error instanceof NoCountError) throw error;
     throw new NoCountError(`unable to fetch metrics from ${from}: ${messageOf(error)}`);
   }
-}
-
-const unitMs: Readonly<Record<string, number>> = {
-  h: 3_600_000,
-  m: 60_000,
-  s: 1000,
-  ms: 1,
-  µs: 1e-3,
-  us: 1e-3,
-  ns: 1e-6,
-};
-
-/** Reads Go's form of a duration: '1m0.5s'. */
-function durationMs(text: string): number {
-  return [...text.matchAll(/([\d.]+)(h|ms|m|s|µs|us|ns)/g)].reduce(
-    (sum, [, number, unit = '']) => sum + Number(number) * (unitMs[unit] ?? 0),
-    0,
-  );
 }

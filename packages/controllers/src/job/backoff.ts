@@ -1,19 +1,19 @@
+import { backoffMs } from '@trireme/base';
 import { failuresBefore, type JobFacts } from './job-facts.ts';
 import { finishedMs, isFailed, isSucceeded, isTracked } from './job-pods.ts';
 
-const firstDelayMs = 10_000;
-const maxDelayMs = 600_000;
+const limits = { initialMs: 10_000, maxMs: 600_000 };
 
 function remainingMs(failures: number, lastFailureMs: number, nowMs: number): number {
   if (failures === 0) return 0;
-  return Math.max(lastFailureMs + Math.min(firstDelayMs * 2 ** (failures - 1), maxDelayMs) - nowMs, 0);
+  return Math.max(lastFailureMs + backoffMs(failures, limits) - nowMs, 0);
 }
 
 /**
  * How long to wait before the job gets further pods: 10 s after a failure, and twice as long after each further one in a
  * row. The pods of the job still exist, so the failures need no memory.
  */
-export function backoffMs({ job, pods }: JobFacts, nowMs: number): number {
+export function jobBackoffMs({ job, pods }: JobFacts, nowMs: number): number {
   const lastSuccessMs = Math.max(0, ...pods.filter(isSucceeded).map(finishedMs));
   const failures = pods
     // Pods that the controller has deleted itself have lost their finalizer, and are no failures.

@@ -5,7 +5,7 @@ import type { Container, Pod } from '@trireme/schema/types/core/v1';
 import type { Action } from '../controller.ts';
 import { rankForDeletion } from '../workload/deletion-rank.ts';
 import { createPod, deletePod, podFromTemplate } from '../workload/pods.ts';
-import { backoffMs, indexBackoffMs } from './backoff.ts';
+import { indexBackoffMs, jobBackoffMs } from './backoff.ts';
 import { failureAnnotations, indexesOf, type JobFacts } from './job-facts.ts';
 import {
   indexAnnotation,
@@ -92,7 +92,7 @@ function createPods(facts: JobFacts, missing: number, nowMs: number): PodChanges
   const { job } = facts;
   const wait = (ms: number): PodChanges => ({ ...unchanged(facts), requeueAfterMs: ms });
   if (job.spec.backoffLimitPerIndex === undefined) {
-    const waitMs = backoffMs(facts, nowMs);
+    const waitMs = jobBackoffMs(facts, nowMs);
     if (waitMs > 0) return wait(waitMs);
   }
   if (!isIndexed(job))

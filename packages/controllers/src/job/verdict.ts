@@ -1,4 +1,5 @@
 import { getCondition, parseTime } from '@trireme/api-machinery';
+import { containerStatusesOf } from '@trireme/pod';
 import type { SuccessPolicy } from '@trireme/schema/types/batch/v1';
 import { judgeFailure } from './failure-policy.ts';
 import { parseIndexSet } from './index-set.ts';
@@ -45,7 +46,7 @@ function restartsTooOften({ job, pods }: JobFacts, limit: number): boolean {
   if (job.spec.template.spec?.restartPolicy !== 'OnFailure') return false;
   const restarts = pods
     .filter(({ status }) => status?.phase === 'Running' || status?.phase === 'Pending')
-    .flatMap(({ status }) => [...(status?.initContainerStatuses ?? []), ...(status?.containerStatuses ?? [])])
+    .flatMap(containerStatusesOf)
     .reduce((sum, { restartCount }) => sum + restartCount, 0);
   return limit === 0 ? restarts > 0 : restarts >= limit;
 }

@@ -1,4 +1,11 @@
-import { hasFinalizer, splitObjectKey, withAnnotations, withFinalizer, withoutFinalizer } from '@trireme/api-machinery';
+import {
+  hasFinalizer,
+  objectKey,
+  splitObjectKey,
+  withAnnotations,
+  withFinalizer,
+  withoutFinalizer,
+} from '@trireme/api-machinery';
 import {
   bindingAnnotations,
   isUsableOn,
@@ -39,10 +46,7 @@ export function createLocalPathProvisioner(): Controller {
             (claim) => !claim.spec.volumeName && claim.metadata.annotations?.[selectedNode] === node.metadata.name,
           );
         const released = view.list(persistentvolumes).filter((volume) => isReleased(volume));
-        return [
-          ...waiting.map(({ metadata }) => `${metadata.namespace}/${metadata.name}`),
-          ...released.map(({ metadata }) => metadata.name),
-        ];
+        return [...waiting.map(objectKey), ...released.map(({ metadata }) => metadata.name)];
       }),
     ],
     reconcile(key, view) {

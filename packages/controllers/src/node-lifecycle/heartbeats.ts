@@ -1,3 +1,4 @@
+import { getCondition } from '@trireme/api-machinery';
 import type { Lease } from '@trireme/schema/types/coordination/v1';
 import type { Node } from '@trireme/schema/types/core/v1';
 
@@ -16,7 +17,7 @@ export function createHeartbeats(): Heartbeats {
   return {
     observe(node, lease, nowMs) {
       const { name, uid } = node.metadata;
-      const reported = node.status?.conditions?.find(({ type }) => type === 'Ready')?.lastHeartbeatTime;
+      const reported = getCondition(node.status?.conditions, 'Ready')?.lastHeartbeatTime;
       const sign = [uid, lease?.spec.renewTime, reported].join('|');
       const known = seen.get(name);
       if (known?.sign === sign) return known.atMs;

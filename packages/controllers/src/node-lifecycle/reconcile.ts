@@ -1,6 +1,6 @@
-import { getCondition, isConditionTrue, semanticEqual, setCondition, timeText } from '@trireme/api-machinery';
+import { getCondition, semanticEqual, setCondition, timeText } from '@trireme/api-machinery';
 import type { JsonObject } from '@trireme/base';
-import { isPodReady, nodeLeaseNamespace } from '@trireme/pod';
+import { isNodeReady, isPodReady, nodeLeaseNamespace } from '@trireme/pod';
 import { leases, nodes, pods } from '@trireme/schema/resources';
 import type { Node, NodeCondition, Pod } from '@trireme/schema/types/core/v1';
 import { eventAction, unchangedTargetOf, updateStatusAction } from '../actions.ts';
@@ -103,11 +103,7 @@ function taintActions(node: Node, judged: Node, view: View, nowMs: number): read
 
 /** If no node has heartbeats, the control plane is probably cut off, and there is no node to move pods to. */
 function someNodeIsReady(view: View, judged: Node): boolean {
-  return view.list(nodes).some((node) => isReady(node.metadata.uid === judged.metadata.uid ? judged : node));
-}
-
-function isReady({ status }: Node): boolean {
-  return isConditionTrue(status?.conditions, 'Ready');
+  return view.list(nodes).some((node) => isNodeReady(node.metadata.uid === judged.metadata.uid ? judged : node));
 }
 
 /** Marks the pods of a lost node as not ready. */
@@ -115,7 +111,7 @@ function readinessActions(node: Node, judged: Node, view: View, nowMs: number): 
   const ready = getCondition(judged.status?.conditions, 'Ready');
   if (!ready || ready.status === 'True') return [];
   const { name } = node.metadata;
-  const turned = isConditionTrue(node.status?.conditions, 'Ready');
+  const turned = isNodeReady(node);
   const text = `Node ${name} status is now: NodeNotReady`;
   const events = turned ? [eventAction(node, 'Normal', 'NodeNotReady', text)] : [];
   const affected = view.list(pods).filter((pod) => pod.spec.nodeName === name && isPodReady(pod));

@@ -1,4 +1,4 @@
-import { splitObjectKey } from '@trireme/api-machinery';
+import { joinObjectKey, objectKey, splitObjectKey } from '@trireme/api-machinery';
 import { claimNamesOf, isReservedFor, storageClassName } from '@trireme/pod';
 import { nodes, persistentvolumeclaims, persistentvolumes, pods, storageclasses } from '@trireme/schema/resources';
 import type { PersistentVolume, PersistentVolumeClaim } from '@trireme/schema/types/core/v1';
@@ -21,13 +21,13 @@ export function createPersistentVolumeController(): Controller {
       watchSelf(persistentvolumeclaims),
       watchOf(persistentvolumeclaims, volumesOf),
       watchSelf(persistentvolumes),
-      watchOf(persistentvolumes, (volume, view) => claimsFor(volume, view).map(claimKey)),
-      watchOf(storageclasses, (_, view) => view.list(persistentvolumeclaims).filter(isUnbound).map(claimKey)),
+      watchOf(persistentvolumes, (volume, view) => claimsFor(volume, view).map(objectKey)),
+      watchOf(storageclasses, (_, view) => view.list(persistentvolumeclaims).filter(isUnbound).map(objectKey)),
       // A pod matters to its claims when it appears and when it gets a node.
       watchOf(pods, (pod, _, old) =>
         old && old.spec.nodeName === pod.spec.nodeName
           ? []
-          : claimNamesOf(pod).map((name) => `${pod.metadata.namespace}/${name}`),
+          : claimNamesOf(pod).map((name) => joinObjectKey(pod.metadata.namespace, name)),
       ),
     ],
     reconcile(key, view) {
@@ -42,7 +42,6 @@ export function createPersistentVolumeController(): Controller {
   };
 }
 
-const claimKey = ({ metadata }: PersistentVolumeClaim): string => `${metadata.namespace}/${metadata.name}`;
 const isUnbound = ({ status }: PersistentVolumeClaim): boolean => (status?.phase ?? 'Pending') === 'Pending';
 
 /** The volumes that name the claim, or that it names. Only a new binding or the end of the claim changes their state. */

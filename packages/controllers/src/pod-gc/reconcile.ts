@@ -1,5 +1,5 @@
-import { isConditionTrue, objectKey, parseTime, splitObjectKey } from '@trireme/api-machinery';
-import { isPodTerminal } from '@trireme/pod';
+import { objectKey, parseTime, splitObjectKey } from '@trireme/api-machinery';
+import { isNodeReady, isPodTerminal } from '@trireme/pod';
 import { nodes, pods } from '@trireme/schema/resources';
 import type { Node, Pod } from '@trireme/schema/types/core/v1';
 import { targetOf } from '../actions.ts';
@@ -78,7 +78,7 @@ export function createPodGarbageCollector(options: PodGarbageCollectorOptions = 
 }
 
 export function isOutOfService({ spec, status }: Node): boolean {
-  const ready = isConditionTrue(status?.conditions, 'Ready');
+  const ready = isNodeReady({ status });
   return !ready && (spec?.taints ?? []).some(({ key }) => key === outOfServiceTaint);
 }
 

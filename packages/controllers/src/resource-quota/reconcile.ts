@@ -41,7 +41,7 @@ function watchUsage(ref: ResourceRef<ApiObject>): Watch {
       if (old && semanticEqual(formatResources(meter.usageOf(object, 0)), formatResources(meter.usageOf(old, 0))))
         return [];
       const counting = quotas.filter(({ spec }) => Object.keys(spec.hard ?? {}).some(meter.measures));
-      return counting.map(({ metadata }) => `${namespace}/${metadata.name}`);
+      return counting.map(objectKey);
     },
   };
 }

@@ -1,4 +1,4 @@
-import { isConditionTrue } from '@trireme/api-machinery';
+import { isNodeReady } from '@trireme/pod';
 import { endpointslices, nodes } from '@trireme/schema/resources';
 import type { Node, Service } from '@trireme/schema/types/core/v1';
 import type { View } from '../controller.ts';
@@ -19,7 +19,7 @@ export function nodesByName(view: View): readonly Node[] {
 
 /** True if load balancers may send traffic to the node. */
 export function isAvailable(node: Node): boolean {
-  return !isExcluded(node) && isConditionTrue(node.status?.conditions, 'Ready');
+  return !isExcluded(node) && isNodeReady(node);
 }
 
 /** True if the node must get no traffic of load balancers, even while it is ready. */

@@ -1,4 +1,5 @@
 import { hasFinalizer, objectKey } from '@trireme/api-machinery';
+import { ipFamilyOf } from '@trireme/base';
 import type { LoadBalancerIngress, Service, ServicePort } from '@trireme/schema/types/core/v1';
 
 /** Keeps a Service until its addresses are free. Upstream's service controller uses the same. */
@@ -66,5 +67,5 @@ export function byAge(a: Service, b: Service): number {
 }
 
 export function isOfFamily(address: string, family: string): boolean {
-  return address.includes(':') === (family === 'IPv6');
+  return ipFamilyOf(address) === family;
 }

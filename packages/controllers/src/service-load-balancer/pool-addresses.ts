@@ -1,5 +1,5 @@
 import { objectKey } from '@trireme/api-machinery';
-import { type AddressRange, addressesIn, parseIp, rangeContains } from '@trireme/base';
+import { type AddressRange, addressesIn, ipFamilyOf, parseIp, rangeContains } from '@trireme/base';
 import { nodes } from '@trireme/schema/resources';
 import type { Service } from '@trireme/schema/types/core/v1';
 import type { View } from '../controller.ts';
@@ -71,7 +71,7 @@ export function assignPoolAddresses(
 function mayKeep({ spec }: Service, ip: string): boolean {
   const { ipFamilies = ['IPv4'], loadBalancerIP: asked } = spec;
   if (!ipFamilies.some((family) => isOfFamily(ip, family))) return false;
-  return !asked || ip === asked || ip.includes(':') !== asked.includes(':');
+  return !asked || ip === asked || ipFamilyOf(ip) !== ipFamilyOf(asked);
 }
 
 function isInPool(ip: string, pool: readonly AddressRange[]): boolean {

@@ -1,4 +1,4 @@
-import { objectKey, selectorOfLabels } from '@trireme/api-machinery';
+import { getCondition, objectKey, selectorOfLabels } from '@trireme/api-machinery';
 import { isPodReady, isPodTerminal, sidecarsOf } from '@trireme/pod';
 import { pods, services } from '@trireme/schema/resources';
 import type { Pod, Service, ServicePort } from '@trireme/schema/types/core/v1';
@@ -90,7 +90,7 @@ function sameForServices(pod: Pod, old: Pod): boolean {
       status?.podIP,
       status?.podIPs,
       status?.phase,
-      status?.conditions?.find(({ type }) => type === 'Ready')?.status,
+      getCondition(status?.conditions, 'Ready')?.status,
     ]);
   return fingerprint(pod) === fingerprint(old);
 }

@@ -1,6 +1,7 @@
 import {
   hasFinalizer,
   isControlledBy,
+  joinObjectKey,
   protectionFinalizer,
   splitObjectKey,
   withFinalizer,
@@ -17,7 +18,7 @@ import { type Controller, nothing, type View, type Watch, watchOf, watchSelf } f
 export function createStorageProtectionControllers(): readonly Controller[] {
   return [
     protectionController('pvc-protection', persistentvolumeclaims, isClaimUsed, [
-      watchOf(pods, (pod) => claimNamesOf(pod).map((name) => `${pod.metadata.namespace}/${name}`)),
+      watchOf(pods, (pod) => claimNamesOf(pod).map((name) => joinObjectKey(pod.metadata.namespace, name))),
     ]),
     protectionController('pv-protection', persistentvolumes, ({ status }) => status?.phase === 'Bound', []),
     protectionController(

@@ -1,4 +1,4 @@
-import { dayText, objectKey, parseTime, splitObjectKey, tokenTracking } from '@trireme/api-machinery';
+import { dayText, joinObjectKey, objectKey, parseTime, splitObjectKey, tokenTracking } from '@trireme/api-machinery';
 import { podReferences } from '@trireme/pod';
 import { configmaps, pods, secrets, serviceaccounts } from '@trireme/schema/resources';
 import type { Secret } from '@trireme/schema/types/core/v1';
@@ -21,7 +21,7 @@ export function createTokenCleaner(): Controller {
     watches: [
       watchOf(secrets, (secret) => (secret.type === tokenType ? [objectKey(secret)] : [])),
       watchOf(serviceaccounts, ({ metadata, secrets: listed = [] }) =>
-        listed.map(({ name }) => `${metadata.namespace}/${name}`),
+        listed.map(({ name }) => joinObjectKey(metadata.namespace, name ?? '')),
       ),
     ],
     reconcile(key, view, nowMs) {

@@ -1,3 +1,4 @@
+import { joinObjectKey } from '@trireme/api-machinery';
 import { services } from '@trireme/schema/resources';
 import type { IngressBackend } from '@trireme/schema/types/networking/v1';
 import type { RoutingView } from '../routing-source.ts';
@@ -13,7 +14,7 @@ export function servicePortOf(
 ): FoundBackend {
   if (!backend.service) return { problem: 'resource backends are not supported' };
   const { name, port = {} } = backend.service;
-  const key = `${namespace}/${name}`;
+  const key = joinObjectKey(namespace, name);
   const service = view.get(services, name, namespace);
   if (!service) return { problem: `service "${key}" not found` };
   const found = service.spec?.ports?.find((each) => (port.name ? each.name === port.name : each.port === port.number));

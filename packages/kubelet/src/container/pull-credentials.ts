@@ -1,5 +1,4 @@
-import { fromBase64, fromUtf8, isJsonObject } from '@trireme/base';
-import { parseImageReference } from '@trireme/pod';
+import { fromBase64, fromUtf8, isJsonObject, parseImageReference } from '@trireme/base';
 import type { ImageAuth } from '@trireme/ports';
 import type { Secret } from '@trireme/schema/types/core/v1';
 

@@ -1,3 +1,4 @@
+import { urlHost } from '@trireme/base';
 import type { Service } from '@trireme/schema/types/core/v1';
 
 /**
@@ -41,7 +42,7 @@ function addService(variables: Map<string, string>, service: Service): void {
   for (const { name, port } of ports) {
     if (name) variables.set(`${prefix}_SERVICE_PORT_${variableName(name)}`, String(port));
   }
-  const address = clusterIP.includes(':') ? `[${clusterIP}]` : clusterIP;
+  const address = urlHost(clusterIP);
   for (const [index, { port, protocol = 'TCP' }] of ports.entries()) {
     const url = `${protocol.toLowerCase()}://${address}:${port}`;
     const link = `${prefix}_PORT_${port}_${protocol}`;

@@ -1,4 +1,4 @@
-import { isStatus } from '@trireme/api-machinery';
+import { isStatus, joinObjectKey } from '@trireme/api-machinery';
 import type { ApiClient } from '@trireme/client';
 import type { Time } from '@trireme/ports';
 import type { ApiObject, ResourceRef } from '@trireme/schema';
@@ -55,7 +55,7 @@ export function createObjectReader(client: ApiClient, time: Time): ObjectReader 
     name: string,
     maxAgeMs: number,
   ): Promise<T | undefined> => {
-    const path = namespace === undefined ? name : `${namespace}/${name}`;
+    const path = joinObjectKey(namespace, name);
     const key = `${ref.resource}/${path}`;
     const nowMs = time.monotonic();
     const known = entries.get(key);

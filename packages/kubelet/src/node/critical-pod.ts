@@ -1,4 +1,4 @@
-import { mirrorPodAnnotation } from '@trireme/pod';
+import { isMirrorPod } from '@trireme/pod';
 import type { Pod } from '@trireme/schema/types/core/v1';
 
 /** The value of the priority class system-cluster-critical. */
@@ -6,5 +6,5 @@ const criticalPriority = 2_000_000_000;
 
 /** True for static pods and pods with a system priority. They start on a node under pressure, and are never evicted. */
 export function isCriticalPod({ metadata, spec }: Pod): boolean {
-  return metadata.annotations?.[mirrorPodAnnotation] !== undefined || (spec.priority ?? 0) >= criticalPriority;
+  return isMirrorPod({ metadata }) || (spec.priority ?? 0) >= criticalPriority;
 }

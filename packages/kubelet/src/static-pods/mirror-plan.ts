@@ -15,10 +15,6 @@ export interface MirrorInput {
   isRunning(uid: string): boolean;
 }
 
-export function isMirrorPod({ metadata }: Pod): boolean {
-  return metadata.annotations?.[mirrorPodAnnotation] !== undefined;
-}
-
 const sameName = (a: Pod) => (b: Pod) =>
   a.metadata.name === b.metadata.name && a.metadata.namespace === b.metadata.namespace;
 

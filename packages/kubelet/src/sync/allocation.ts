@@ -1,5 +1,6 @@
 import { compareQuantities, getCondition, validResources, zeroQuantity } from '@trireme/api-machinery';
 import { equalJson } from '@trireme/base';
+import { containerStatusesOf } from '@trireme/pod';
 import type { Container, Pod, ResourceRequirements } from '@trireme/schema/types/core/v1';
 
 /** The resources that can change while a container runs. */
@@ -25,7 +26,7 @@ export function reportedAllocation(pod: Pod): Allocation {
   const { status = {}, metadata } = pod;
   const wanted = allocationOf(pod);
   if (!status.startTime) return wanted;
-  const statuses = [...(status.initContainerStatuses ?? []), ...(status.containerStatuses ?? [])];
+  const statuses = containerStatusesOf({ status });
   const reported = statuses.flatMap(({ name, resources }) => (resources ? [[name, resources] as const] : []));
   // Older kubelets did not report the resources of the whole pod. Otherwise a resize has added them.
   const isResizing =

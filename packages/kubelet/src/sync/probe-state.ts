@@ -1,3 +1,4 @@
+import { containerStatusesOf } from '@trireme/pod';
 import type { Container, PodStatus, Probe } from '@trireme/schema/types/core/v1';
 
 export type ProbeKind = 'startup' | 'liveness' | 'readiness';
@@ -38,7 +39,7 @@ export function initialProbeState(kind: ProbeKind, known?: ProbeVerdict): ProbeS
 /** Results from the status in the API, by container id. With them a restart of the kubelet keeps pods ready. */
 export function reportedVerdicts(status: PodStatus | undefined): Readonly<Record<string, ProbeVerdicts>> {
   const verdicts: Record<string, ProbeVerdicts> = {};
-  for (const container of [...(status?.containerStatuses ?? []), ...(status?.initContainerStatuses ?? [])]) {
+  for (const container of containerStatusesOf({ status })) {
     const id = container.containerID?.split('://')[1];
     if (!id || !container.state?.running) continue;
     verdicts[id] = {

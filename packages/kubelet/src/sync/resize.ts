@@ -1,3 +1,4 @@
+import { containerStatusesOf } from '@trireme/pod';
 import type { Container, Pod, ResourceRequirements } from '@trireme/schema/types/core/v1';
 import { type PodContainer, podContainers } from '../identity.ts';
 import { allocationOf, changedResources, hasAllocation, reportedAllocation } from './allocation.ts';
@@ -88,7 +89,7 @@ export function needsResize(pod: Pod, observed: ObservedPod, memory: PodMemory):
 export function reportedSizes(pod: Pod): Pick<PodMemory, 'resized' | 'actuated'> {
   const { status = {} } = pod;
   const allocation = reportedAllocation(pod);
-  const all = [...(status.containerStatuses ?? []), ...(status.initContainerStatuses ?? [])];
+  const all = containerStatusesOf({ status });
   const resized = all.flatMap(({ containerID, resources }) => {
     const id = containerID?.split('://')[1];
     return id && resources ? [[id, { own: resources, shared: allocation.pod ?? {} }] as const] : [];

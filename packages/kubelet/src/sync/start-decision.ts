@@ -1,3 +1,4 @@
+import { containerStatusesOf } from '@trireme/pod';
 import { containerHash } from '../container/container-hash.ts';
 import { describePod, type PodContainer, podUid } from '../identity.ts';
 import { backoffLeftMs, defaultBackoffLimits, durationText, nextBackoff } from './backoff.ts';
@@ -114,7 +115,7 @@ function nextRestartCount(input: SyncInput, name: string): number {
   const latest = latestContainer(input.observed, name);
   if (latest) return latest.restartCount + 1;
   const status = input.memory.status ?? input.pod.status;
-  const all = [...(status?.containerStatuses ?? []), ...(status?.initContainerStatuses ?? [])];
+  const all = containerStatusesOf({ status });
   const old = all.find((entry) => entry.name === name);
   return old?.containerID && podUid(input.pod) === input.observed.uid ? old.restartCount + 1 : 0;
 }

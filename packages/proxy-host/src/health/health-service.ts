@@ -1,3 +1,4 @@
+import { joinObjectKey } from '@trireme/api-machinery';
 import { type IpFamily, messageOf } from '@trireme/base';
 import type { Logger, Time } from '@trireme/ports';
 import type { Node } from '@trireme/schema/types/core/v1';
@@ -85,7 +86,7 @@ export function createHealthService(deps: HealthServiceDeps, address: string): H
       wanted = new Map([
         ['proxy', proxy],
         ['local programs', local],
-        ...checks.map((each) => [`${each.namespace}/${each.name}`, portOf(each)] as const),
+        ...checks.map((each) => [joinObjectKey(each.namespace, each.name), portOf(each)] as const),
       ]);
       await closeOthers();
       await openMissing();

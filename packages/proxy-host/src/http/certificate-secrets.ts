@@ -1,3 +1,4 @@
+import { joinObjectKey } from '@trireme/api-machinery';
 import type { Informer, InformerFactory } from '@trireme/client';
 import { secrets } from '@trireme/schema/resources';
 import type { Secret } from '@trireme/schema/types/core/v1';
@@ -19,7 +20,7 @@ export function createCertificateSecrets(informers: InformerFactory, changed: ()
   let used = new Set<string>();
   return {
     get(name, namespace) {
-      const key = `${namespace}/${name}`;
+      const key = joinObjectKey(namespace, name);
       used.add(key);
       let informer = watched.get(key);
       if (!informer) {

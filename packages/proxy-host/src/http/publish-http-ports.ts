@@ -1,4 +1,5 @@
 import { isStatus } from '@trireme/api-machinery';
+import { ipFamilyOf } from '@trireme/base';
 import type { ApiClient, InformerFactory } from '@trireme/client';
 import { httpPortName, httpService, nodePortOf } from '@trireme/http-routing';
 import { endpointslices, nodes } from '@trireme/schema/resources';
@@ -52,7 +53,7 @@ function httpSlice(
     apiVersion: 'discovery.k8s.io/v1',
     kind: 'EndpointSlice',
     metadata: { ...target, labels, ...owner },
-    addressType: nodeAddress.includes(':') ? 'IPv6' : 'IPv4',
+    addressType: ipFamilyOf(nodeAddress),
     endpoints: [{ addresses: [nodeAddress], conditions: { ready: true, serving: true, terminating: false }, nodeName }],
     ports: ports.map((port) => ({ name: httpPortName(port), port: nodePortOf(port), protocol: 'TCP' })),
   };

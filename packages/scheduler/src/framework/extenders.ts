@@ -1,4 +1,4 @@
-import type { JsonValue } from '@trireme/base';
+import { type JsonValue, parseDurationMs } from '@trireme/base';
 import type { Pod } from '@trireme/schema/types/core/v1';
 import type { ExtenderConfiguration } from '../config/configuration.ts';
 import type { NodeInfo } from './node-info.ts';
@@ -25,14 +25,9 @@ export function isInterested({ managedResources = [] }: ExtenderConfiguration, p
   return managedResources.length === 0 || managedResources.some(({ name }) => requestsOfPod(pod).has(name));
 }
 
-const unitsMs: Readonly<Record<string, number>> = { ms: 1, s: 1000, m: 60_000, h: 3_600_000 };
-
 /** How long to wait for the extender's answer: by default 5 s. */
 export function timeoutMsOf({ httpTimeout = '5s' }: ExtenderConfiguration): number {
-  let sumMs = 0;
-  for (const [, amount, unit = ''] of httpTimeout.matchAll(/([\d.]+)(ms|s|m|h)/g))
-    sumMs += Number(amount) * (unitsMs[unit] ?? 0);
-  return sumMs;
+  return parseDurationMs(httpTimeout) ?? 0;
 }
 
 /** The nodes that all extenders accept. Throws if one fails that is not `ignorable`. */

@@ -1,4 +1,4 @@
-import { parseImageReference } from '@trireme/pod';
+import { fullImageName } from '@trireme/base';
 import type { Node } from '@trireme/schema/types/core/v1';
 
 /** Sizes in bytes by the full names of the images that the node has. */
@@ -10,10 +10,7 @@ export function imageBytesOf({ status }: Node): ReadonlyMap<string, number> {
   );
 }
 
-/** 'docker.io/library/busybox:latest' for 'busybox', so that the names of pods and of nodes can be compared. */
+/** The full name, by which the images of pods and of nodes are compared. Nodes list a digest without its tag. */
 export function normalizedImageName(image: string): string {
-  const reference = parseImageReference(image);
-  if (!reference) return image;
-  const { registry, repository, tag, digest } = reference;
-  return `${registry}/${repository}${digest ? `@${digest}` : `:${tag ?? 'latest'}`}`;
+  return fullImageName(image).replace(/:[^:/@]*@/, '@');
 }

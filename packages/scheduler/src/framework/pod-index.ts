@@ -1,3 +1,4 @@
+import { objectKey } from '@trireme/api-machinery';
 import type { Pod } from '@trireme/schema/types/core/v1';
 import { createImmutableMap, type ImmutableMap } from './immutable-map.ts';
 
@@ -38,5 +39,5 @@ function createPodIndex(byKey: ImmutableMap<Pod>, byNode: ImmutableMap<readonly 
 
 /** The uid, so that a pod that was created again under an old name is another pod. */
 export function podKey({ metadata }: Pod): string {
-  return metadata.uid ?? `${metadata.namespace}/${metadata.name}`;
+  return metadata.uid ?? objectKey({ metadata });
 }

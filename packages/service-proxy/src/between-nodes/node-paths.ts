@@ -1,15 +1,6 @@
-import {
-  type Cidr,
-  cidrContains,
-  formatCidr,
-  type IpAddress,
-  ipFamilyOf,
-  isCidr,
-  parseCidr,
-  parseIp,
-} from '@trireme/base';
+import { type Cidr, cidrContains, formatCidr, type IpAddress, isCidr, parseCidr, parseIp } from '@trireme/base';
 import type { Node } from '@trireme/schema/types/core/v1';
-import { type Family, nftFamily } from '../rule-set.ts';
+import { type Family, isOfFamily } from '../rule-set.ts';
 import { type NodeLink, nodeLinkOf } from './node-link.ts';
 
 /** A node with an address and a pod range of one IP family. */
@@ -27,11 +18,10 @@ export type NodePath = 'direct' | 'vxlan' | 'off';
 
 /** The nodes that take part in this family, by name. */
 export function routedNodes(nodes: Iterable<Node>, family: Family): readonly RoutedNode[] {
-  const isOfFamily = (text: string): boolean => nftFamily(ipFamilyOf(text)) === family;
   const routed = [...nodes].flatMap((node) => {
     const { metadata, spec, status } = node;
-    const range = (spec?.podCIDRs ?? [spec?.podCIDR ?? '']).find((each) => isCidr(each) && isOfFamily(each));
-    const internal = status?.addresses?.find((each) => each.type === 'InternalIP' && isOfFamily(each.address));
+    const range = (spec?.podCIDRs ?? [spec?.podCIDR ?? '']).find((each) => isCidr(each) && isOfFamily(each, family));
+    const internal = status?.addresses?.find((each) => each.type === 'InternalIP' && isOfFamily(each.address, family));
     const address = internal && parseIp(internal.address);
     if (!range || !address) return [];
     const link = nodeLinkOf(node);

@@ -1,6 +1,6 @@
 import { statusErrors, templateHash } from '@trireme/api-machinery';
 import { rememberShared } from '@trireme/base';
-import { mirrorPodAnnotation, podReferences } from '@trireme/pod';
+import { isMirrorPod, podReferences } from '@trireme/pod';
 import { type Random, sleep, type Time } from '@trireme/ports';
 import type { ApiObject } from '@trireme/schema';
 import { pods, serviceaccounts } from '@trireme/schema/resources';
@@ -32,7 +32,7 @@ export function serviceAccountAdmission(deps: ServiceAccountDeps): AdmissionPlug
       const { object, namespace } = request;
       const pod = object as Pod;
       if (!createsPod(request)) return object;
-      if (pod.metadata.annotations?.[mirrorPodAnnotation] !== undefined) {
+      if (isMirrorPod(pod)) {
         const why = mirrorProblem(pod);
         if (why !== undefined) throw statusErrors.forbidden(pods, pod.metadata.name ?? '', why);
         return object;

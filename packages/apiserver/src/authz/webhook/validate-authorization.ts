@@ -1,5 +1,5 @@
 import { dnsSubdomainErrors, type FieldError, type FieldPath, fieldErrors, fieldPath } from '@trireme/api-machinery';
-import { parseDuration } from '../../request/query-values.ts';
+import { parseDurationMs } from '@trireme/base';
 import type { AuthorizationConfiguration, WebhookConfiguration } from './authorization-configuration.ts';
 import { compileCondition } from './review-expressions.ts';
 
@@ -58,7 +58,7 @@ function validateWebhook(webhook: WebhookConfiguration, path: FieldPath): readon
 }
 
 function validateDuration(path: FieldPath, text = '', mostMs = Number.POSITIVE_INFINITY): readonly FieldError[] {
-  const ms = text === '' ? 0 : parseDuration(text);
+  const ms = text === '' ? 0 : parseDurationMs(text);
   if (ms === undefined) return [invalid(path, text, 'must be a duration such as 30s')];
   if (ms === 0) return [required(path)];
   if (ms > 0 && ms <= mostMs) return [];

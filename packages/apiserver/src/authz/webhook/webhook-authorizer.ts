@@ -1,8 +1,7 @@
-import { hasCode, isJsonObject, type JsonValue, messageOf } from '@trireme/base';
+import { hasCode, isJsonObject, type JsonValue, messageOf, parseDurationMs } from '@trireme/base';
 import type { CelProgram } from '@trireme/cel';
 import type { Logger, Time } from '@trireme/ports';
 import type { SubjectAccessReviewSpec, SubjectAccessReviewStatus } from '@trireme/schema/types/authorization/v1';
-import { parseDuration } from '../../request/query-values.ts';
 import { createExpiringAnswers } from '../../webhook/expiring-answers.ts';
 import type { WebhookClient, WebhookServer } from '../../webhook/webhook-client.ts';
 import { type Attributes, type Authorizer, noOpinion, type Verdict } from '../authorizer.ts';
@@ -34,9 +33,9 @@ export function createWebhookAuthorizer(
     cacheAuthorizedRequests = true,
     cacheUnauthorizedRequests = true,
   } = settings;
-  const timeoutMs = parseDuration(settings.timeout ?? '') ?? 0;
-  const allowedMs = cacheAuthorizedRequests ? (parseDuration(settings.authorizedTTL || '5m') ?? 0) : 0;
-  const refusedMs = cacheUnauthorizedRequests ? (parseDuration(settings.unauthorizedTTL || '30s') ?? 0) : 0;
+  const timeoutMs = parseDurationMs(settings.timeout ?? '') ?? 0;
+  const allowedMs = cacheAuthorizedRequests ? (parseDurationMs(settings.authorizedTTL || '5m') ?? 0) : 0;
+  const refusedMs = cacheUnauthorizedRequests ? (parseDurationMs(settings.unauthorizedTTL || '30s') ?? 0) : 0;
   const conditions = (settings.matchConditions ?? []).map(({ expression = '' }) => expression);
   const matches = createMatcher(conditions, (seconds, outcome) => metrics.matched(name, seconds, outcome), time);
   const answers = createExpiringAnswers<SubjectAccessReviewStatus>(time);

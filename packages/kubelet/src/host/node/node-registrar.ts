@@ -1,4 +1,4 @@
-import { isStatus, parseTime, semanticEqual, withAnnotations, withLabels } from '@trireme/api-machinery';
+import { getCondition, isStatus, parseTime, semanticEqual, withAnnotations, withLabels } from '@trireme/api-machinery';
 import { createDeferred, messageOf } from '@trireme/base';
 import type { ApiClient, EventRecorder } from '@trireme/client';
 import { type ContainerRuntime, type Logger, sleep, type Time } from '@trireme/ports';
@@ -176,7 +176,7 @@ function ownPart(status: NodeStatus | undefined): NodeStatus {
 }
 
 function lastHeartbeatMs({ status }: Node): number {
-  return parseTime(status?.conditions?.find(({ type }) => type === 'Ready')?.lastHeartbeatTime) ?? 0;
+  return parseTime(getCondition(status?.conditions, 'Ready')?.lastHeartbeatTime) ?? 0;
 }
 
 /** Keeps conditions of other clients, such as NetworkUnavailable. */

@@ -1,5 +1,5 @@
-import { CodedError, messageOf } from '@trireme/base';
-import { pullPolicyOf, withDefaultTag } from '@trireme/pod';
+import { CodedError, messageOf, withDefaultTag } from '@trireme/base';
+import { pullPolicyOf } from '@trireme/pod';
 import type { CancelSignal, ContainerRuntime, ImageInfo, Time } from '@trireme/ports';
 import type { Container, Secret } from '@trireme/schema/types/core/v1';
 import { credentialsFor } from '../../container/pull-credentials.ts';

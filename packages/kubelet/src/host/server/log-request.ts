@@ -1,4 +1,5 @@
 import { parseTime } from '@trireme/api-machinery';
+import { containerStatusesOf } from '@trireme/pod';
 import type { HttpRequest, HttpResponse, NodeFiles, Time } from '@trireme/ports';
 import { findContainer } from '../../identity.ts';
 import { type PodPaths, podLogDirectory } from '../../pod-paths.ts';
@@ -74,7 +75,7 @@ async function instanceOf(
 }
 
 function waitingText(worker: PodWorker, name: string): string {
-  const statuses = [...(worker.status?.containerStatuses ?? []), ...(worker.status?.initContainerStatuses ?? [])];
+  const statuses = containerStatusesOf(worker);
   const reason = statuses.find((status) => status.name === name)?.state?.waiting?.reason ?? 'ContainerCreating';
   if (reason === 'ErrImagePull') return "image can't be pulled";
   return reason === 'ImagePullBackOff' ? 'trying and failing to pull image' : reason;

@@ -1,8 +1,7 @@
 import type { Informer, InformerHandler } from '@trireme/client';
-import { mirrorPodAnnotation } from '@trireme/pod';
+import { isMirrorPod, mirrorPodAnnotation } from '@trireme/pod';
 import type { Pod } from '@trireme/schema/types/core/v1';
 import { podUid } from '../../identity.ts';
-import { isMirrorPod } from '../../static-pods/mirror-plan.ts';
 
 /**
  * The pods that this node runs: those that the API binds to it, and static pods from files. Mirror pods are left out, and their

@@ -1,4 +1,4 @@
-import { withDefaultTag } from '@trireme/pod';
+import { withDefaultTag } from '@trireme/base';
 import type { ContainerConfig, NodeFiles, RuntimeMount } from '@trireme/ports';
 import type { Container, Pod, Volume, VolumeMount } from '@trireme/schema/types/core/v1';
 import { expand } from '../../container/expansion.ts';

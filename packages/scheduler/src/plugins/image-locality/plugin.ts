@@ -1,3 +1,4 @@
+import { containersOf } from '@trireme/pod';
 import { normalizedImageName } from '../../framework/node-images.ts';
 import { defineNodeSum } from '../../framework/node-sum.ts';
 import { definePlugin } from '../../framework/plugin.ts';
@@ -24,7 +25,7 @@ export const imageLocality = definePlugin<readonly SpreadImage[]>({
   weight: 1,
   preFilter: () => ({ state: [] }),
   preScore: ({ spec }, _, snapshot) =>
-    [...(spec.initContainers ?? []), ...spec.containers].map(({ image = '' }) => {
+    containersOf(spec).map(({ image = '' }) => {
       const name = normalizedImageName(image);
       const holders = sumHolders(snapshot, name, (sum, { imageBytes }, sign) => {
         if (imageBytes.has(name)) sum.nodes += sign;

@@ -1,3 +1,4 @@
+import { joinObjectKey } from '@trireme/api-machinery';
 import { claimNamesOf, storageClassName } from '@trireme/pod';
 import { csinodes, persistentvolumeclaims, persistentvolumes, storageclasses } from '@trireme/schema/resources';
 import type { Pod } from '@trireme/schema/types/core/v1';
@@ -61,7 +62,7 @@ function driversOf(pod: Pod, objects: ObjectReader): DriverOfVolume {
     const storageClass = claim && objects.get(storageclasses, storageClassName(claim) ?? '');
     const csi = volume?.spec.csi;
     if (csi) drivers.set(`${csi.driver}/${csi.volumeHandle}`, csi.driver);
-    else if (!volume && storageClass) drivers.set(`${namespace}/${name}`, storageClass.provisioner);
+    else if (!volume && storageClass) drivers.set(joinObjectKey(namespace, name), storageClass.provisioner);
   }
   return drivers;
 }

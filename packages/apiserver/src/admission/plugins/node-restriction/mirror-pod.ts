@@ -1,4 +1,4 @@
-import { apiObjectReference, mirrorPodAnnotation } from '@trireme/pod';
+import { apiObjectReference, isMirrorPod, mirrorPodAnnotation } from '@trireme/pod';
 import type { Pod } from '@trireme/schema/types/core/v1';
 import type { OwnerReference } from '@trireme/schema/types/meta/v1';
 
@@ -8,7 +8,7 @@ import type { OwnerReference } from '@trireme/schema/types/meta/v1';
  */
 export function mirrorPodProblem(pod: Pod, node: string, nodeUid: string | undefined): string | undefined {
   const self = `node ${JSON.stringify(node)}`;
-  if (pod.metadata.annotations?.[mirrorPodAnnotation] === undefined) {
+  if (!isMirrorPod(pod)) {
     return `pod does not have "${mirrorPodAnnotation}" annotation, ${self} can only create mirror pods`;
   }
   if (pod.spec.nodeName !== node) return `${self} can only create pods with spec.nodeName set to itself`;
