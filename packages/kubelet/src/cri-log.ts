@@ -37,7 +37,7 @@ export function parseLogLine(line: Bytes): LogEntry | undefined {
   return { time: fromUtf8(line.subarray(0, first)), stream, content: whole };
 }
 
-export function entryTimeMs({ time }: LogEntry): number {
+function entryTimeMs({ time }: LogEntry): number {
   return parseTime(time) ?? 0;
 }
 

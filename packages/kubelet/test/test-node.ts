@@ -33,7 +33,7 @@ export interface TestNode {
   events(): readonly string[];
 }
 
-export const testFacts: NodeFacts = {
+const testFacts: NodeFacts = {
   cpus: 4,
   memoryBytes: 8 * 2 ** 30,
   ephemeralStorageBytes: 100 * 2 ** 30,

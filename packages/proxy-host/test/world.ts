@@ -28,7 +28,7 @@ export interface FakeKernel {
   refuse: ((what: string) => boolean) | undefined;
 }
 
-export function createFakeKernel(): FakeKernel {
+function createFakeKernel(): FakeKernel {
   const scripts: string[] = [];
   const forgotten: string[] = [];
   const routeTable = new Map<string, NodeRoute>();

@@ -14,7 +14,7 @@ import { rbacObjects } from './rbac-objects.ts';
 import { reconciledFlowControl } from './reconcile-flow-control.ts';
 import { reconciledRbac } from './reconcile-rbac.ts';
 
-export const systemUser: UserInfo = { name: 'system:apiserver', groups: [mastersGroup] };
+const systemUser: UserInfo = { name: 'system:apiserver', groups: [mastersGroup] };
 
 export interface BootstrapDeps {
   readonly registry: Registry;

@@ -83,7 +83,7 @@ interface Repeated {
 }
 
 /** Decodes a JSON value of the target's type, and fills in apiVersion and kind. */
-export function decodeValue(
+function decodeValue(
   value: JsonValue,
   target: DecodeTarget,
   { duplicates, repeatedKeys }: Repeated = { duplicates: [] },

@@ -40,7 +40,7 @@ export interface WebhookClient {
 }
 
 /** No usable answer arrived. 'refused': the webhook answered with another status than 2xx. */
-export class WebhookError extends CodedError<'timeout' | 'unreachable' | 'refused' | 'bad-answer'> {
+class WebhookError extends CodedError<'timeout' | 'unreachable' | 'refused' | 'bad-answer'> {
   override readonly name = 'WebhookError';
 }
 

@@ -12,7 +12,7 @@ export const podTemplateHashLabel = 'pod-template-hash';
  * Set on a ReplicaSet whose template the server stored in another form than the Deployment's (a webhook, or a default
  * that only one of the two kinds has). It holds the hashes of both forms.
  */
-export const storedTemplateAnnotation = 'trireme.dev/stored-template';
+const storedTemplateAnnotation = 'trireme.dev/stored-template';
 
 interface EffectiveTemplate extends Pick<ObjectMeta, 'labels' | 'annotations' | 'finalizers'> {
   readonly spec: PodTemplateSpec['spec'];

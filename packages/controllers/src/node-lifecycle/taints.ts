@@ -1,8 +1,8 @@
 import { getCondition } from '@trireme/api-machinery';
 import type { Node, Taint } from '@trireme/schema/types/core/v1';
 
-export const notReadyTaint = 'node.kubernetes.io/not-ready';
-export const unreachableTaint = 'node.kubernetes.io/unreachable';
+const notReadyTaint = 'node.kubernetes.io/not-ready';
+const unreachableTaint = 'node.kubernetes.io/unreachable';
 
 /** The taints that follow from conditions, and keep new pods away. */
 const taintOfCondition: readonly (readonly [condition: string, status: string, key: string])[] = [

@@ -7,7 +7,7 @@ import { gatewayGroup } from './references.ts';
 import { object, type Schema } from './schema.ts';
 
 /** The release of the Gateway API whose schemas these definitions have. */
-export const bundleVersion = 'v1.6.1';
+const bundleVersion = 'v1.6.1';
 
 export interface KindOptions {
   readonly kind: string;

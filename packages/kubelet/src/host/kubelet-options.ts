@@ -116,7 +116,7 @@ export interface KubeletOptions {
 const defaultRoot = '/var/lib/kubelet';
 
 /** Enough for large databases and Java servers, and few enough that a fork bomb leaves the node usable. */
-export const defaultPodPidsLimit = 4096;
+const defaultPodPidsLimit = 4096;
 
 type PodOptions = Omit<KubeletOptions, 'nodeName' | 'facts'> & {
   readonly facts: Pick<NodeFacts, 'memoryBytes' | 'cgroupVersion'>;

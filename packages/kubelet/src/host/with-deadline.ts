@@ -2,7 +2,7 @@ import { CodedError } from '@trireme/base';
 import type { CancelSignal, Timers } from '@trireme/ports';
 
 /** Without a deadline, a connection that hangs would stop heartbeats and pods. */
-export const apiDeadlineMs = 10_000;
+const apiDeadlineMs = 10_000;
 
 /**
  * Calls the API. At the deadline the promise rejects, and the signal of the call aborts. `what`: the action, for the error.

@@ -44,7 +44,7 @@ function unique(items: readonly string[]): readonly string[] {
 }
 
 /** The hostname of a pod, cut to the 63 characters of a Linux hostname, and its domain if the pod has a subdomain. */
-export function podHostname(pod: Pod, clusterDomain: string): { readonly hostname: string; readonly domain: string } {
+function podHostname(pod: Pod, clusterDomain: string): { readonly hostname: string; readonly domain: string } {
   const hostname = (pod.spec.hostname || pod.metadata.name).slice(0, 63).replace(/[-.]+$/, '');
   const { subdomain } = pod.spec;
   return { hostname, domain: subdomain ? `${subdomain}.${pod.metadata.namespace}.svc.${clusterDomain}` : '' };

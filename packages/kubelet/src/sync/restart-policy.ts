@@ -5,7 +5,7 @@ import type { ObservedContainer } from './observed.ts';
 export type RestartPolicy = 'Always' | 'OnFailure' | 'Never';
 
 /** The container's policy overrides the pod's. For an init container, Always means OnFailure. */
-export function restartPolicyOf(pod: Pod, container: Container, kind: ContainerKind): RestartPolicy {
+function restartPolicyOf(pod: Pod, container: Container, kind: ContainerKind): RestartPolicy {
   if (kind === 'sidecar') return 'Always';
   if (kind === 'ephemeral') return 'Never';
   const policy = (container.restartPolicy as RestartPolicy | undefined) ?? pod.spec.restartPolicy ?? 'Always';
