@@ -89,7 +89,7 @@ export interface ApiServerOptions {
   readonly frontProxy?: FrontProxy | undefined;
   /** Absent: the server does not sign certificates. */
   readonly certificates?: CertificateIssuer | undefined;
-  /** AnswerOptions at /version. `gitVersion` there is that of Kubernetes, because clients compare it. */
+  /** Shown at /version. Its `gitVersion` is always that of Kubernetes, because clients compare it. */
   readonly build?:
     | { readonly gitCommit?: string; readonly buildDate?: string; readonly gitTreeState?: string }
     | undefined;

@@ -105,7 +105,7 @@ export function createPipeline(deps: PipelineDeps): HttpHandler {
         if (info.verb === 'watch') passage.leaveSeat();
         return await proxyToServer(deps.time, { request, peer, info, user }, remote);
       }
-      // Another member may serve a custom resource already that this one learns of now.
+      // Another member may already serve a new custom resource, so update the caches before answering 404.
       if (info.isResource && !deps.endpointOf(info)) await deps.whenCurrent();
       output = negotiate(request, url.query, info, deps.endpointOf(info));
       const nowMs = deps.time.now();

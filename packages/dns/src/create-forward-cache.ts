@@ -47,7 +47,10 @@ export function createForwardCache(maxEntries = 4096): ForwardCache {
   };
 }
 
-/** All that the answer depends on: the flags, those of EDNS and the question. Undefined for a query with a signature. */
+/**
+ * Everything that the answer depends on: the header flags, the EDNS flags and the question. Undefined for a query with
+ * a signature.
+ */
 function keyOf(query: Uint8Array): string | undefined {
   const [view, question] = [viewOf(query), questionOf(query)];
   const records = question.length > 0 ? recordPlaces(view, headerBytes + question.length) : undefined;

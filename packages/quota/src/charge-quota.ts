@@ -70,7 +70,7 @@ export function chargeQuota(quota: ResourceQuota, write: CountedWrite): Charge {
   return { type: 'exceeded', message };
 }
 
-/** What an update frees is given back by the next count of the whole namespace. */
+/** Usage that an update frees is subtracted by the next count of the whole namespace. */
 function addedUsage(quota: ResourceQuota, { meter, object, old, nowMs }: CountedWrite): Resources {
   const usage = meter.usageOf(object, nowMs);
   const before = old && countsObject(quota, meter, old) ? meter.usageOf(old, nowMs) : new Map();

@@ -25,7 +25,7 @@ function* validateRule(rule: PolicyRule, namespaced: boolean, path: FieldPath): 
   }
 }
 
-/** The rules of a role: each speaks of resources or of URLs, and of something to do with them. */
+/** Checks the rules of a role. Each needs verbs, and either resources or non-resource URLs. */
 export function* validateRules(rules: readonly PolicyRule[] | undefined, namespaced: boolean): Findings {
   for (const [i, rule] of (rules ?? []).entries()) yield* validateRule(rule, namespaced, fieldPath('rules').index(i));
 }

@@ -16,7 +16,7 @@ type RegistrationDeps = Pick<ServerCore, 'catalogue' | 'feed' | 'logger' | 'regi
 
 const managedLabel = 'kube-aggregator.kubernetes.io/automanaged';
 
-/** Group versions without an APIService. That of resource metrics is free, so that Helm can create it for metrics-server. */
+/** Groups that get no APIService. The metrics group has none, so that Helm can create one for metrics-server. */
 const unregistered: ReadonlySet<string> = new Set([apiservices.group, nodeMetricsKind.ref.group]);
 
 /** Keeps an APIService without a Service for each group version that this server serves itself. Clients list them. */

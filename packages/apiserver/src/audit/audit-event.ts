@@ -1,7 +1,7 @@
 import type { JsonValue } from '@trireme/base';
 import type { Status } from '@trireme/schema/types/meta/v1';
 
-/** How much an event says, in rising order. */
+/** The levels of detail of an event, in ascending order. */
 export const auditLevels = ['None', 'Metadata', 'Request', 'RequestResponse'] as const;
 export type AuditLevel = (typeof auditLevels)[number];
 

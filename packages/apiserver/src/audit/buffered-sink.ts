@@ -80,7 +80,7 @@ export function createBufferedSink(deps: BufferedSinkDeps, limits: BufferLimits)
       );
       size -= batch.reduce((sum, { text }) => sum + text.length, 0);
     }
-    // In the same step as the last look at `waiting`, so that no event is left behind.
+    // Reset synchronously after the last check of `waiting`, so that the next event starts a new delivery.
     delivering = undefined;
   };
   const start = (): void => {

@@ -10,7 +10,7 @@ export const defaultAuditPolicy: AuditPolicy = {
   // One event a request, when its outcome is known. Watches and connections have one more, when they start.
   omitStages: ['RequestReceived'],
   rules: [
-    // Every component renews its leases each few seconds. Only a deletion says something.
+    // Every component renews its leases every few seconds, so only deletions are recorded.
     {
       level: 'None',
       verbs: [...reading, 'create', 'update', 'patch'],

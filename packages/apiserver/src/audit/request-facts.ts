@@ -16,7 +16,7 @@ function hasKeys(object: object): boolean {
   return false;
 }
 
-/** `concerned` is the metadata of the object in the body. The path counts more. */
+/** `concerned` is the metadata of the object in the body. Name and namespace in the path take precedence. */
 export function objectRefOf(info: RequestInfo, concerned: ObjectMeta | undefined): AuditObjectRef | undefined {
   if (!info.isResource) return undefined;
   return {

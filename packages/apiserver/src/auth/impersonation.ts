@@ -94,7 +94,7 @@ function* permissions({ name: mode }: Mode, wanted: UserInfo, request: Attribute
   const account = accountOf(wanted.name);
   const node = mode === '' ? undefined : nodeOf(wanted.name);
   if (account) yield toActAs({ resource: 'serviceaccounts', ...account });
-  // The permission for the own node is one for all nodes, since the requester has no choice.
+  // A requester can impersonate only its associated node, so the permission names no specific node.
   else if (node) yield toActAs({ resource: 'nodes', name: mode === 'associated-node' ? '*' : node });
   else yield toActAs({ resource: 'users', name: wanted.name });
   if (wanted.uid) yield toActAs({ group: authenticationGroup, resource: 'uids', name: wanted.uid });

@@ -47,7 +47,7 @@ async function removeObjects(
   definition: CustomResourceDefinition,
   signal: AbortSignal,
 ): Promise<void> {
-  // In the storage version, most objects need no conversion. So they can be deleted after their webhook.
+  // Use the storage version: most objects then need no conversion, and can be deleted even if their webhook is gone.
   const kind = storageKindOf(core, definition);
   if (!kind) throw new Error('the definition has no storage version');
   const cache = core.feed.cache(kind.ref);

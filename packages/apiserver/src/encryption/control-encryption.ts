@@ -35,7 +35,7 @@ export interface EncryptedObjects {
 export interface EncryptionControl {
   isConfigured(): boolean;
   status(): Promise<EncryptionStatus>;
-  /** Stores all objects again that new ones would not equal in provider and key. Returns their number. */
+  /** Rewrites all objects that have another provider or key than new objects get. Returns their number. */
   rewrite(): Promise<number>;
   /** Replaces the configuration. Throws, and keeps the present one, if the new one is impossible. */
   configure(configuration: EncryptionConfiguration): void;

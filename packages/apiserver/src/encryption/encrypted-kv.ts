@@ -32,9 +32,9 @@ export interface EncryptedKvDeps {
 }
 
 /**
- * Encrypts values before they reach the store, and decrypts them in all answers. In place of a value that cannot be decrypted
- * stands another, whose `originOf` tells the reason. So only its own object is unreadable. The API server does not request previous
- * values (`prevKv`), and they would stay encrypted.
+ * Encrypts values before they reach the store, and decrypts them in all answers. A value that cannot be decrypted is
+ * replaced by a placeholder whose `originOf` gives the reason, so only that object is unreadable. The API server does
+ * not request previous values (`prevKv`), and they would stay encrypted.
  */
 export function createEncryptedKv(kv: Kv, { encryption, metrics, logger }: EncryptedKvDeps): EncryptedKv {
   let unreadable: KeyValue | undefined;

@@ -24,8 +24,8 @@ const retryMs = 10_000;
 const coastMs = 180_000;
 
 /**
- * Has data keys encrypted by a KMS v2 plugin. Asks for its status every minute, and takes a new data key when the plugin has a
- * new key. Stored values stay readable while the plugin is down, if their data keys were needed before.
+ * Encrypts data keys with a KMS v2 plugin. Asks for the plugin's status every minute, and takes a new data key when the
+ * plugin has a new key. Stored values stay readable while the plugin is down, if their data keys were needed before.
  */
 export function createServiceKeys(name: string, { service, time, random, logger }: ServiceKeysDeps): DataKeys {
   const opened = new Map<string, Bytes>();

@@ -141,7 +141,7 @@ export class QueueSet {
       this.#busyQueues++;
       queue.nextStart = this.#progress;
     }
-    // The usual case. No other request can have its turn before.
+    // The usual case: no other request waits, and seats are free.
     if (this.#waiting === 0 && this.#seatsInUse < this.#limit && this.#hasRoomFor(ticket)) {
       this.#startFrom(queue, ticket, nowMs);
       this.demand.set(this.seatsWanted, nowMs);

@@ -40,7 +40,8 @@ export function estimateWork(size: RequestSize, mostSeats: number): Work {
       const seats = within((size.bodyBytes * bodyCopies) / bytesPerSeat);
       const watches = size.watches();
       if (watches < watchesPerSeat) return seats === 1 ? simpleWork : { ...simpleWork, seats };
-      // A narrower and longer rectangle of the same area: wide requests wait until all of their seats are free.
+      // Spread the same work over fewer seats and a longer time, because a wide request waits until all its seats are
+      // free.
       const area = Math.ceil(watches / watchesPerSeat) * eventMs;
       const seatsAfter = Math.min(within(watches / watchesPerSeat), mostSeatsForWatches);
       return { seats, seatsAfter, afterMs: area / seatsAfter };

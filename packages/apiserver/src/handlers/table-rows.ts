@@ -30,7 +30,7 @@ function rowParts(row: Row): RowParts {
   return [...parts, `${text}]`];
 }
 
-/** A function takes about as much as a short text. */
+/** An estimate in bytes: each part, text or function, has an overhead of about 64. */
 function sizeOf(parts: RowParts): number {
   return parts.reduce((sum, part) => sum + 64 + part.length, 0);
 }

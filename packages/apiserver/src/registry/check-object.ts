@@ -31,7 +31,7 @@ export type CheckElsewhere = (message: CheckMessage) => Promise<readonly FieldEr
 
 export type CheckObject = (check: ObjectCheck) => Promise<readonly FieldError[]>;
 
-/** Some 20 ms. */
+/** The steps that a check may take on the event loop: about 20 ms. */
 const mostSteps = 40_000;
 
 /**

@@ -49,7 +49,10 @@ export function createWriteSet(): WriteSet {
   };
 }
 
-/** The key that writes compete for: writes of the same plugins name it first. Undefined if nothing is guarded. */
+/**
+ * The first guarded key. Competing writes pass the same plugins, so they have the same one. Undefined if nothing is
+ * guarded.
+ */
 export function contendedKey({ compare }: WriteSet): string | undefined {
   const [first] = compare;
   return first && fromUtf8(first.key);

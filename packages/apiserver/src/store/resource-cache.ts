@@ -38,7 +38,7 @@ export interface WritableResourceCache extends ResourceCache {
   reset(objects: readonly StoredObject[], revision: number): void;
 }
 
-/** The place of a key, whose text it has. An update replaces only the object. */
+/** The entry for one key. `text` is the key; an update replaces only `stored`. */
 interface Slot {
   readonly text: string;
   stored: StoredObject;

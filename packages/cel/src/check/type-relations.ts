@@ -32,7 +32,7 @@ export function sameType(a: CelType, b: CelType): boolean {
   return a === b || (a.kind === b.kind && formatType(a) === formatType(b));
 }
 
-/** True if `a` says less than `b`, or the same. */
+/** True if `a` is less specific than `b`, or equal to it. */
 function isMoreGeneral(a: CelType, b: CelType): boolean {
   if (isDyn(a) || a.kind === 'param') return true;
   if (isDyn(b) || b.kind === 'param' || a.kind !== b.kind) return false;
@@ -57,7 +57,9 @@ export class Substitutions {
   /** Earlier states of parameters, to undo a failed attempt. */
   readonly #log: { readonly name: string; readonly before: CelType | undefined }[] = [];
 
-  /** Whether each value can be used where the other type of its pair is expected. Learns nothing if not. */
+  /**
+   * Whether each value can be used where the other type of its pair is expected. If not, no type parameter is bound.
+   */
   assign(actual: readonly CelType[], expected: readonly CelType[]): boolean {
     const start = this.#log.length;
     if (actual.length === expected.length && actual.every((type, i) => this.#fits(type, expected[i] as CelType))) {

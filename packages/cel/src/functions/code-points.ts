@@ -1,4 +1,5 @@
-// Positions in CEL strings count code points. Most texts have no surrogate pairs, so that code units do.
+// Positions in CEL strings count code points. Most texts have no surrogate pairs, and then code points and code units
+// are the same.
 const surrogate = /[\ud800-\udfff]/;
 
 export function textLength(text: string): number {

@@ -1,6 +1,6 @@
 import { Failure, Mapping, noSuchOverload, Optional, type Value } from '../values/value.ts';
 
-/** The value of an optional, or the value itself if it is none. Undefined if the optional is empty. */
+/** Unwraps an optional; undefined if it is empty. Other values are returned as they are. */
 export function unwrapOptional(value: Value): Value | undefined {
   return value instanceof Optional ? value.value : value;
 }

@@ -55,7 +55,7 @@ function initialize(node: Node, machine: CloudMachine): readonly Action[] {
   const labels = { ...machine.labels, ...node.metadata.labels, ...wellKnownLabels(machine) };
   const spec = { ...node.spec, providerID, taints: taintsWithout(node, uninitializedTaint) };
   return [
-    // The taint goes last, so that an interrupted plan is repeated.
+    // Remove the taint last, so that an interrupted plan is repeated.
     ...updateAddresses(node, machine),
     updateAction(nodes, { ...node, metadata: { ...node.metadata, labels }, spec }),
     eventAction(node, 'Normal', 'Synced', 'Node synced successfully'),
@@ -64,7 +64,7 @@ function initialize(node: Node, machine: CloudMachine): readonly Action[] {
 
 function follow(node: Node, machine: CloudMachine): readonly Action[] {
   if (machine.state === 'gone') {
-    // A kubelet that reports proves the cloud wrong.
+    // A ready kubelet proves that the machine exists, whatever the cloud says.
     if (isNodeReady(node)) return [];
     const message = `Deleting node ${node.metadata.name} because it does not exist in the cloud provider`;
     return [

@@ -8,10 +8,7 @@ const limits = { initialMs: 1000, maxMs: 15 * 60_000 };
  * them, and replaces each failed pod at once.
  */
 export interface FailureBackoff {
-  /**
-   * How long to wait before the failed pod may be deleted. 0 counts as its deletion; asking again for the same pod counts no
-   * second time.
-   */
+  /** How long to wait before the failed pod may be deleted. Returning 0 records the deletion, once for each pod. */
   waitMs(failure: PodFailure, nowMs: number): number;
   forget(setKey: string): void;
 }

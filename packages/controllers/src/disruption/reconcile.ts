@@ -82,7 +82,7 @@ function planStatus(
   const firstTimeoutMs = Math.min(...Object.values(evicted).map((at) => (parseTime(at) ?? 0) + deletionTimeoutMs));
   const events = eventsOf(budget, selected, counted);
   return {
-    // An event with each change of the status, not with each look at the pods.
+    // Events are recorded only when the status changes, not in every reconcile.
     actions: semanticEqual(status, budget.status)
       ? []
       : [...events, updateStatusAction(poddisruptionbudgets, { ...budget, status })],

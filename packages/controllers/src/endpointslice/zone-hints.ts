@@ -58,7 +58,7 @@ export function assignZones(
   return assigned;
 }
 
-/** The zones, each with the fewest endpoints that it does not overload. */
+/** The zones, each with the minimum number of endpoints that can take its traffic without overload. */
 function zonesWithMinimum(ready: readonly Endpoint[], nodes: readonly Node[]): readonly Zone[] | string {
   const capacities = nodes.flatMap((node) => capacityOf(node) ?? []);
   if (capacities.length === 0 || capacities.some(({ zone, cpuMillis }) => zone === '' || cpuMillis === 0))
@@ -76,7 +76,10 @@ function zonesWithMinimum(ready: readonly Endpoint[], nodes: readonly Node[]): r
   return `Unable to allocate minimum required endpoints to each zone without exceeding overload threshold ${counts}`;
 }
 
-/** The zone that is farthest below its share. Over a fraction, no endpoint leaves its zone. */
+/**
+ * The zone that is farthest below its share. If less than one endpoint is lacking, a zone with a spare endpoint of its
+ * own wins.
+ */
 function neediest(zones: readonly Zone[]): Zone {
   const needOf = ({ share, count, own }: Zone): number => {
     const lack = share - count;

@@ -11,7 +11,10 @@ const createdBy: Readonly<Record<string, ResourceRef<ApiObject>>> = {
   'batch/jobs': pods,
 };
 
-/** Where the server has the dependents of a workload. Undefined for other owners, whose dependents can be of any resource. */
+/**
+ * The resource and selector that list the dependents of a workload. Undefined for other owners, whose dependents can be
+ * of any resource.
+ */
 export function ownDependents({ group, resource }: ResourceRef<ApiObject>, owner: ApiObject): Dependents | undefined {
   const ref = createdBy[`${group}/${resource}`];
   if (!ref) return undefined;

@@ -15,7 +15,7 @@ export function compare(turn: Turn, target: ScaleTarget): readonly Action[] {
   const { report, autoscaler, memory } = turn;
   const { currentReplicas } = target;
   const { minReplicas = 1, maxReplicas } = autoscaler.spec;
-  // Keeps the size at the first sight, so that a new leader does not remove replicas at once.
+  // Record the current size as the first recommendation, so that a new leader does not remove replicas at once.
   memory.remember(memory.history(currentReplicas));
   if (currentReplicas === 0 && minReplicas !== 0) {
     const message = 'scaling is disabled since the replica count of the target is zero';

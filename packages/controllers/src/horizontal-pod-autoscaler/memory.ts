@@ -2,7 +2,7 @@ import { parseLabelSelector, splitObjectKey } from '@trireme/api-machinery';
 import { type ScalingHistory, startHistory } from './scaling-history.ts';
 import type { Memory } from './turn.ts';
 
-/** The memory about all autoscalers. The API has no trace of earlier recommendations. */
+/** The recent decisions of all autoscalers. They are kept in memory, because the API does not store them. */
 export interface AutoscalerMemory {
   of(key: string, nowMs: number): Memory;
   forget(key: string): void;

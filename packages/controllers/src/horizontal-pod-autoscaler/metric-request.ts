@@ -5,7 +5,7 @@ import { type KindReference, preferredVersionIn, resourceIn } from '../resource-
 
 const customGroup = 'custom.metrics.k8s.io';
 
-/** Answers about the API that decide where metrics are. */
+/** The discovery answers that tell which API serves each metric. */
 export interface MetricPlaces {
   readonly namespace: string;
   /** Selects the pods of the workload. */

@@ -29,7 +29,7 @@ export function createIngressController(serves: 'on' | 'off' = 'on'): Controller
     watches: [
       watchSelf(ingresses),
       watchOf(ingressclasses, (_, view) => [classKey, ...keysOf(view.list(ingresses))]),
-      // Leads to a first look also without any class.
+      // Triggers the first reconcile, even if no IngressClass exists.
       watchOf(namespaces, ({ metadata }) => (metadata.name === httpService.namespace ? [classKey] : [])),
       watchOf(services, (service, view) =>
         isHttpService(service)

@@ -32,7 +32,7 @@ export function podsToCount(facts: JobFacts, verdict: Verdict | undefined): read
   return pods.filter((pod) => {
     if (!isTracked(pod)) return false;
     if (job.metadata.deletionTimestamp || isSucceeded(pod)) return true;
-    // The pods that run at the end of the job are being deleted. They count once they show it.
+    // After the verdict, running pods are deleted. Each counts as failed once the view shows its deletion.
     if (verdict) return !isPodActive(pod);
     return isFailed(pod, job) && !waiting.has(pod.metadata.uid);
   });

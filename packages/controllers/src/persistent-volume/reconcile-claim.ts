@@ -18,7 +18,7 @@ import { bindActions } from './bind.ts';
 
 const { bindCompleted, selectedNode, storageProvisioner, betaStorageProvisioner } = bindingAnnotations;
 
-/** Events expire after an hour. A claim that still waits repeats its reason before. */
+/** Events expire after an hour, so the event of a waiting claim is repeated sooner. */
 const repeatEventMs = 30 * 60_000;
 
 export function reconcileClaim(claim: PersistentVolumeClaim, view: View): Plan {

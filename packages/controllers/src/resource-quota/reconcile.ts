@@ -7,7 +7,10 @@ import { type Controller, nothing, type Plan, type View, type Watch, watchSelf }
 
 /** Pods that outlive their grace period stop counting without any change. */
 const recountMs = 5 * 60_000;
-/** The API server does not count objects whose creation began before the quota's first count. They are stored by then. */
+/**
+ * The API server does not count objects whose creation began before the quota's first count. After this delay they are
+ * stored, and a recount finds them.
+ */
 const settleMs = 5000;
 
 /**

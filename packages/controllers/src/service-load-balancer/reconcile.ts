@@ -82,7 +82,7 @@ function inSteps(steps: readonly (readonly Action[])[]): Plan {
   };
 }
 
-/** The reasons for missing addresses that Services were told, by their uid. */
+/** The last event about a missing address, by the uid of its Service. */
 type Reports = ReadonlyMap<string, { readonly message: string; readonly atMs: number }>;
 
 /** Reports a missing address when its reason appears, and again while it lasts, because events expire. */

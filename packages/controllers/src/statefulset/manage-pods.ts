@@ -15,7 +15,7 @@ const maxPodChanges = 500;
 
 interface Step {
   readonly actions: readonly Action[];
-  /** An ordered set does nothing about further pods until this one has changed. */
+  /** If true, an ordered set leaves later pods alone until this pod has changed. */
   readonly isWaiting: boolean;
 }
 

@@ -2,7 +2,7 @@ import type { Clock } from '@trireme/ports';
 
 const maxEntries = 8192;
 
-/** Returns the answer to a question. Equal questions share one, also while it is awaited. */
+/** Returns the cached answer for `question`, or calls `ask`. Concurrent calls with the same question share one call. */
 export type AnswerCache<T> = (question: string, ask: () => Promise<T>) => Promise<T>;
 
 /** `keepMs`: how long an answer is valid. Errors are not kept. */

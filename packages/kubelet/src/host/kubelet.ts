@@ -191,10 +191,10 @@ export function createKubelet(deps: KubeletDeps, options: KubeletOptions): Kubel
       ]);
       await nodePods.refresh(() => true);
       if (signal.aborted) return;
-      // Pods that run already need their storage drivers at once. One that hangs must not delay the others.
+      // Running pods need their storage drivers at once, but a driver that hangs must not delay the start.
       await Promise.race([storage.syncDrivers().catch(() => undefined), sleep(time, driverWaitMs, signal)]);
       manager.start();
-      // The first renewal may not have known the pods.
+      // Renew again: the first renewal may have run before the pods were listed.
       if (fencing) node.lease.renew();
       running = Promise.all([
         parts.cgroups.adopt(allocatedPods().filter((pod) => view.has(podUid(pod)))),

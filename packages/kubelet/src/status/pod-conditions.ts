@@ -24,7 +24,7 @@ export interface ConditionInput {
   readonly initStatuses: readonly ContainerStatus[];
   /** As last reported. Unchanged conditions keep their transition times. */
   readonly previous: readonly PodCondition[];
-  /** The reason for people, if the node ended the pod for its own sake. */
+  /** The message for users if the node ended the pod, as in an eviction or a shutdown. */
   readonly disruption?: string | undefined;
   /** Why the node cannot grant a resize yet. */
   readonly pendingResize?: Reason | undefined;

@@ -26,7 +26,7 @@ export function resizeEvents(input: SyncInput, memory: PodMemory): Step {
   });
   if (!before || restarts) return step(memory);
   const completed = resizeEvent('Normal', 'ResizeCompleted', resizeMessage('Pod resize completed', pod));
-  // A resize that waited can be taken back. Nothing was resized then.
+  // A resize that was reverted while it waited never started, so it gets no event.
   return step({ ...memory, resize: undefined }, before.phase === 'Started' ? [completed] : []);
 }
 

@@ -79,7 +79,7 @@ export function filterNodes(
   return { suitable, positions, refusals };
 }
 
-/** The filters before the first one without a key have one answer together, since the first refusal of a node counts. */
+/** Splits the filters at the first one without a key. Those before it share one cached answer: the first refusal. */
 function splitFilters(pod: Pod, stages: readonly Stage[]) {
   const filters = stages.filter(({ plugin }) => plugin.filter);
   const keys = filters.map(({ plugin, state }) => plugin.filterKey?.(pod, state));

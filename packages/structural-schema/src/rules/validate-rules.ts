@@ -33,7 +33,7 @@ interface Place {
   readonly at: FieldPath;
   /** The previous value as rules see it. Items have one only in lists of type 'map'. */
   readonly old: JsonValue | undefined;
-  /** The previous value for the excuse of unchanged violations, which also finds items by their index. */
+  /** The previous value for ratcheting, which accepts unchanged violations. It also matches items by their index. */
   readonly own: OldValue | undefined;
   /** The previous and the new value of the nearest enclosing field that has a previous value. */
   readonly nearest: { readonly old: OldValue; readonly value: JsonValue } | undefined;

@@ -25,7 +25,7 @@ export const defaultJobTemplateSpec = chain<JobSpec>(
 
 const defaultJobSpec = chain<JobSpec>(
   defaultJobTemplateSpec,
-  // A job that counts no completions succeeds with its first pod that does.
+  // A job without `completions` succeeds as soon as one of its pods succeeds.
   (spec) => (spec.parallelism === undefined ? fill(spec, { completions: 1 }) : spec),
   (spec) =>
     fillAbsent(spec, {

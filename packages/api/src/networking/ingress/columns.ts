@@ -4,7 +4,7 @@ import { defineColumns } from '../../define-columns.ts';
 
 const shownHosts = 3;
 
-/** The first hosts. The rest counts all rules, also those without a host, as upstream does. */
+/** The first hosts. As upstream, the number in '+ N more' counts all rules, also those without a host. */
 function hostsCell({ spec }: Ingress): string {
   const rules = spec.rules ?? [];
   const shown: string[] = [];

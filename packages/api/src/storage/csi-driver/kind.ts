@@ -25,7 +25,7 @@ export const csiDriverKind = defineKind({
   hasGeneration: true,
   unconditionalUpdate: false,
   defaults: (driver) => over(driver, 'spec', defaultDriverSpec),
-  // Only changes count: the first generation is that of the first update.
+  // The generation stays unset at creation and becomes 1 with the first change of the spec.
   prepareForCreate: (driver) => ({ ...withoutDisabled(driver), metadata: without(driver.metadata, 'generation') }),
   prepareForUpdate: withoutDisabled,
   validate: validateDriver,

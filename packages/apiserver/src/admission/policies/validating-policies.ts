@@ -27,7 +27,7 @@ interface AuditedFailure {
   readonly validationActions: readonly string[];
 }
 
-/** What all policies say about one request. */
+/** The results of all policies for one request. */
 interface Findings {
   readonly denials: Denial[];
   readonly audited: AuditedFailure[];

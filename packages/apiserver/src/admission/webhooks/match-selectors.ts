@@ -54,7 +54,7 @@ export async function matchSelectors(
     const own = object && subresource === '' ? object : request.old;
     return selectors.namespace.matches(own?.metadata.labels);
   }
-  // The selector does not exempt other objects outside of namespaces.
+  // The namespace selector matches all other cluster-scoped objects.
   if (!kind.ref.namespaced) return true;
   const found = await namespaceOf(store, request.namespace);
   return selectors.namespace.matches(found.metadata.labels);

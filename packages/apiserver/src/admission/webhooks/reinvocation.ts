@@ -13,7 +13,7 @@ interface Memory {
 
 /** Decides which webhooks or policies the second run calls again. */
 export interface Reinvocation {
-  /** The second run calls only those of the first run that need another look. */
+  /** In the second run, true only for webhooks and policies whose object has changed since their first call. */
   mayCall(id: string): boolean;
   /** To call for each change of the object. */
   changed(): void;

@@ -64,7 +64,7 @@ export async function performAction(deps: ActionDeps, input: ActionInput, action
       return unchanged;
     case 'unmount-volumes':
       await deps.volumes.unmount(podUid(pod));
-      // A pod can be deleted long after its end. Its QoS class gives back the CPU time already now.
+      // Release the pod's CPU shares from its QoS class now: the pod may be deleted long after it has ended.
       await deps.cgroups.balance();
       return (memory) => ({ ...memory, volumesMounted: false, tornDown: true });
     case 'delete-pod':

@@ -45,7 +45,8 @@ export async function resizePod(deps: ResizeDeps, input: ResizeInput): Promise<M
     (before) => ({ ...before, ...change, resized: { ...before.resized, ...resized } });
   try {
     await checkUsage(deps, input, memoryShrinks(pod, memory, resizes));
-    // The group of the pod must grow before the containers, and can shrink only after them. A failure counts only afterwards.
+    // The pod's control group must grow before the container and can shrink only after it, so it is set twice. Only a
+    // failure of the second call is an error.
     await cgroups.prepare(pod);
     for (const { container, running } of resizes) {
       await runtime.updateContainerResources(running.id, linuxResources(pod, container, settings));

@@ -14,7 +14,10 @@ export interface PodFencing {
   fenceOf(pod: Pod): Fence | undefined;
   /** The record for a renewal that replaces `stored`. */
   beforeRenewal(stored: Fencing | undefined): Promise<Fencing | undefined>;
-  /** `sentAtMs`: the monotonic time before the request. Resolves to true if another renewal has news to record. */
+  /**
+   * `sentAtMs`: the monotonic time before the request. Resolves to true if the record has changed and needs another
+   * renewal.
+   */
   afterRenewal(written: Fencing | undefined, sentAtMs: number): Promise<boolean>;
   stop(): void;
 }

@@ -5,7 +5,7 @@ import type { DomainCounts } from './domain-counts.ts';
 import { placedTermsAbout } from './placed-terms.ts';
 import { podsOfTerms } from './pods-of-term.ts';
 
-/** Each of the pods speaks for its domain with this weight, or against it if the weight is negative. */
+/** Each of the pods adds this weight to the score of its domain. The weight is negative for anti-affinity. */
 export interface Preference {
   readonly weight: number;
   readonly pods: DomainCounts;

@@ -4,7 +4,10 @@ import type { Pod } from '@trireme/schema/types/core/v1';
 import { type AffinityTerm, affinityTermsOf } from '../../framework/affinity-term.ts';
 import { hasOtherLabels, objectHint, type RetryHints } from '../../framework/cluster-change.ts';
 
-/** A pod fits beside new friends, where a pod that it avoids has left, and where domains have changed. */
+/**
+ * Retries a pod when a pod that it wants appears, when a pod that it avoids leaves, or when labels of nodes or
+ * namespaces change.
+ */
 export const retryOn: RetryHints = {
   node: (_, { node, old }) => !old || !semanticEqual(node.metadata.labels, old.metadata.labels),
   pod: (pod, { pod: other, old }) => isWanted(pod, other) || (old !== undefined && isAvoided(pod, old)),

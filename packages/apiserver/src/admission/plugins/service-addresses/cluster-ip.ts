@@ -48,7 +48,7 @@ export function createClusterIps(deps: RangeDeps, serverRanges: string): Cluster
           })
         : [];
       const clusterIPs = next.filter((address) => address !== undefined);
-      // The write fails, since `take` has reported why.
+      // An address is missing. `take` has reported the error, so the write fails.
       if (clusterIPs.length < next.length) return service;
       for (const address of before) if (!clusterIPs.includes(address)) removeReservation(address, allocation.writes);
       return clusterIPs.length > 0

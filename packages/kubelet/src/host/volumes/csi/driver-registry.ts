@@ -88,7 +88,7 @@ export function createDriverRegistry(deps: DriverRegistryDeps, directory: string
     } catch (error) {
       const failures = isSame ? known.failures + 1 : 1;
       sockets.set(path, { identity, failures, retryAtMs: time.monotonic() + backoffMs(failures, retry) });
-      logger.log('warn', 'a plugin did not register, and is tried again', { socket: path, error: messageOf(error) });
+      logger.log('warn', 'registering a plugin failed and will be retried', { socket: path, error: messageOf(error) });
     }
   };
 

@@ -104,7 +104,7 @@ export function createDriverVolumes(deps: DriverVolumesDeps, nodeName: string, p
       await files.remove(directory);
     }).catch((error: unknown) => {
       const details = { driver: driverName, volume: volumeHandle, error: messageOf(error) };
-      logger.log('warn', 'a volume was not released, and is tried again', details);
+      logger.log('warn', 'releasing a volume failed and will be retried', details);
     });
   };
 

@@ -46,7 +46,7 @@ export function createIscsiVolumes(deps: IscsiVolumesDeps, mounter: Mounter): Is
   const exclusive = createExclusiveRuns();
 
   const connect = async ({ pod, source, path }: IscsiMount, target: IscsiTarget): Promise<string> => {
-    // Fails before a record demands a logout, which would fail too.
+    // If iscsiadm is missing, fail before writing the record. The record would require a logout, which would fail too.
     await mounter.run('iscsiadm', ['--version']);
     const settings = await chapSettings(deps, pod, source);
     const isOpen = await sessions.isOpen(target);
