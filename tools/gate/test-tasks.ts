@@ -16,7 +16,7 @@ export const unitTask: TestTask = { project: 'unit', folder: '.', command: ['vit
 
 /** Tests that start real processes or take minutes, the longest first. */
 export function endToEndTasksOf(root: string): readonly TestTask[] {
-  const order = ['e2e', 'fault-injection', 'tools', 'etcd-compatibility', 'store-backup', 'bench', 'clients'];
+  const order = ['e2e', 'fault-injection', 'simulation', 'machines', 'tools', 'etcd-compatibility', 'store-backup'];
   const rank = (project: string): number => (order.includes(project) ? order.indexOf(project) : order.length);
   return globSync('{apps,packages,test}/*/package.json', { cwd: root })
     .concat('tools/package.json')
