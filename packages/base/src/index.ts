@@ -42,7 +42,16 @@ export { createHeap, type Heap } from './heap.ts';
 export { fullImageName, type ImageReference, parseImageReference, withDefaultTag } from './image-reference.ts';
 export { InvariantError, invariant, unreachable } from './invariant.ts';
 export { formatIp, type IpAddress, isIpv4, isIpv6, parseIp } from './ip-address.ts';
-export { hostPort, type IpFamily, ipFamilyOf, rangeOfFamily, splitRanges, urlHost } from './ip-family.ts';
+export {
+  bareHost,
+  hostPort,
+  type IpFamily,
+  ipFamilyOf,
+  rangeOfFamily,
+  splitRanges,
+  urlHost,
+  withoutPort,
+} from './ip-family.ts';
 export { cloneJson, deepFreeze, equalJson, isJsonObject, type JsonObject, type JsonValue, setOwn } from './json.ts';
 export { parseDurationMs, parseDurationNanos } from './parse-duration.ts';
 export { raceWith } from './race-with.ts';

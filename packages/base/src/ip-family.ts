@@ -11,6 +11,16 @@ export function urlHost(host: string): string {
   return host.includes(':') && !host.startsWith('[') ? `[${host}]` : host;
 }
 
+/** The reverse of `urlHost`: '[fd00::1]' gives 'fd00::1'. */
+export function bareHost(host: string): string {
+  return host.replace(/^\[(.*)\]$/, '$1');
+}
+
+/** The reverse of `hostPort`, without the port: '[fd00::1]:443' gives 'fd00::1'. */
+export function withoutPort(address: string): string {
+  return bareHost(address.replace(/:\d+$/, ''));
+}
+
 /** '10.0.0.1:443', '[fd00::1]:443', as in URLs. */
 export function hostPort(host: string, port: number): string {
   return `${urlHost(host)}:${port}`;

@@ -14,6 +14,7 @@ import {
   createControllers,
   createOwnControllers,
   type LoadBalancerAddresses,
+  type RootCaOptions,
 } from '@trireme/controllers';
 import type { CancelSignal, Logger, Random, Time } from '@trireme/ports';
 import {
@@ -46,11 +47,9 @@ export interface ControlLoopsDeps {
   readonly callExtender?: CallExtender | undefined;
 }
 
-export interface ControlLoopsOptions {
+export interface ControlLoopsOptions extends RootCaOptions {
   /** The holder identity in the leases. Must be unique among the members. */
   readonly identity: string;
-  /** The CA that verifies the API server, in PEM. It is published in every namespace. */
-  readonly rootCa: string;
   /** One range, or one of each family with a comma between them. The first is the primary. */
   readonly podCidr: string;
   readonly serviceCidr: string;

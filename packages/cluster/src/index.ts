@@ -13,6 +13,7 @@
  * await cluster.stop();
  */
 
+export type { RootCaOptions } from '@trireme/controllers';
 export { type Cloud, cloudHookGroups } from '@trireme/controllers';
 export { readManifest } from './apply-manifest.ts';
 export type { ClusterMember } from './cluster-member.ts';

@@ -51,11 +51,9 @@ export {
 } from './registry.ts';
 export { createReplicaSetController } from './replicaset/reconcile.ts';
 export { createReplicationControllerController } from './replicationcontroller/reconcile.ts';
-export { createRootCaController, type RootCaOptions } from './root-ca/reconcile.ts';
+export { createRootCaController } from './root-ca/reconcile.ts';
+export type { RootCaOptions } from './root-ca/root-ca.ts';
 export { createServiceAccountController } from './service-account/reconcile.ts';
-export {
-  createServiceAccountTokenController,
-  type ServiceAccountTokenOptions,
-} from './service-account-token/reconcile.ts';
+export { createServiceAccountTokenController } from './service-account-token/reconcile.ts';
 export type { LoadBalancerAddresses } from './service-load-balancer/reconcile.ts';
 export { createTaintEvictionController, markDisrupted } from './taint-eviction/reconcile.ts';

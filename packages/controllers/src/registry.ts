@@ -35,6 +35,7 @@ import { createReplicaSetController } from './replicaset/reconcile.ts';
 import { createReplicationControllerController } from './replicationcontroller/reconcile.ts';
 import { createResourceQuotaController } from './resource-quota/reconcile.ts';
 import { createRootCaController } from './root-ca/reconcile.ts';
+import type { RootCaOptions } from './root-ca/root-ca.ts';
 import { createServiceAccountController } from './service-account/reconcile.ts';
 import { createServiceAccountTokenController } from './service-account-token/reconcile.ts';
 import { createServiceCidrController } from './service-cidr/reconcile.ts';
@@ -59,9 +60,7 @@ export interface OwnControllersOptions {
   readonly gatewayApi?: 'on' | 'off' | undefined;
 }
 
-export interface ControllersOptions extends OwnControllersOptions {
-  /** The CA bundle that verifies the API server, in PEM. */
-  readonly rootCa: string;
+export interface ControllersOptions extends OwnControllersOptions, RootCaOptions {
   /** Absent: nodes have their pod addresses from elsewhere. */
   readonly nodeIpam?: NodeIpamOptions | undefined;
   readonly nodeLifecycle?: NodeLifecycleOptions | undefined;
@@ -79,9 +78,9 @@ export function createControllers(options: ControllersOptions): readonly Control
     createReplicationControllerController(),
     createNamespaceController(),
     createServiceAccountController(),
-    createServiceAccountTokenController({ rootCa: options.rootCa }),
+    createServiceAccountTokenController(options),
     createTokenCleaner(),
-    createRootCaController({ rootCa: options.rootCa }),
+    createRootCaController(options),
     createClusterRoleAggregationController(),
     createEndpointsController(),
     createEndpointSliceController(),

@@ -48,6 +48,7 @@ export interface ByteStream {
 
 /** The other end of a connection, as verified by the transport. */
 export interface Peer {
+  /** With the port: '10.0.0.1:41000', '[fd00::1]:41000'. */
   readonly address: string;
   /** The client certificate, already verified against the server's client CA. */
   readonly certificate?:

@@ -1,5 +1,4 @@
-import type { Running } from '@trireme/programs';
-import { eventually } from '@trireme/programs';
+import { eventually, type Running } from '@trireme/programs';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { applyHello, mustKubectl, startKubectl } from './run.ts';
 

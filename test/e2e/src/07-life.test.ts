@@ -147,9 +147,10 @@ describe.skipIf(process.env.E2E_SKIP)('the life of a cluster', () => {
     await eventually('the rotation is finished', 90_000, async () =>
       (await certificate('status')).includes('No rotation is under way') ? true : undefined,
     );
+    // The authority of the API and that of the kubelets, without the former ones.
     await eventually('pods get the new authority', 60_000, async () => {
       const now = await second('get', 'configmap', 'kube-root-ca.crt', '-o', 'jsonpath={.data}');
-      return now !== authority && now.split('BEGIN').length === 2 ? true : undefined;
+      return now !== authority && now.split('BEGIN').length === 3 ? true : undefined;
     });
     expect((await second('get', 'nodes')).match(/ Ready /g)).toHaveLength(2);
   });

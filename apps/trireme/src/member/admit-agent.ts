@@ -1,6 +1,8 @@
 import { isIP } from 'node:net';
+import { bareHost } from '@trireme/base';
 import type { AgentJoinAnswer, AgentJoinRequest, ClusterNetwork } from '../join/messages.ts';
 import { machineMark, nodeKeyOf } from '../join/node-key.ts';
+import { reservedForApi } from './api-names.ts';
 import { BadRequest } from './bad-request.ts';
 import { certificateDays } from './certificates.ts';
 import type { NodeClaim } from './claim-node.ts';
@@ -13,6 +15,8 @@ export interface AdmitAgentDeps {
   readonly clusterName: string;
   readonly secrets: ClusterSecrets;
   readonly network: ClusterNetwork;
+  /** The names and addresses under which clients reach this member. */
+  readonly hosts: readonly string[];
   readonly nowMs: () => number;
   /** URLs of the API at all live members, this one first. */
   endpoints(): Promise<readonly string[]>;
@@ -20,10 +24,26 @@ export interface AdmitAgentDeps {
   claimNode(claim: NodeClaim): Promise<void>;
 }
 
+/** The machine that sent a request. */
+interface Sender {
+  readonly address: string;
+  /** True if it has shown a certificate of the node, and only renews it. */
+  readonly isKnown: boolean;
+}
+
 /** Claims the node's name for the machine, then signs the certificates that an agent needs, with subjects for this node only. */
-export async function admitAgent(deps: AdmitAgentDeps, request: AgentJoinRequest): Promise<AgentJoinAnswer> {
+export async function admitAgent(
+  deps: AdmitAgentDeps,
+  request: AgentJoinRequest,
+  sender: Sender,
+): Promise<AgentJoinAnswer> {
   const { nodeName, addresses } = request;
   check(request);
+  const endpoints = await deps.endpoints();
+  const members = endpoints.map((url) => bareHost(new URL(url).hostname));
+  const isReserved = reservedForApi(deps.network, [...deps.hosts, ...members], sender.address);
+  if (!sender.isKnown && isReserved(nodeName))
+    throw new BadRequest(`join: "${nodeName}" is a name of the API: choose another one with --node-name`);
   const { ca } = deps.secrets;
   const nowMs = deps.nowMs();
   // Imported at run time: machines join rarely, and the library is large.
@@ -49,7 +69,7 @@ export async function admitAgent(deps: AdmitAgentDeps, request: AgentJoinRequest
     {
       subject: node,
       usages: ['server'],
-      names: { dns: [nodeName], ips: addresses },
+      names: { dns: [nodeName], ips: addresses.filter((address) => !isReserved(address)) },
       validDays: certificateDays,
       nowMs,
     },
@@ -61,7 +81,7 @@ export async function admitAgent(deps: AdmitAgentDeps, request: AgentJoinRequest
     proxyClient: client(request.proxyClient, 'system:kube-proxy', 'system:node-proxier'),
     caPem: caBundle(deps.secrets),
     network: deps.network,
-    endpoints: await deps.endpoints(),
+    endpoints,
     trustId: trustIdOf(deps.secrets),
   };
 }

@@ -3,19 +3,33 @@ import { join } from 'node:path';
 import type { Authority } from '@trireme/pki';
 import { writeFileAtomically } from '../write-file-atomically.ts';
 import { certificateServes } from './certificates.ts';
-import { authorityHash } from './secrets.ts';
+import { trustedAuthorities } from './held-secrets.ts';
+import { authorityHash, type ClusterSecrets } from './secrets.ts';
 
 const validDays = 3650;
 
 /**
- * The authority that signs the serving certificates of kubelets, and nothing else. API clients do not trust it, so a node cannot
- * act as a member, whatever addresses it claims. Its key is derived from the cluster's authority, so all members have the same,
- * also in clusters that are older than this authority.
+ * The authority that signs the serving certificates of kubelets, and nothing else. Members, nodes and kubeconfigs do not trust it
+ * for the API, so a node cannot pose as a member to them. Its key is derived from the cluster's authority, so all members have the
+ * same, also in clusters that are older than this authority.
  */
 export async function kubeletAuthority(ca: Authority, clusterName: string, nowMs: number): Promise<Authority> {
   const { createAuthority, deriveKeyPair } = await import('@trireme/pki');
   const keys = deriveKeyPair(ca.privateKeyPem, 'kubelet serving certificates');
   return createAuthority({ subject: { commonName: `${clusterName} kubelet ca` }, validDays, nowMs, keys });
+}
+
+/** The certificates of the kubelets' authorities, in PEM: two during a rotation. */
+export async function kubeletBundle(
+  directory: string,
+  secrets: ClusterSecrets,
+  clusterName: string,
+  nowMs: number,
+): Promise<string> {
+  const certificates = trustedAuthorities(secrets).map((ca) =>
+    kubeletAuthorityCertificate(directory, ca, clusterName, nowMs),
+  );
+  return (await Promise.all(certificates)).join('');
 }
 
 /**

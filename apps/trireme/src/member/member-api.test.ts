@@ -40,6 +40,7 @@ const handler = withMemberApi(
     tokens,
     administer: () => Promise.reject(new Error('not asked here')),
     network,
+    hosts: ['10.0.0.1', 'API.example.com', 'fd00::1'],
     logger: silentLogger,
     nowMs: Date.now,
     endpoints: async () => endpoints,
@@ -56,7 +57,7 @@ const handler = withMemberApi(
 const ask = async (
   method: string,
   path: string,
-  more: { token?: string; body?: unknown; commonName?: string; organizations?: string[] } = {},
+  more: { token?: string; body?: unknown; commonName?: string; organizations?: string[]; from?: string } = {},
 ) => {
   const headers: Record<string, string> = more.token ? { authorization: `Bearer ${more.token}` } : {};
   const certificate = more.organizations && {
@@ -66,7 +67,10 @@ const ask = async (
   };
   const body =
     more.body === undefined ? undefined : utf8(typeof more.body === 'string' ? more.body : JSON.stringify(more.body));
-  const response: HttpResponse = await handler({ method, path, headers, body }, { address: '127.0.0.1', certificate });
+  const response: HttpResponse = await handler(
+    { method, path, headers, body },
+    { address: more.from ?? '127.0.0.1:41000', certificate },
+  );
   return { status: response.status, text: fromUtf8((await readBody(response.body, 1 << 20)) ?? new Uint8Array()) };
 };
 
@@ -124,7 +128,7 @@ describe('the member API', () => {
     expect(claims.at(-1)).toMatchObject({ nodeName: 'node-9', publicKeyPem: keys.publicKeyPem });
   });
 
-  it("signs a node's serving certificate with an authority that API clients do not trust", async () => {
+  it("signs a node's serving certificate with an authority that kubeconfigs do not trust", async () => {
     const body = { ...joinRequest('kubernetes'), addresses: ['10.0.0.1'] };
     const answer = await ask('POST', '/trireme/v1/join/agent', { token: agentSecret, body });
     const { kubeletServing, kubeletClient } = JSON.parse(answer.text) as AgentJoinAnswer;
@@ -138,6 +142,36 @@ describe('the member API', () => {
       [true, false],
     ]);
   });
+
+  it.each([
+    ['another machine', '10.0.0.9:41000', 'DNS:n, IP Address:10.0.0.9'],
+    [
+      "a member's machine",
+      '[fd00::1]:41000',
+      'DNS:n, IP Address:10.0.0.9, IP Address:10.0.0.2, IP Address:FD00:0:0:0:0:0:0:1',
+    ],
+  ])("keeps the API's addresses out of the serving certificate of a node on %s", async (_, from, names) => {
+    const body = {
+      ...joinRequest('n'),
+      addresses: ['10.0.0.9', '10.0.0.2', 'fd00:0::1', '10.96.0.1', '::ffff:10.96.0.1'],
+    };
+    const answer = await ask('POST', '/trireme/v1/join/agent', { token: agentSecret, body, from });
+    expect(new X509Certificate(JSON.parse(answer.text).kubeletServing).subjectAltName).toBe(names);
+  });
+
+  it.each(['kubernetes.default.svc', 'api.example.com'])(
+    'refuses a new node %s, but renews an old one',
+    async (name) => {
+      const from = '10.0.0.9:41000';
+      const body = joinRequest(name);
+      expect(await ask('POST', '/trireme/v1/join/agent', { token: agentSecret, body, from })).toEqual({
+        status: 400,
+        text: expect.stringContaining('is a name of the API'),
+      });
+      const node = { commonName: `system:node:${name}`, organizations: ['system:nodes'] };
+      expect((await ask('POST', '/trireme/v1/renew/agent', { ...node, body, from })).status).toBe(200);
+    },
+  );
 
   it('renews the certificates of a node that shows one, and of no other node', async () => {
     const renew = (commonName: string, organizations: string[]) =>

@@ -1,4 +1,4 @@
-import { hasCode, messageOf } from '@trireme/base';
+import { hasCode, messageOf, withoutPort } from '@trireme/base';
 import type { HttpHandler, HttpRequest, HttpResponse, Logger, Peer } from '@trireme/ports';
 import {
   type AgentJoinRequest,
@@ -72,13 +72,18 @@ async function route(deps: MemberApiDeps, request: HttpRequest, peer: Peer): Pro
     case `POST ${prefix}join/agent`:
       return (
         (await refusalOf(deps, request, 'agent')) ??
-        json(await admitAgent(deps, await readJson<AgentJoinRequest>(request)))
+        json(
+          await admitAgent(deps, await readJson<AgentJoinRequest>(request), {
+            address: withoutPort(peer.address),
+            isKnown: false,
+          }),
+        )
       );
     case `POST ${renewPath}`: {
       const asked = await readJson<AgentJoinRequest>(request);
       if (!isNode(peer, asked.nodeName))
         return text(403, `only the node ${asked.nodeName} may renew its certificates, with one that is still valid`);
-      return json(await admitAgent(deps, asked));
+      return json(await admitAgent(deps, asked, { address: withoutPort(peer.address), isKnown: true }));
     }
     case `POST ${prefix}join/server`: {
       const refusal = await refusalOf(deps, request, 'server');

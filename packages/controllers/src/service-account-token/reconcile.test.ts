@@ -5,7 +5,10 @@ import type { Plan } from '../controller.ts';
 import { createView, describePlan } from '../testing/index.ts';
 import { createServiceAccountTokenController } from './reconcile.ts';
 
-const controller = createServiceAccountTokenController({ rootCa: 'the CA' });
+const controller = createServiceAccountTokenController({
+  rootCa: 'the CA',
+  hasSameAuthorities: (bundle) => bundle === 'its twin',
+});
 const account: ServiceAccount = {
   apiVersion: 'v1',
   kind: 'ServiceAccount',
@@ -31,6 +34,13 @@ const data = { 'ca.crt': btoa('the CA'), namespace: btoa('ns'), token: btoa('sig
 const reconcile = (...objects: readonly ApiObject[]): Plan => controller.reconcile('ns/s', createView(objects), 0);
 
 describe('service account token secrets', () => {
+  it('keep a CA with the same authorities, and lose any other', () => {
+    const actionsWith = (ca: string) =>
+      reconcile(secret({ data: { ...data, 'ca.crt': btoa(ca) } }, 'u1'), account).actions;
+    expect(actionsWith('its twin')).toEqual([]);
+    expect(actionsWith('another CA')).toMatchObject([{ patch: { data: { 'ca.crt': btoa('the CA') } } }]);
+  });
+
   it('receive a token that is bound to them, the CA and the namespace', () => {
     const [request] = reconcile(secret(), account).actions;
     expect(request).toMatchObject({

@@ -1,26 +1,22 @@
 import { objectKey, splitObjectKey } from '@trireme/api-machinery';
-import { toBase64, utf8 } from '@trireme/base';
+import { emptyBytes, fromBase64, fromUtf8, toBase64, utf8 } from '@trireme/base';
 import type { ApiObject } from '@trireme/schema';
 import { secrets, serviceaccounts } from '@trireme/schema/resources';
 import type { TokenRequest } from '@trireme/schema/types/authentication/v1';
 import type { Secret, ServiceAccount } from '@trireme/schema/types/core/v1';
 import { targetOf, unchangedTargetOf } from '../actions.ts';
 import { type Action, type Controller, nothing, type Plan, type View, watchOf } from '../controller.ts';
+import { isCurrentBundle, type RootCaOptions } from '../root-ca/root-ca.ts';
 import { accountNameOf, liveAccountOf, tokenType, uidAnnotation } from './token-secret.ts';
 
 /** The longest lifetime that the API accepts: 136 years. The token becomes invalid earlier if its Secret or account is deleted. */
 const expirationSeconds = 2 ** 32;
 
-export interface ServiceAccountTokenOptions {
-  /** The CA bundle that verifies the API server, in PEM. */
-  readonly rootCa: string;
-}
-
 /**
  * Fills Secrets of the type kubernetes.io/service-account-token, and deletes them with their account.
  * https://kubernetes.io/docs/concepts/configuration/secret/#serviceaccount-token-secrets
  */
-export function createServiceAccountTokenController({ rootCa }: ServiceAccountTokenOptions): Controller {
+export function createServiceAccountTokenController(options: RootCaOptions): Controller {
   return {
     name: 'tokens',
     reads: [secrets, serviceaccounts],
@@ -33,21 +29,22 @@ export function createServiceAccountTokenController({ rootCa }: ServiceAccountTo
           .map(objectKey);
       }),
     ],
-    reconcile: (key, view) => reconcileSecret(rootCa, key, view),
+    reconcile: (key, view) => reconcileSecret(options, key, view),
   };
 }
 
 const base64 = (text: string): string => toBase64(utf8(text));
 
-function reconcileSecret(rootCa: string, key: string, view: View): Plan {
+function reconcileSecret(options: RootCaOptions, key: string, view: View): Plan {
   const { name, namespace } = splitObjectKey(key);
   const secret = view.get(secrets, name, namespace);
   if (secret?.type !== tokenType || secret.metadata.deletionTimestamp) return nothing;
   const account = liveAccountOf(secret, view);
   const uid = secret.metadata.annotations?.[uidAnnotation];
   if (!account) return { actions: [deleteSecret(secret, uid)] };
+  const bundle = fromUtf8(fromBase64(secret.data?.['ca.crt'] ?? '') ?? emptyBytes);
   const known = {
-    'ca.crt': base64(rootCa),
+    'ca.crt': base64(isCurrentBundle(options, bundle) ? bundle : options.rootCa),
     namespace: base64(namespace ?? ''),
   };
   if (!secret.data?.token) return { actions: [requestToken(secret, account, known)] };

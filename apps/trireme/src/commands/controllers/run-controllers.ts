@@ -9,6 +9,7 @@ import { loadCloud } from '../../cloud/load-cloud.ts';
 import { followMembers } from '../../join/follow-members.ts';
 import { caBundle, holdSecrets } from '../../member/held-secrets.ts';
 import { readMemberRecord } from '../../member/member-record.ts';
+import { podAuthorities } from '../../member/pod-authorities.ts';
 import { renewedCertificate } from '../../member/renewed-certificate.ts';
 import { readSecrets } from '../../member/secrets.ts';
 import { metricsSocket, serveMetrics } from '../../metrics/metrics-socket.ts';
@@ -73,7 +74,7 @@ export async function runControllers(options: ControllersOptions): Promise<void>
     { ...world, clients, metrics, callExtender },
     {
       identity,
-      rootCa,
+      ...(await podAuthorities(pki, secrets, record.clusterName, time.now())),
       podCidr,
       serviceCidr,
       disabled: disabledLoops(options),

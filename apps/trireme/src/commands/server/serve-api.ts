@@ -8,6 +8,7 @@ import { readProxyAuthority } from '../../access/read-request-header.ts';
 import { encryptionPath, rotationPath } from '../../join/messages.ts';
 import { machineMark, nodeKeyOf } from '../../join/node-key.ts';
 import { admitMember } from '../../member/admit-member.ts';
+import { apiNames } from '../../member/api-names.ts';
 import { claimNode, machineRemoved, type NodeClaim } from '../../member/claim-node.ts';
 import { answerEncryptionRequest } from '../../member/encryption-api.ts';
 import { apiSigning, trustedAuthorities } from '../../member/held-secrets.ts';
@@ -21,7 +22,7 @@ import { answerRotationRequest } from '../../member/rotation-api.ts';
 import type { ClusterSecrets } from '../../member/secrets.ts';
 import { metricsSocket, readMetrics } from '../../metrics/metrics-socket.ts';
 import { withNeighbourMetrics } from '../../metrics/with-neighbour-metrics.ts';
-import { httpsUrl, serviceAddress } from '../../network/addresses.ts';
+import { httpsUrl } from '../../network/addresses.ts';
 import type { World } from '../../world.ts';
 import type { ServerOptions } from './command-options.ts';
 import type { Identity } from './identify.ts';
@@ -45,14 +46,22 @@ export async function serveApi(
   { listen, shared, advertise }: MemberAddresses,
 ): Promise<ServedApi> {
   const { time, logger } = world;
-  const hosts = [advertise, ...listen, ...shared].map(({ host }) => host);
+  const listening = [advertise, ...listen, ...shared].map(({ host }) => host);
   const { virtualAddress } = identity.record.network;
-  const reachedBy = [...hosts, ...(virtualAddress ? [virtualAddress] : []), ...options.tlsSan];
-  const tls = await servingCertificate(world, options.dataDir, identity, reachedBy, readProxyAuthority(options));
+  const reachedBy = ['127.0.0.1', ...listening, ...(virtualAddress ? [virtualAddress] : []), ...options.tlsSan];
+  const hosts = [...new Set(reachedBy)].filter((host) => !isWildcard(host));
+  const tls = await servingCertificate(world, options.dataDir, identity, hosts, readProxyAuthority(options));
   const controllers = metricsSocket(options.dataDir, 'controllers');
   const kubernetesApi = withNeighbourMetrics(member.api.handler, () => readMetrics(controllers));
   const ending = new AbortController();
-  const handler = memberHandler(world, identity, member, httpsUrl(advertise), kubernetesApi, ending.signal);
+  const handler = memberHandler(
+    world,
+    identity,
+    member,
+    { url: httpsUrl(advertise), hosts },
+    kubernetesApi,
+    ending.signal,
+  );
   const own = await createHttpsServer({ handler, tls, logger, listen });
   logger.log('info', 'serving', { addresses: own.addresses.map((each) => `${each.host}:${each.port}`).join(' ') });
   while (!member.api.ready()) await new Promise<void>((resolve) => time.after(pollMs, resolve));
@@ -73,7 +82,7 @@ function memberHandler(
   { time, random, logger }: World,
   { held, secrets: first, record: { clusterName, network } }: Identity,
   { store, api, client }: RunningMember,
-  ownUrl: string,
+  own: { readonly url: string; readonly hosts: readonly string[] },
   kubernetesApi: HttpHandler,
   signal: AbortSignal,
 ): HttpHandler {
@@ -91,6 +100,7 @@ function memberHandler(
       return answerMachineRequest({ client, store, removed }, request);
     },
     network,
+    hosts: own.hosts,
     logger,
     nowMs: time.now,
     tokens: createJoinTokens({
@@ -102,7 +112,7 @@ function memberHandler(
     }),
     async endpoints() {
       const members = await livingMembers(store.kv);
-      return [...new Set([ownUrl, ...members.map(({ ip, port }) => httpsUrl({ host: ip, port }))])];
+      return [...new Set([own.url, ...members.map(({ ip, port }) => httpsUrl({ host: ip, port }))])];
     },
     async claimNode(claim: NodeClaim) {
       if (removed.has(machineMark(nodeKeyOf(claim.publicKeyPem)))) throw machineRemoved();
@@ -120,21 +130,10 @@ function servingCertificate(
   world: World,
   dataDirectory: string,
   { held, record: { network } }: Identity,
-  reachedBy: readonly string[],
+  hosts: readonly string[],
   proxyCa: string | undefined,
 ) {
-  const hosts = [...new Set(['127.0.0.1', ...reachedBy])].filter((host) => !isWildcard(host));
-  const isIp = (host: string): boolean => /^[\d.]+$|:/.test(host);
-  const service = ['kubernetes', 'kubernetes.default', 'kubernetes.default.svc'];
-  const names = {
-    dns: [
-      'localhost',
-      ...service,
-      `kubernetes.default.svc.${network.clusterDomain}`,
-      ...hosts.filter((host) => !isIp(host)),
-    ],
-    ips: [serviceAddress(network.serviceCidr, 1), ...hosts.filter(isIp)],
-  };
+  const names = apiNames(network, hosts);
   const place = { directory: join(dataDirectory, 'pki'), name: 'apiserver' };
   const signingOf = (secrets: ClusterSecrets) => {
     const { more, ...signing } = apiSigning(secrets);

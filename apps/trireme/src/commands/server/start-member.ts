@@ -16,8 +16,8 @@ import { connectKeyService } from '../../member/connect-key-service.ts';
 import { readEncryptionFile } from '../../member/encryption-file.ts';
 import { dropOldEncryptionKey } from '../../member/encryption-key.ts';
 import { createFrontProxy } from '../../member/front-proxy.ts';
-import { caBundle, type HeldSecrets, peerCaBundle, trustedAuthorities } from '../../member/held-secrets.ts';
-import { kubeletAuthorityCertificate } from '../../member/kubelet-authority.ts';
+import { caBundle, type HeldSecrets, peerCaBundle } from '../../member/held-secrets.ts';
+import { kubeletBundle } from '../../member/kubelet-authority.ts';
 import { createNodeDialer } from '../../member/node-dialer.ts';
 import { publishAuthorities } from '../../member/publish-authorities.ts';
 import { renewedCertificate } from '../../member/renewed-certificate.ts';
@@ -152,11 +152,9 @@ function kubeletCertificate(world: World, dataDirectory: string, { held, record 
     { directory, name: 'kubelet-client' },
     held,
     async (secrets) => {
-      const kubelets: string[] = [];
-      for (const ca of trustedAuthorities(secrets))
-        kubelets.push(await kubeletAuthorityCertificate(directory, ca, record.clusterName, world.time.now()));
+      const kubelets = await kubeletBundle(directory, secrets, record.clusterName, world.time.now());
       // Nodes that joined before kubelets had their own authority have serving certificates of the cluster's authority.
-      const ca = `${kubelets.join('')}${caBundle(secrets)}`;
+      const ca = kubelets + caBundle(secrets);
       return { authority: secrets.ca, chainPem: secrets.caCrossPem, more: { ca } };
     },
     { subject: subjects.kubeletClient, usages: ['client'] },
