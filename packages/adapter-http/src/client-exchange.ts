@@ -1,7 +1,7 @@
 import { type ClientRequest, type IncomingMessage, request as requestHttp } from 'node:http';
 import { type Agent, request as requestHttps } from 'node:https';
 import type { Socket } from 'node:net';
-import { CodedError, emptyBytes } from '@trireme/base';
+import { bareHost, CodedError, emptyBytes } from '@trireme/base';
 import type { Headers, HttpRequest, HttpResponse } from '@trireme/ports';
 import { byteStreamOf, writeBody } from './byte-stream.ts';
 import { nodeHeaders, plainHeaders, withoutQuery } from './exchange.ts';
@@ -61,7 +61,7 @@ function openRequest(options: ClientExchangeOptions, request: HttpRequest): Clie
   const { url } = options;
   const settings = {
     method: request.method,
-    hostname: url.hostname.replace(/^\[|\]$/g, ''),
+    hostname: bareHost(url.hostname),
     port: url.port || (url.protocol === 'https:' ? 443 : 80),
     path: pathAt(url, request),
     headers: nodeHeaders({ ...options.headers, ...lengthHeader(request) }),

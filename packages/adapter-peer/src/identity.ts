@@ -1,6 +1,7 @@
 import { isIP, connect as plainConnect, type Socket } from 'node:net';
 import { type PeerCertificate, connect as tlsConnect } from 'node:tls';
 import { type CurrentTls, currentTls } from '@trireme/adapter-system';
+import { bareHost } from '@trireme/base';
 
 /**
  * Certificate and key as PEM. Without greetings the certificate's common name must be `member-<id>`, and `ca` is required. With
@@ -31,7 +32,7 @@ export function connectToPeer(
 ): Socket {
   const tls = shown && currentTls(shown);
   const { hostname, port, protocol } = new URL(url);
-  const host = hostname.replace(/^\[(.*)\]$/, '$1');
+  const host = bareHost(hostname);
   if (protocol !== 'https:') return plainConnect({ host, port: Number(port) }, onReady);
   const byName = isIP(host) === 0 ? { servername: host } : {};
   const common = {

@@ -8,6 +8,7 @@ import {
   type ServiceError,
   type VerifyOptions,
 } from '@grpc/grpc-js';
+import { bareHost } from '@trireme/base';
 import { type CancelSignal, KvError } from '@trireme/ports';
 import { createEtcdCodec, type EtcdCodec } from './codec.ts';
 import { rpcCodes, toKvError } from './mapping/index.ts';
@@ -91,7 +92,7 @@ function createClient(endpoint: string, tls: EtcdClientTls | undefined): Client 
   );
   if (protocol !== 'https:') return new Client(host, credentials.createInsecure(), channelOptions);
   const bytes = (pem: string | undefined): Buffer | null => (pem === undefined ? null : Buffer.from(pem));
-  const address = hostname.replace(/^\[|\]$/g, '');
+  const address = bareHost(hostname);
   // grpc-js sends the host as the TLS server name, which must not be an IP address. For an address, another name is sent and
   // the certificate is checked against the address.
   const byAddress = isIP(address) !== 0;

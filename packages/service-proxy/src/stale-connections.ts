@@ -1,3 +1,4 @@
+import { ipFamilyOf } from '@trireme/base';
 import type { RuleSet, UdpFrontend } from './rule-set.ts';
 
 /**
@@ -25,7 +26,7 @@ function keyOf({ address, port }: UdpFrontend): string {
 function selectAll({ address, port }: UdpFrontend): readonly string[] {
   const toAddress = address === undefined ? [] : ['--orig-dst', address];
   return [
-    ...(address?.includes(':') ? ['-f', 'ipv6'] : []),
+    ...(address && ipFamilyOf(address) === 'IPv6' ? ['-f', 'ipv6'] : []),
     '-p',
     'udp',
     ...toAddress,

@@ -1,3 +1,4 @@
+import { hostPort } from '@trireme/base';
 import type { HttpBackend, HttpEndpoint } from '@trireme/http-routing';
 import type { Deadlines } from '../deadlines.ts';
 import { limits } from '../limits.ts';
@@ -22,7 +23,7 @@ export class Endpoint implements Http1ConnectionOwner {
 
   constructor(address: HttpEndpoint, deadlines: Deadlines) {
     this.#address = address;
-    this.authority = `${address.address.includes(':') ? `[${address.address}]` : address.address}:${address.port}`;
+    this.authority = hostPort(address.address, address.port);
     this.deadlines = deadlines;
   }
 

@@ -1,4 +1,4 @@
-import { isIpv4, parseIp } from '@trireme/base';
+import { isIpv4, parseIp, withoutPort } from '@trireme/base';
 import type { Headers, Peer } from '@trireme/ports';
 import type { ObjectMeta } from '@trireme/schema/types/meta/v1';
 import type { UserInfo } from '../auth/user-info.ts';
@@ -33,7 +33,7 @@ export function objectRefOf(info: RequestInfo, concerned: ObjectMeta | undefined
 
 /** The addresses that proxies report, then that of the connection. */
 export function sourceAddresses(headers: Headers, peer: Peer): readonly string[] | undefined {
-  const own = peer.address.replace(/:\d+$/, '').replace(/^\[(.*)\]$/, '$1');
+  const own = withoutPort(peer.address);
   const forwarded = headers['x-forwarded-for'];
   const real = headers['x-real-ip'];
   if (forwarded === undefined && real === undefined) return isAddress(own) ? [own] : undefined;

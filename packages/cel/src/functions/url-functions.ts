@@ -1,4 +1,5 @@
 import { goQuote } from '@trireme/api-machinery';
+import { bareHost } from '@trireme/base';
 import { Failure, Opaque, type Value, ValueList, ValueMap } from '../values/value.ts';
 import { fn, method, type Overload } from './signature.ts';
 
@@ -95,7 +96,7 @@ function readQuery({ parts: { query } }: UrlValue): Value {
 
 const hostAndPort = ({ parts: { host } }: UrlValue): readonly [host: string, port: string] => {
   const [, name = '', port = ''] = /^(\[.*\]|[^:]*)(?::(\d*))?$/.exec(host) ?? [];
-  return [name.replace(/^\[(.*)\]$/, '$1'), port];
+  return [bareHost(name), port];
 };
 
 export const urlFunctions: readonly Overload[] = [

@@ -1,3 +1,4 @@
+import { parseDurationMs } from '@trireme/base';
 import type { Destination, HttpMatch, HttpRule, RoutingView } from '@trireme/http-routing';
 import { RE2JS } from 're2js';
 import { type Finding, fine } from '../finding.ts';
@@ -12,7 +13,6 @@ import type {
 } from '../kinds/routes.ts';
 import type { WeightedBackend } from '../kinds/shared.ts';
 import { backendOf, destination, failing, isProblem, noDestinations } from './backends.ts';
-import { durationMs } from './duration.ts';
 import { translateFilters } from './filters.ts';
 import { headerProblems } from './header-problems.ts';
 import { grpcRank, httpRank, type Rank } from './match-order.ts';
@@ -71,8 +71,8 @@ function translate(
     destinations: blocked ? [failing(route, 1)] : destinations,
     ...((request || backendRequest) && {
       timeouts: {
-        requestMs: request && durationMs(request),
-        backendRequestMs: backendRequest && durationMs(backendRequest),
+        requestMs: request && parseDurationMs(request),
+        backendRequestMs: backendRequest && parseDurationMs(backendRequest),
       },
     }),
   } as Omit<HttpRule, 'match'>;

@@ -1,3 +1,4 @@
+import { joinObjectKey } from '@trireme/api-machinery';
 import { type ApiClient, createDiscovery, type InformerFactory } from '@trireme/client';
 import { httpBackend, mergeRoutings, type RoutingSource, type RoutingView } from '@trireme/http-routing';
 import type { Time, Timer } from '@trireme/ports';
@@ -74,7 +75,7 @@ export function createHttpHost(deps: HttpHostDeps, { nodeName, sources }: HttpHo
   };
 
   const dataPath = createDataPathKeeper(deps, ({ namespace, service, port }) =>
-    httpBackend(serviceInformer.lister.get(service, namespace), port, slices.of(`${namespace}/${service}`), {
+    httpBackend(serviceInformer.lister.get(service, namespace), port, slices.of(joinObjectKey(namespace, service)), {
       nodeName,
       zone: zoneOf(nodeInformer.lister.get(nodeName)),
     }),

@@ -1,3 +1,4 @@
+import { joinObjectKey } from '@trireme/api-machinery';
 import { equalJson } from '@trireme/base';
 import {
   type HttpBackend,
@@ -46,7 +47,7 @@ export function createDataPathKeeper(
 
   const keepBackends: DataPathKeeper['keepBackends'] = (isChanged) => {
     const changed = [...ports]
-      .filter(([, { namespace, service }]) => isChanged(`${namespace}/${service}`))
+      .filter(([, { namespace, service }]) => isChanged(joinObjectKey(namespace, service)))
       .map(([key, port]) => [key, backendOf(port)] as const)
       .filter(([key, backend]) => !equalJson(sent.get(key), backend));
     for (const [key, backend] of changed) sent.set(key, backend);

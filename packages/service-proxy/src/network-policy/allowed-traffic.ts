@@ -1,4 +1,5 @@
 import { type Labels, selectorOf } from '@trireme/api-machinery';
+import { ipFamilyOf } from '@trireme/base';
 import type { NetworkPolicy, NetworkPolicyPeer, NetworkPolicyPort } from '@trireme/schema/types/networking/v1';
 import { nftName } from '../names.ts';
 import type { Family } from '../rule-set.ts';
@@ -119,7 +120,7 @@ function peerSelector({ podSelector = {}, namespaceSelector }: NetworkPolicyPeer
 }
 
 function blockMatch(side: string, family: Family, { ipBlock }: NetworkPolicyPeer): readonly string[] {
-  if (!ipBlock || ipBlock.cidr.includes(':') !== (family === 'ip6')) return [];
+  if (!ipBlock || (ipFamilyOf(ipBlock.cidr) === 'IPv6') !== (family === 'ip6')) return [];
   const { cidr, except = [] } = ipBlock;
   return [`${side} ${cidr} ${except.map((range) => `${side} != ${range} `).join('')}`];
 }

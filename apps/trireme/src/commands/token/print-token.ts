@@ -1,5 +1,5 @@
 import { lookup } from 'node:dns/promises';
-import { CodedError } from '@trireme/base';
+import { bareHost, CodedError } from '@trireme/base';
 import type { JoinRole } from '../../join/token.ts';
 import { readKubeconfig } from '../../kubeconfig/kubeconfig-file.ts';
 import { findCluster, type LocalCluster } from '../../local-cluster/find-cluster.ts';
@@ -31,7 +31,7 @@ export async function printToken(options: TokenOptions): Promise<void> {
 
 /** Checks the host name here, because the joining machine would wait for a mistyped one until its timeout. */
 export async function requireKnownHost(address: string, find: (host: string) => Promise<unknown>): Promise<void> {
-  const host = new URL(memberUrl(address)).hostname.replace(/^\[|\]$/g, '');
+  const host = bareHost(new URL(memberUrl(address)).hostname);
   try {
     await find(host);
   } catch (error) {

@@ -1,3 +1,4 @@
+import { withoutPort } from '@trireme/base';
 import type { Headers, Peer } from '@trireme/ports';
 import { wantedUpgrade } from '@trireme/streaming';
 
@@ -31,7 +32,7 @@ function withoutConnection(headers: Headers, dropped: RegExp): Headers {
 /** The headers for the server behind the proxy. `uri` is the path that the client requested. */
 export function forwardedHeaders(headers: Headers, peer: Peer, uri: string): Headers {
   const { expect: _answered, ...kept } = withoutConnection(headers, credentials);
-  const address = peer.address.replace(/:\d+$/, '').replace(/^\[(.*)\]$/, '$1');
+  const address = withoutPort(peer.address);
   const path = kept['x-forwarded-for'] === undefined ? address : `${kept['x-forwarded-for']}, ${address}`;
   return {
     ...kept,

@@ -1,4 +1,5 @@
 import { goQuote, statusErrors } from '@trireme/api-machinery';
+import { hostPort } from '@trireme/base';
 import type { HttpTransport } from '@trireme/ports';
 import { endpoints, nodes, pods, services } from '@trireme/schema/resources';
 import type { EndpointAddress, Endpoints, Node, Pod, Service } from '@trireme/schema/types/core/v1';
@@ -94,7 +95,7 @@ function podAt(core: ProxyDeps, namespace: string, { ip, targetRef }: EndpointAd
 function targetOf(core: ProxyDeps, address: PodAddress, secure: boolean): ProxyTarget {
   const { pod, ip, port } = address;
   if (!ip || !pod.spec.nodeName) throw statusErrors.badRequest('address not allowed');
-  return { host: hostOf(ip, port), transport: createPodTransport(core, address, secure) };
+  return { host: hostPort(ip, port), transport: createPodTransport(core, address, secure) };
 }
 
 /** Finds the kubelet of a node. */
@@ -108,10 +109,8 @@ export async function nodeTarget(core: ProxyDeps, { name: text }: ProxyPlace): P
     throw unreachable(`port ${port} of node ${name} is not proxied; use the port of its kubelet, ${kubeletPort}`);
   }
   const ip = status?.addresses?.find(({ type }) => type === 'InternalIP')?.address ?? name;
-  return { host: hostOf(ip, kubeletPort), transport: { request: (request) => sendToKubelet(core, name, request) } };
+  return { host: hostPort(ip, kubeletPort), transport: { request: (request) => sendToKubelet(core, name, request) } };
 }
-
-const hostOf = (ip: string, port: number): string => (ip.includes(':') ? `[${ip}]:${port}` : `${ip}:${port}`);
 
 export function unreachable(reason: string): Error {
   return statusErrors.serviceUnavailable(`error trying to reach service: ${reason}`);

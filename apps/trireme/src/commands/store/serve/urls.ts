@@ -1,5 +1,5 @@
 import { isIP } from 'node:net';
-import { CodedError } from '@trireme/base';
+import { bareHost, CodedError } from '@trireme/base';
 
 /** An address to listen at. */
 export interface BindAddress {
@@ -21,7 +21,7 @@ export function parseUrls(flag: string, urls: readonly string[]): readonly strin
 export function bindAddress(flag: string): (url: string) => BindAddress {
   return (text) => {
     const url = new URL(text);
-    const host = url.hostname.replace(/^\[(.*)\]$/, '$1');
+    const host = bareHost(url.hostname);
     if (host !== 'localhost' && isIP(host) === 0)
       throw new CodedError('bad-flag', `store serve: --${flag}: expected IP in URL for binding (${text}).`);
     // `url.port` is empty for the scheme's default port.

@@ -1,4 +1,4 @@
-import { emptyBytes, fromBase64, fromUtf8, hostPort, isIpv6, utf8 } from '@trireme/base';
+import { bareHost, emptyBytes, fromBase64, fromUtf8, hostPort, isIpv6, utf8 } from '@trireme/base';
 import type { NodeFiles, Time } from '@trireme/ports';
 import type { ISCSIPersistentVolumeSource, Pod } from '@trireme/schema/types/core/v1';
 import { type PodPaths, podsDirectory, volumesDirectory } from '../../../pod-paths.ts';
@@ -88,7 +88,7 @@ function targetOf({ targetPortal, iqn, iscsiInterface, initiatorName }: ISCSIPer
       'initiatorName is not supported. Create an interface with that name on the node, and give it as iscsiInterface',
     );
   const hasPort = !isIpv6(targetPortal) && /:\d+$/.test(targetPortal);
-  const portal = hasPort ? targetPortal : hostPort(targetPortal.replace(/^\[(.*)\]$/, '$1'), 3260);
+  const portal = hasPort ? targetPortal : hostPort(bareHost(targetPortal), 3260);
   const iface = iscsiInterface || 'default';
   // iscsiadm makes paths on the node from all three.
   const wrong = [portal, iqn, iface].find((text) => !/^[\w[][\w.:[\]-]*$/.test(text));
