@@ -101,6 +101,18 @@ it('asks for the next piece only when the client has room for the last one', asy
   expect(made).toBe(20);
 });
 
+it('returns each piece to its source when it is sent, not earlier', async () => {
+  const pieceBytes = 256 * 1024;
+  async function* overwriting(): AsyncGenerator<Uint8Array, void, Uint8Array> {
+    let piece: Uint8Array = new Uint8Array(pieceBytes);
+    for (let number = 1; number <= 3; number++) piece = yield piece.fill(number);
+    piece.fill(0);
+  }
+  handler = async () => ({ status: 200, headers: {}, body: overwriting() });
+  const received = Buffer.concat(await session.request({ ':path': '/' }).toArray());
+  expect(received.equals(Buffer.concat([1, 2, 3].map((number) => Buffer.alloc(pieceBytes, number))))).toBe(true);
+});
+
 it('fails the reader of a body that breaks off', async () => {
   const stream = session.request({ ':path': '/', ':method': 'POST' });
   stream.on('error', () => undefined);

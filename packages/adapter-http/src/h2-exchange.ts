@@ -139,7 +139,7 @@ class Http2Exchange implements RequestListener, CancelSignal {
     else await this.#stream(body);
   }
 
-  /** Asks for the next piece when the client's window has taken the last one. */
+  /** Asks for the next piece, and returns the last one to the source, when the client's window has taken it. */
   async #stream(body: AsyncIterable<Uint8Array>): Promise<void> {
     const request = this.#request;
     const source = body[Symbol.asyncIterator]();
@@ -149,9 +149,7 @@ class Http2Exchange implements RequestListener, CancelSignal {
     // Sends the headers: the first piece may come much later.
     request.write(emptyPiece);
     try {
-      for (;;) {
-        const next = await source.next();
-        if (next.done || this.aborted) break;
+      for (let next = await source.next(); !next.done && !this.aborted; next = await source.next(next.value)) {
         if (next.value.length > 0 && !request.write(asBuffer(next.value)) && !this.aborted) await this.#until('writer');
       }
       this.removeEventListener('abort', leave);

@@ -8,8 +8,8 @@ import { Sender } from './sender.ts';
 /**
  * A request and the methods to answer it. They have no effect after the end of the answer, a reset or `onClose`.
  *
- * Ownership: the caller must not change bytes after `write` or `end`. The listener owns the bytes that it receives. They can be
- * part of a larger buffer, so copy small parts that are kept for long.
+ * Ownership: the caller must not change bytes after `end`, nor after `write` until that returns true or `onRoom` is called. The
+ * listener owns the bytes that it receives. They can be part of a larger buffer, so copy small parts that are kept for long.
  */
 export interface Http2Request {
   readonly head: RequestHead;

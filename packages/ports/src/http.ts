@@ -20,6 +20,10 @@ export interface HttpRequest {
 }
 
 export type Headers = Readonly<Record<string, string>>;
+/**
+ * The reader of a stream owns its pieces. It may return the last piece as the argument of `next`, and the source may then
+ * overwrite it.
+ */
 export type Body = Bytes | AsyncIterable<Bytes>;
 
 export interface HttpResponse {

@@ -77,10 +77,17 @@ export class Passage {
     if (this.#turn?.type === 'granted') this.#turn.endWatch?.();
   }
 
-  async *#untilLate(body: AsyncIterable<Bytes>): AsyncGenerator<Bytes> {
-    for await (const piece of body) {
-      if (this.#isLate) throw new Error('the time limit of the request ended before its answer was sent');
-      yield piece;
+  /** Passes returned pieces on to the source, which `for await` would not do. */
+  async *#untilLate(body: AsyncIterable<Bytes>): AsyncGenerator<Bytes, void, Bytes | undefined> {
+    const source = body[Symbol.asyncIterator]();
+    let next = await source.next();
+    try {
+      while (!next.done) {
+        if (this.#isLate) throw new Error('the time limit of the request ended before its answer was sent');
+        next = await source.next(yield next.value);
+      }
+    } finally {
+      if (!next.done) await source.return?.();
     }
   }
 }

@@ -1,7 +1,7 @@
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { fromUtf8, utf8 } from '@trireme/base';
-import type { HttpResponse } from '@trireme/ports';
+import { type HttpResponse, readBody } from '@trireme/ports';
 import { beforeAll, expect, it } from 'vitest';
 import { objectKey } from '../store/keys.ts';
 import { addServiceAccount, pod, startTestServer, type TestServer } from '../testing/harness.ts';
@@ -60,3 +60,21 @@ it.each([
   expect([wholeMb > 18, perClientMb < 1]).toEqual([true, true]);
   for (const { body } of bodies) await body.return?.();
 });
+
+it.each(['application/json', 'application/vnd.kubernetes.protobuf'])(
+  'a list overwrites the pieces that its reader returns: %s',
+  async (accept) => {
+    const certificate = { commonName: 'admin', organizations: ['system:masters'], fingerprint: 'f' };
+    const request = { method: 'GET', path: '/api/v1/pods?limit=100', headers: { accept } };
+    const list = async () => (await test.server.handler(request, { address: '192.0.2.1:1', certificate })).body;
+    const source = ((await list()) as AsyncIterable<Uint8Array>)[Symbol.asyncIterator]();
+    const buffers = new Set<ArrayBufferLike>();
+    const copies: Uint8Array[] = [];
+    for (let next = await source.next(); !next.done; next = await source.next(next.value)) {
+      buffers.add(next.value.buffer);
+      copies.push(next.value.slice());
+    }
+    expect([copies.length > 5, buffers.size]).toEqual([true, 1]);
+    expect(Buffer.concat(copies).equals((await readBody(await list(), 1 << 24)) as Uint8Array)).toBe(true);
+  },
+);

@@ -47,6 +47,14 @@ export class PieceWriter {
     return piece;
   }
 
+  /**
+   * Writes the next piece over the last one, if its reader has returned it. Call it right after `take`. V8 collects the whole heap
+   * each time when new buffers have taken 64 MB.
+   */
+  reuse(returned: Bytes | undefined): void {
+    if (returned) this.#piece = new Uint8Array(returned.buffer);
+  }
+
   #reserve(sizeBytes: number): void {
     const needed = this.#size + sizeBytes;
     if (needed <= this.#piece.length) return;

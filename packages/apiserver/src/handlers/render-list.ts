@@ -107,7 +107,7 @@ async function* inPieces(
   { head, separator, end }: ListFrame,
   items: readonly StoredObject[],
   write: WriteItem,
-): AsyncGenerator<Bytes> {
+): AsyncGenerator<Bytes, void, Bytes | undefined> {
   // The first objects take milliseconds as YAML, with all their texts that need quotes.
   const itemsPerPause = output.form === 'yaml' ? 1 : 32;
   const writer = new PieceWriter(pieceBytes);
@@ -116,7 +116,7 @@ async function* inPieces(
     if (i % itemsPerPause === 0) await pause();
     if (i > 0) writer.bytes(separator);
     write(writer, item);
-    if (writer.isFull) yield writer.take();
+    if (writer.isFull) writer.reuse(yield writer.take());
   }
   writer.bytes(end);
   yield writer.take();
@@ -127,7 +127,7 @@ async function* protobufList(
   options: RenderOptions,
   items: readonly StoredObject[],
   meta: ListMeta,
-): AsyncGenerator<Bytes> {
+): AsyncGenerator<Bytes, void, Bytes | undefined> {
   const { types, pause, form } = options;
   let size = 0;
   for (const [i, item] of items.entries()) {

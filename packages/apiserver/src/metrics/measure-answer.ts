@@ -24,9 +24,9 @@ export function measureAnswer(
   const counted = (): AsyncIterator<Bytes> => {
     const source = body[Symbol.asyncIterator]();
     return {
-      async next() {
+      async next(returned?: Bytes) {
         try {
-          const next = await source.next();
+          const next = await source.next(returned);
           if (next.done) end();
           else sizeBytes += next.value.length;
           return next;
