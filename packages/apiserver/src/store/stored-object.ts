@@ -28,6 +28,8 @@ export class StoredObject {
   /** 0 for the result of a dry run. */
   readonly revision: number;
   readonly raw: Bytes;
+  /** False if the value could not be decrypted. */
+  readonly isReadable: boolean;
   /** The same object at its own revision. Set on the result of `at`. */
   readonly earlier: StoredObject | undefined;
   #object: Form<ApiObject> | undefined;
@@ -45,13 +47,9 @@ export class StoredObject {
     this.key = key;
     this.revision = revision;
     this.raw = raw;
+    this.isReadable = raw[0] === openBrace || originOf(raw)?.type !== 'unreadable';
     this.#ordered = raw;
     this.earlier = earlier;
-  }
-
-  /** False if the value could not be decrypted. */
-  get isReadable(): boolean {
-    return this.raw[0] === openBrace || originOf(this.raw)?.type !== 'unreadable';
   }
 
   /** Throws the reason if the value could not be decrypted, as all properties with its content do. */
