@@ -30,6 +30,8 @@ export interface ObjectFeed {
   whenAt(revision: number, timeoutMs?: number): Promise<void>;
   /** Resolves once the caches show everything that was committed before the call. */
   whenCurrent(): Promise<number>;
+  /** Tells if the caches show everything that was committed before the call. Does not wait for them. */
+  isCurrent(): Promise<boolean>;
   stop(): void;
 }
 
@@ -166,6 +168,10 @@ export function createObjectFeed(
       const current = await currentRevision();
       await whenAt(current);
       return revision;
+    },
+    async isCurrent() {
+      const current = await currentRevision();
+      return revision >= current;
     },
     stop() {
       stopping.abort();

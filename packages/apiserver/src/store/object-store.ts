@@ -70,6 +70,18 @@ export function createObjectStore(
     return storedOf(ref, key, kvs[0]);
   };
 
+  let readers = 0;
+  /** Concurrent reads share one request for the store's revision, and use the cache if it has reached that revision. */
+  const read: ObjectStore['read'] = async (ref, namespace, name) => {
+    const key = objectKey(ref, namespace, name);
+    readers++;
+    try {
+      return readers > 1 && (await feed.isCurrent()) ? feed.cache(ref).get(key) : await fetch(ref, key);
+    } finally {
+      readers--;
+    }
+  };
+
   const write: ObjectStore['write'] = async (target, decide) => {
     const key = objectKey(target.ref, target.namespace, target.name);
     let current = feed.cache(target.ref).get(key);
@@ -119,7 +131,7 @@ export function createObjectStore(
 
   return {
     feed,
-    read: (ref, namespace, name) => fetch(ref, objectKey(ref, namespace, name)),
+    read,
     cached: (ref, namespace, name) => feed.cache(ref).get(objectKey(ref, namespace, name)),
     write,
   };
