@@ -1,8 +1,8 @@
 import { request as httpRequest, type IncomingMessage, type OutgoingHttpHeaders } from 'node:http';
+import { byteStreamOf } from '@trireme/adapter-system';
 import { messageOf, utf8 } from '@trireme/base';
 import { type Headers, type HttpRequest, type HttpResponse, RuntimeError, readBody } from '@trireme/ports';
 import { joinStreams } from '@trireme/streaming';
-import { socketStream } from './socket-stream.ts';
 
 const refusalLimitBytes = 64 * 1024;
 
@@ -39,7 +39,7 @@ export function forwardUpgrade(url: string, upgrade: HttpRequest): Promise<HttpR
     const settled = (): void => upgrade.signal?.removeEventListener('abort', abort);
     request.on('upgrade', (message, socket, head) => {
       settled();
-      const stream = socketStream(socket, head);
+      const stream = byteStreamOf(socket, head);
       resolve({
         status: 101,
         headers: plainHeaders(message),

@@ -1,8 +1,8 @@
 import { connect, type Socket } from 'node:net';
-import { CodedError, dialFailure, emptyBytes } from '@trireme/base';
+import { byteStreamOf } from '@trireme/adapter-system';
+import { CodedError, dialFailure } from '@trireme/base';
 import { type HttpRequest, type HttpResponse, RuntimeError, type Timers, type TunnelTarget } from '@trireme/ports';
 import { acceptTcpTunnel, joinStreams } from '@trireme/streaming';
-import { socketStream } from './socket-stream.ts';
 
 const dialTimeoutMs = 10_000;
 
@@ -21,7 +21,7 @@ export async function openTunnel({ ip, port }: TunnelTarget, { signal }: HttpReq
   signal?.addEventListener('abort', abandon);
   if (signal?.aborted) abandon();
   await whenConnected(socket, ip, port);
-  const pod = socketStream(socket, emptyBytes);
+  const pod = byteStreamOf(socket);
   return acceptTcpTunnel((client) => {
     signal?.removeEventListener('abort', abandon);
     joinStreams(client, pod, timers);

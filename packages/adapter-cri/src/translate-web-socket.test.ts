@@ -1,11 +1,11 @@
 import { createServer, type IncomingMessage, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
+import { byteStreamOf } from '@trireme/adapter-system';
 import { type AsyncQueue, type Bytes, concatBytes, createAsyncQueue, fromUtf8, utf8 } from '@trireme/base';
 import type { ByteStream, HttpRequest, HttpResponse, StreamRequest } from '@trireme/ports';
 import { createFrameDecoder, encodeFrame, opcodes, type RemoteCommand, serveRemoteCommand } from '@trireme/streaming';
 import { createVirtualTime } from '@trireme/testkit';
 import { afterEach, describe, expect, test } from 'vitest';
-import { socketStream } from './socket-stream.ts';
 import { needsTranslation, translateWebSocket } from './translate-web-socket.ts';
 
 let server: Server | undefined;
@@ -33,7 +33,7 @@ async function startRuntime(
   const made = createServer();
   server = made;
   made.on('upgrade', (request, socket, head) => {
-    const stream = socketStream(socket, head);
+    const stream = byteStreamOf(socket, head);
     const response = onUpgrade(request, stream);
     const lines = Object.entries(response.headers).map(([name, value]) => `${name}: ${value}\r\n`);
     socket.write(`HTTP/1.1 ${response.status} Said\r\n${lines.join('')}\r\n`);

@@ -1,10 +1,11 @@
 import { type ClientRequest, type IncomingMessage, request as requestHttp } from 'node:http';
 import { type Agent, request as requestHttps } from 'node:https';
 import type { Socket } from 'node:net';
+import { byteStreamOf } from '@trireme/adapter-system';
 import { bareHost, CodedError, emptyBytes } from '@trireme/base';
 import type { Headers, HttpRequest, HttpResponse } from '@trireme/ports';
-import { byteStreamOf, writeBody } from './byte-stream.ts';
 import { nodeHeaders, plainHeaders, withoutQuery } from './exchange.ts';
+import { writeBody } from './write-body.ts';
 
 /** The reason for a missing response. The code tells whether the server may have received the request. */
 export class ExchangeError extends CodedError<'unreachable' | 'broken-off' | 'cancelled'> {

@@ -1,6 +1,6 @@
 import { constants, createGzip, gzip } from 'node:zlib';
+import { whenDrained } from '@trireme/adapter-system';
 import type { Body, Headers, HttpResponse } from '@trireme/ports';
-import { whenDrained } from './byte-stream.ts';
 
 /** As upstream: compressing a smaller body costs more than sending it. */
 const minimumSizeBytes = 128 * 1024;

@@ -1,7 +1,8 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
-import { whenDrained, writeBody } from './byte-stream.ts';
+import { whenDrained } from '@trireme/adapter-system';
 import { answer, type ExchangeDeps, logBrokenOff, nodeHeaders, plainHeaders } from './exchange.ts';
 import { peerOfSocket } from './peer-of-socket.ts';
+import { writeBody } from './write-body.ts';
 
 /** Handles a request over HTTP/1.1. */
 export async function exchangeHttp1(

@@ -1,10 +1,10 @@
 import { type ClientHttp2Stream, constants } from 'node:http2';
 import { type AsyncQueue, type Bytes, createAsyncQueue } from '@trireme/base';
 import type { Headers, HttpRequest, HttpResponse } from '@trireme/ports';
-import { writeBody } from './byte-stream.ts';
 import { cancellation, explain, lengthHeader, pathAt } from './client-exchange.ts';
 import { nodeHeaders, plainHeaders } from './exchange.ts';
 import type { Http2Pool } from './h2-client-pool.ts';
+import { writeBody } from './write-body.ts';
 
 /** The server has to wait when this many chunks of a body are unread. A chunk has at most 16 KiB. */
 const maxUnreadChunks = 64;

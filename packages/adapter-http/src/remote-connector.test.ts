@@ -1,11 +1,11 @@
 import { once } from 'node:events';
 import { createServer, type Server } from 'node:https';
 import { connect } from 'node:net';
+import { byteStreamOf } from '@trireme/adapter-system';
 import { fromUtf8, utf8 } from '@trireme/base';
 import { type Authority, createAuthority, issue } from '@trireme/pki';
 import { type HttpTransport, readBody, type ServerRoute } from '@trireme/ports';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { byteStreamOf } from './byte-stream.ts';
 import { hasRouteTo } from './has-route-to.ts';
 import { createRemoteConnector } from './remote-connector.ts';
 

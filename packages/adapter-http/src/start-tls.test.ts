@@ -1,10 +1,10 @@
 import { once } from 'node:events';
 import { connect, createServer, type Server, type Socket } from 'node:net';
 import { createServer as createTlsServer } from 'node:tls';
+import { byteStreamOf } from '@trireme/adapter-system';
 import { fromUtf8, utf8 } from '@trireme/base';
 import type { ByteStream } from '@trireme/ports';
 import { afterEach, expect, it } from 'vitest';
-import { byteStreamOf } from './byte-stream.ts';
 import { startTls } from './start-tls.ts';
 import { createTestAuthority } from './testing/certificates.ts';
 

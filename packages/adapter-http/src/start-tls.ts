@@ -1,6 +1,6 @@
 import { connect, type TLSSocket } from 'node:tls';
+import { byteStreamOf } from '@trireme/adapter-system';
 import type { ByteStream } from '@trireme/ports';
-import { byteStreamOf } from './byte-stream.ts';
 import { duplexOf } from './duplex-of.ts';
 
 /**

@@ -1,9 +1,9 @@
 import { type IncomingMessage, STATUS_CODES } from 'node:http';
 import type { Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
+import { byteStreamOf } from '@trireme/adapter-system';
 import { emptyBytes } from '@trireme/base';
 import { type HttpResponse, readBody } from '@trireme/ports';
-import { byteStreamOf } from './byte-stream.ts';
 import { answer, type ExchangeDeps, plainHeaders } from './exchange.ts';
 import { peerOfSocket } from './peer-of-socket.ts';
 

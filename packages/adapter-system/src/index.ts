@@ -1,6 +1,6 @@
 /**
  * The ports for time, random numbers, ciphers and logs on a real machine, and helpers for processes: external commands, the state of the
- * heap, and certificates that change while a server runs.
+ * heap, sockets as streams, and certificates that change while a server runs.
  *
  * @example
  * import { createLineLogger, createSystemRandom, createSystemTime } from '@trireme/adapter-system';
@@ -9,6 +9,7 @@
  * const logger = createLineLogger({ level: 'info', format: 'text', now: time.now, write: (line) => process.stderr.write(line) });
  * logger.log('info', 'started', { id: createSystemRandom().bytes(4) });
  */
+export { byteStreamOf, whenDrained } from './byte-stream.ts';
 export { type CurrentTls, currentTls, keepCurrent } from './current-tls.ts';
 export { extractFile } from './extract-file.ts';
 export { createHeapGauge, type HeapGauge } from './heap-gauge.ts';

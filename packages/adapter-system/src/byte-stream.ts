@@ -1,6 +1,6 @@
 import type { Duplex, Writable } from 'node:stream';
 import { type Bytes, CodedError } from '@trireme/base';
-import type { Body, ByteStream } from '@trireme/ports';
+import type { ByteStream } from '@trireme/ports';
 
 /** Resolves when `writable` accepts more data. Rejects if it has closed. */
 export function whenDrained(writable: Writable): Promise<void> {
@@ -21,36 +21,6 @@ export function whenDrained(writable: Writable): Promise<void> {
 
 function connectionGone(): CodedError {
   return new CodedError('connection-gone', 'write: the other side closed the connection.');
-}
-
-/** Writes a whole body at the speed of the reader. Ends the body's source if the connection closes. */
-export async function writeBody(writable: Writable, body: Body): Promise<void> {
-  if (body instanceof Uint8Array) {
-    writable.end(body);
-    return;
-  }
-  const source = body[Symbol.asyncIterator]();
-  let over = false;
-  const leave = (): void => {
-    over = true;
-    // End the source now, even if it is waiting for its next piece.
-    void source.return?.().catch(() => undefined);
-  };
-  writable.once('close', leave);
-  try {
-    for (;;) {
-      const next = await source.next();
-      if (next.done || over) break;
-      if (next.value.length === 0) continue;
-      if (!writable.write(next.value)) await whenDrained(writable);
-    }
-    writable.off('close', leave);
-    if (!writable.destroyed) writable.end();
-  } catch (error) {
-    writable.off('close', leave);
-    if (!over) leave();
-    throw error;
-  }
 }
 
 /**
