@@ -22,7 +22,8 @@ export interface Audit {
 export interface AuditedRequest extends AuditRecord {
   /**
    * Decides by the policy whether the request is recorded. `user` is absent if the credentials were refused. Returns a
-   * promise if the request must wait for its first event, which rejects with an `AuditRefusal` if the request must fail.
+   * promise if an authenticated request must wait for its first event. It rejects with an `AuditRefusal` if the request
+   * must fail.
    */
   authenticated(user: UserInfo | undefined): Promise<void> | undefined;
   /** Returns the answer to send. A promise if it must wait for the events of the request. */
@@ -86,7 +87,7 @@ export function createAuditor({ time, types, metrics }: AuditorDeps, { policy, s
       return {
         authenticated(user) {
           record = start(received, user, blocking ?? counted);
-          if (!record || !blocking) return undefined;
+          if (!user || !record || !blocking) return undefined;
           return demandRecord(blocking, received).then(() => {
             // The client has heard of the timeout, and the record has ended.
             if (isAnswered) throw new AuditRefusal('the request timed out');
