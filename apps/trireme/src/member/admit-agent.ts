@@ -2,7 +2,7 @@ import { isIP } from 'node:net';
 import { bareHost } from '@trireme/base';
 import type { AgentJoinAnswer, AgentJoinRequest, ClusterNetwork } from '../join/messages.ts';
 import { machineMark, nodeKeyOf } from '../join/node-key.ts';
-import { reservedForApi } from './api-names.ts';
+import { type ApiHosts, isOfServices, reservedForApi } from './api-names.ts';
 import { BadRequest } from './bad-request.ts';
 import { certificateDays } from './certificates.ts';
 import type { NodeClaim } from './claim-node.ts';
@@ -16,7 +16,7 @@ export interface AdmitAgentDeps {
   readonly secrets: ClusterSecrets;
   readonly network: ClusterNetwork;
   /** The names and addresses under which clients reach this member. */
-  readonly hosts: readonly string[];
+  readonly hosts: ApiHosts;
   readonly nowMs: () => number;
   /** URLs of the API at all live members, this one first. */
   endpoints(): Promise<readonly string[]>;
@@ -41,8 +41,10 @@ export async function admitAgent(
   check(request);
   const endpoints = await deps.endpoints();
   const members = endpoints.map((url) => bareHost(new URL(url).hostname));
-  const isReserved = reservedForApi(deps.network, [...deps.hosts, ...members], sender.address);
-  if (!sender.isKnown && isReserved(nodeName))
+  const hosts = { ...deps.hosts, own: [...deps.hosts.own, ...members] };
+  const isReserved = reservedForApi(deps.network, hosts, sender.address);
+  // A node keeps a name that the API got later, because members verify its kubelet by that name.
+  if (sender.isKnown ? isOfServices(deps.network, nodeName) : isReserved(nodeName))
     throw new BadRequest(`join: "${nodeName}" is a name of the API: choose another one with --node-name`);
   const { ca } = deps.secrets;
   const nowMs = deps.nowMs();

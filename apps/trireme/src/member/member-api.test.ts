@@ -40,7 +40,7 @@ const handler = withMemberApi(
     tokens,
     administer: () => Promise.reject(new Error('not asked here')),
     network,
-    hosts: ['10.0.0.1', 'API.example.com', 'fd00::1'],
+    hosts: { own: ['10.0.0.1', 'fd00::1'], further: ['API.example.com', '10.0.0.100'] },
     logger: silentLogger,
     nowMs: Date.now,
     endpoints: async () => endpoints,
@@ -145,6 +145,7 @@ describe('the member API', () => {
 
   it.each([
     ['another machine', '10.0.0.9:41000', 'DNS:n, IP Address:10.0.0.9'],
+    ['a machine behind a load balancer', '10.0.0.100:41000', 'DNS:n, IP Address:10.0.0.9'],
     [
       "a member's machine",
       '[fd00::1]:41000',
@@ -159,19 +160,23 @@ describe('the member API', () => {
     expect(new X509Certificate(JSON.parse(answer.text).kubeletServing).subjectAltName).toBe(names);
   });
 
-  it.each(['kubernetes.default.svc', 'api.example.com'])(
-    'refuses a new node %s, but renews an old one',
-    async (name) => {
-      const from = '10.0.0.9:41000';
-      const body = joinRequest(name);
-      expect(await ask('POST', '/trireme/v1/join/agent', { token: agentSecret, body, from })).toEqual({
-        status: 400,
-        text: expect.stringContaining('is a name of the API'),
-      });
-      const node = { commonName: `system:node:${name}`, organizations: ['system:nodes'] };
-      expect((await ask('POST', '/trireme/v1/renew/agent', { ...node, body, from })).status).toBe(200);
-    },
-  );
+  it.each(['kubernetes', 'api.example.com'])('refuses a new node %s, but renews an old one', async (name) => {
+    const from = '10.0.0.9:41000';
+    const body = joinRequest(name);
+    expect(await ask('POST', '/trireme/v1/join/agent', { token: agentSecret, body, from })).toEqual({
+      status: 400,
+      text: expect.stringContaining('is a name of the API'),
+    });
+    const node = { commonName: `system:node:${name}`, organizations: ['system:nodes'] };
+    expect((await ask('POST', '/trireme/v1/renew/agent', { ...node, body, from })).status).toBe(200);
+  });
+
+  it("gives no node the name of the API's Service, wherever it asks from", async () => {
+    const body = joinRequest('kubernetes.default.svc');
+    const node = { commonName: 'system:node:kubernetes.default.svc', organizations: ['system:nodes'] };
+    expect((await ask('POST', '/trireme/v1/join/agent', { token: agentSecret, body })).status).toBe(400);
+    expect((await ask('POST', '/trireme/v1/renew/agent', { ...node, body })).status).toBe(400);
+  });
 
   it('renews the certificates of a node that shows one, and of no other node', async () => {
     const renew = (commonName: string, organizations: string[]) =>

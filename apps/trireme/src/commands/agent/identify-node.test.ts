@@ -48,7 +48,7 @@ it('a node keeps its identity, and renews it without a token for a new address o
         authorities: () => [secrets.ca],
       }),
       network: { podCidr: '', serviceCidr: '10.96.0.0/16', dnsAddress: '', clusterDomain: '' },
-      hosts: [],
+      hosts: { own: [], further: [] },
       logger: silentLogger,
       nowMs: time.now,
       endpoints: async () => members.map((member) => `https://${member}`),

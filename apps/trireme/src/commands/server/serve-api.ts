@@ -8,7 +8,7 @@ import { readProxyAuthority } from '../../access/read-request-header.ts';
 import { encryptionPath, rotationPath } from '../../join/messages.ts';
 import { machineMark, nodeKeyOf } from '../../join/node-key.ts';
 import { admitMember } from '../../member/admit-member.ts';
-import { apiNames } from '../../member/api-names.ts';
+import { type ApiHosts, apiNames } from '../../member/api-names.ts';
 import { claimNode, machineRemoved, type NodeClaim } from '../../member/claim-node.ts';
 import { answerEncryptionRequest } from '../../member/encryption-api.ts';
 import { apiSigning, trustedAuthorities } from '../../member/held-secrets.ts';
@@ -48,8 +48,10 @@ export async function serveApi(
   const { time, logger } = world;
   const listening = [advertise, ...listen, ...shared].map(({ host }) => host);
   const { virtualAddress } = identity.record.network;
-  const reachedBy = ['127.0.0.1', ...listening, ...(virtualAddress ? [virtualAddress] : []), ...options.tlsSan];
-  const hosts = [...new Set(reachedBy)].filter((host) => !isWildcard(host));
+  const hosts = {
+    own: ['127.0.0.1', ...listening, ...(virtualAddress ? [virtualAddress] : [])],
+    further: options.tlsSan,
+  };
   const tls = await servingCertificate(world, options.dataDir, identity, hosts, readProxyAuthority(options));
   const controllers = metricsSocket(options.dataDir, 'controllers');
   const kubernetesApi = withNeighbourMetrics(member.api.handler, () => readMetrics(controllers));
@@ -82,7 +84,7 @@ function memberHandler(
   { time, random, logger }: World,
   { held, secrets: first, record: { clusterName, network } }: Identity,
   { store, api, client }: RunningMember,
-  own: { readonly url: string; readonly hosts: readonly string[] },
+  own: { readonly url: string; readonly hosts: ApiHosts },
   kubernetesApi: HttpHandler,
   signal: AbortSignal,
 ): HttpHandler {
@@ -130,9 +132,10 @@ function servingCertificate(
   world: World,
   dataDirectory: string,
   { held, record: { network } }: Identity,
-  hosts: readonly string[],
+  { own, further }: ApiHosts,
   proxyCa: string | undefined,
 ) {
+  const hosts = [...new Set([...own, ...further])].filter((host) => !isWildcard(host));
   const names = apiNames(network, hosts);
   const place = { directory: join(dataDirectory, 'pki'), name: 'apiserver' };
   const signingOf = (secrets: ClusterSecrets) => {
