@@ -155,6 +155,12 @@ describe('bad input', () => {
     expect(await sendRaw(proxy.portOf(80), sent)).toMatch(new RegExp(`^HTTP/1.1 ${status} `));
   });
 
+  it('a request keeps its length if the header Connection names it', async () => {
+    const fields = 'Content-Length: 5\r\nConnection: close, Content-Length\r\n';
+    const answer = await sendRaw(proxy.portOf(80), `POST / HTTP/1.1\r\nHost: a\r\n${fields}\r\nhello`);
+    expect(answer).toContain('"body":"hello"');
+  });
+
   it('a malformed chunk ends the connection', async () => {
     const answer = await sendRaw(proxy.portOf(80), `${get}Transfer-Encoding: chunked\r\n\r\nxyz\r\n`);
     expect(answer).not.toContain('200 OK');
@@ -175,6 +181,18 @@ describe('endpoints', () => {
     proxy.setEndpoints(broken.port);
     expect((await ask('/', { method: 'POST', body: 'a' })).status).toBe(502);
     broken.close();
+  });
+
+  it('an answer keeps its length if the header Connection names it', async () => {
+    const odd = await startRawEndpoint((socket) =>
+      socket.once('data', () =>
+        socket.end('HTTP/1.1 200 OK\r\nContent-Length: 2\r\nConnection: Content-Length\r\n\r\nok'),
+      ),
+    );
+    proxy.setEndpoints(odd.port);
+    const answer = await sendRaw(proxy.portOf(80), 'GET / HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n');
+    odd.close();
+    expect(answer).toContain('content-length: 2\r\n');
   });
 
   it('no endpoint: 503', async () => {

@@ -23,10 +23,15 @@ const ofConnection: ReadonlySet<string> = new Set([
   'upgrade',
 ]);
 
-/** The headers without those about the connection, including any that `connection` names. */
+/**
+ * Removes the headers about the connection, and the headers that `connection` names. Content-Length always stays: without it, the
+ * receiver would read the body as the next message.
+ */
 export function endToEnd(fields: Fields, connection: string | undefined): Fields {
   const named = connection === undefined || isUsual(connection) ? undefined : tokensOf(connection);
-  return fields.filter((field) => !ofConnection.has(field[0]) && !named?.has(field[0]));
+  return fields.filter(
+    (field) => field[0] === 'content-length' || !(ofConnection.has(field[0]) || named?.has(field[0])),
+  );
 }
 
 const isUsual = (connection: string): boolean => usualTokens.has(connection);
