@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { connect, constants, createServer, type IncomingHttpHeaders, type ServerHttp2Stream } from 'node:http2';
 import { type AddressInfo, connect as connectTcp } from 'node:net';
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
-import { host, sendRaw, startProxy, type TestProxy } from './world.ts';
+import { host, sendRaw, startProxy, startRawEndpoint, type TestProxy } from './world.ts';
 
 const uploads: ServerHttp2Stream[] = [];
 const server = createServer().on('stream', (stream: ServerHttp2Stream, headers: IncomingHttpHeaders) => {
@@ -65,4 +65,25 @@ it('a client may begin with HTTP/2 at a port without TLS', async () => {
   onTestFinished(() => session.destroy());
   const [headers] = await once(session.request({ ':path': '/' }), 'response');
   expect(headers).toMatchObject({ ':status': 200 });
+});
+
+it('an answer that is shorter than its length ends the connection of the client', async () => {
+  const frame = (type: number, flags: number, stream: number, payload: readonly number[] = []): Buffer =>
+    Buffer.from([0, 0, payload.length, type, flags, 0, 0, 0, stream, ...payload]);
+  const [settings, settingsAck] = [frame(4, 0, 0), frame(4, 1, 0)];
+  // Status 200 with Content-Length 9, the body 'ok', and a reset without an error.
+  const answer = [frame(1, 4, 1, [0x88, 0x5c, 1, 0x39]), frame(0, 0, 1, [0x6f, 0x6b]), frame(3, 0, 1, [0, 0, 0, 0])];
+  const short = await startRawEndpoint((socket) => {
+    socket.write(settings);
+    socket.on('data', (bytes: Buffer) => bytes.includes(settingsAck) && socket.write(Buffer.concat(answer)));
+  });
+  const own = await startProxy();
+  onTestFinished(async () => {
+    short.close();
+    await own.stop();
+  });
+  own.setBackends([['default/web:80', { protocol: 'h2c', endpoints: [{ address: host, port: short.port }] }]]);
+  const next = 'GET a HTTP/1.1\r\nHost: a\r\n\r\n';
+  const received = await sendRaw(own.portOf(80), `GET / HTTP/1.1\r\nHost: a\r\n\r\n${next}`);
+  expect(received).toMatch(/content-length: 9\r\n\r\nok$/);
 });

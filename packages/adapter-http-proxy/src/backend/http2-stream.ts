@@ -21,6 +21,8 @@ export class Http2BackendStream implements BackendStream {
   /** Undefined after its last call. */
   #listener: BackendListener | undefined;
   #hasAnswer = false;
+  /** The part of the announced Content-Length that has not arrived. Not above 0 for an answer without a length. */
+  #missingBytes = 0;
   #trailers: Fields | undefined;
 
   constructor(stream: ClientHttp2Stream, request: Http2RequestFacts, listener: BackendListener) {
@@ -29,7 +31,10 @@ export class Http2BackendStream implements BackendStream {
     this.#listener = listener;
     stream.setTimeout(limits.backendSilenceMs, () => this.#fail('the endpoint did not answer in time', 'timeout'));
     stream.on('response', (headers, flags) => this.#answer(headers, (flags & endStreamFlag) !== 0));
-    stream.on('data', (chunk: Buffer) => this.#listener?.onAnswerBody(chunk));
+    stream.on('data', (chunk: Buffer) => {
+      this.#missingBytes -= chunk.length;
+      this.#listener?.onAnswerBody(chunk);
+    });
     stream.on('trailers', (headers) => {
       this.#trailers = fieldsOf(headers);
     });
@@ -40,7 +45,8 @@ export class Http2BackendStream implements BackendStream {
     stream.on('drain', () => this.#listener?.onEndpointRoom());
     stream.on('error', (error) => this.#fail(messageOf(error)));
     stream.on('close', () => {
-      if (this.#hasAnswer && stream.rstCode === errorCodes.noError) this.#complete();
+      // A reset without an error can cut the body short too.
+      if (this.#hasAnswer && this.#missingBytes <= 0 && stream.rstCode === errorCodes.noError) this.#complete();
       else this.#fail('the endpoint reset the request');
     });
   }
@@ -74,6 +80,7 @@ export class Http2BackendStream implements BackendStream {
     try {
       const framing = responseFraming(status, this.#request.method, fields);
       this.#hasAnswer = true;
+      if (framing.type === 'length') this.#missingBytes = framing.bytes;
       this.#listener?.onAnswer({ status, fields, framing, keepsAlive: true });
     } catch (error) {
       this.#fail(messageOf(error), 'malformed');
