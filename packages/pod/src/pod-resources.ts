@@ -1,6 +1,6 @@
 import { addResources, getCondition, maxResources, type Resources, validResources } from '@trireme/api-machinery';
 import type { Container, Pod, PodSpec, ResourceRequirements } from '@trireme/schema/types/core/v1';
-import { isSidecar } from './containers.ts';
+import { containerStatusesOf, isSidecar } from './containers.ts';
 
 type WithSpec = Pick<Pod, 'spec'>;
 
@@ -25,7 +25,7 @@ export function heldRequests(pod: Pod): Resources {
 }
 
 function reportedSpec({ spec, status = {} }: Pod): PodSpec {
-  const statuses = [...(status.initContainerStatuses ?? []), ...(status.containerStatuses ?? [])];
+  const statuses = containerStatusesOf({ status });
   const reported = (container: Container): Container => ({
     ...container,
     resources: statuses.find(({ name }) => name === container.name)?.resources ?? container.resources,

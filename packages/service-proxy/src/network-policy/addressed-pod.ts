@@ -1,8 +1,7 @@
 import type { Labels } from '@trireme/api-machinery';
-import { ipFamilyOf } from '@trireme/base';
 import { isPodTerminal } from '@trireme/pod';
 import type { ContainerPort, Pod } from '@trireme/schema/types/core/v1';
-import type { Family } from '../rule-set.ts';
+import { type Family, isOfFamily } from '../rule-set.ts';
 
 /** The parts of a pod that policies look at. */
 export interface AddressedPod {
@@ -25,7 +24,7 @@ export function addressedPod(pod: Pod, nodeName: string, family: Family): Addres
   return {
     namespace: metadata.namespace ?? '',
     labels: metadata.labels ?? {},
-    address: addresses.find((address) => address && (ipFamilyOf(address) === 'IPv6') === (family === 'ip6')),
+    address: addresses.find((address) => address && isOfFamily(address, family)),
     namedPorts: containers.flatMap(({ ports = [] }) => ports.filter(({ name }) => name)),
     isLocal: spec.nodeName === nodeName,
   };

@@ -1,8 +1,7 @@
 import { type Labels, selectorOf } from '@trireme/api-machinery';
-import { ipFamilyOf } from '@trireme/base';
 import type { NetworkPolicy, NetworkPolicyPeer, NetworkPolicyPort } from '@trireme/schema/types/networking/v1';
 import { nftName } from '../names.ts';
-import type { Family } from '../rule-set.ts';
+import { type Family, isOfFamily } from '../rule-set.ts';
 import type { SetDefinition, SetElement } from '../rule-table.ts';
 import type { AddressedPod } from './addressed-pod.ts';
 import { numberMatches } from './number-matches.ts';
@@ -120,7 +119,7 @@ function peerSelector({ podSelector = {}, namespaceSelector }: NetworkPolicyPeer
 }
 
 function blockMatch(side: string, family: Family, { ipBlock }: NetworkPolicyPeer): readonly string[] {
-  if (!ipBlock || (ipFamilyOf(ipBlock.cidr) === 'IPv6') !== (family === 'ip6')) return [];
+  if (!ipBlock || !isOfFamily(ipBlock.cidr, family)) return [];
   const { cidr, except = [] } = ipBlock;
   return [`${side} ${cidr} ${except.map((range) => `${side} != ${range} `).join('')}`];
 }
