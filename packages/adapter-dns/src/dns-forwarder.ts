@@ -44,7 +44,7 @@ export function createDnsForwarder(options: DnsForwarderOptions): DnsForwarder {
         throw new CodedError('dns-busy', `forward a DNS query: ${maxConcurrent} others are running`);
       running++;
       try {
-        // The client knows its own id, and a cache would hand an answer that it forged to other clients.
+        // Use a random id. A client that knows the id could forge an answer, which a cache would then give to other clients.
         const answer = await askAny(randomFillSync(new Uint8Array(message), 0, 2), transport);
         answer.set(message.subarray(0, 2));
         return answer;

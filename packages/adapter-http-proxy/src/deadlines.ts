@@ -1,4 +1,4 @@
-/** Something that ends if its deadline passes. */
+/** A connection or stream that expires when its deadline passes. */
 export interface Limited {
   /** On the clock of `performance.now()`. Infinity: none. */
   deadlineMs: number;

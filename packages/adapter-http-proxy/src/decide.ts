@@ -20,7 +20,7 @@ import { hostOf, parseRequestTarget } from './request-target.ts';
 export interface Decision {
   /** Undefined if no rule matches. */
   readonly rule: HostRule | undefined;
-  /** For the answer of an endpoint, and for an answer of the data path. */
+  /** Applied to every answer, whether an endpoint or the data path itself gives it. */
   readonly answerChanges: readonly HeaderChanges[];
   readonly action: OwnAnswer | Forward;
 }

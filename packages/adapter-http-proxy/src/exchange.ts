@@ -34,7 +34,7 @@ const ignoredAnswer: BackendListener = {
   onFailure: () => undefined,
 };
 
-/** Passes a request on to an endpoint, and the answer back. Tries another endpoint if that cannot repeat an effect. */
+/** Passes a request on to an endpoint, and the answer back. After a failure, tries another endpoint if a retry is safe. */
 export class Exchange implements ClientListener, BackendListener {
   readonly #context: ExchangeContext;
   readonly #client: ClientStream;
@@ -53,7 +53,7 @@ export class Exchange implements ClientListener, BackendListener {
   #isOver = false;
   #mirrors: readonly BackendStream[] = [];
   #requestTimer: NodeJS.Timeout | undefined;
-  /** Until the answer of the current attempt begins. */
+  /** Limits the time until the answer of the current attempt begins. */
   #attemptTimer: NodeJS.Timeout | undefined;
 
   constructor(context: ExchangeContext, client: ClientStream) {
@@ -130,8 +130,8 @@ export class Exchange implements ClientListener, BackendListener {
   }
 
   /**
-   * An endpoint can close an idle connection while a request is on its way. A request that cannot be repeated avoids that, and a
-   * second attempt too.
+   * An endpoint can close an idle connection while a request is on its way. So a request that cannot be repeated takes
+   * only a recently used connection, and a retry takes a new connection.
    */
   #maxIdleMs(method: string): number {
     if (this.#tried.length > 1) return 0;

@@ -2,7 +2,7 @@ import type { ClientPlace, ClientRequest } from './client/client-stream.ts';
 import { type Fields, fieldOf } from './http1/fields.ts';
 import { createRequestId } from './request-id.ts';
 
-/** A client could pretend to be a proxy with these. `expect` is answered here. */
+/** Headers that are not passed on, because a client could pose as a proxy with them. The data path answers `expect` itself. */
 const replaced: ReadonlySet<string> = new Set([
   'expect',
   'forwarded',

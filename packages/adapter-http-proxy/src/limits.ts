@@ -14,9 +14,9 @@ export const limits = {
   backendSilenceMs: 300_000,
   /** An unused connection to an endpoint is closed after this time. Many servers close theirs after 5 s. */
   idleBackendMs: 4_000,
-  /** For a request that cannot be repeated, a connection that was unused for longer is not safe enough. */
+  /** A request that cannot be repeated reuses only a connection that has been idle for less than this time. */
   freshBackendMs: 1_000,
-  /** An endpoint that refuses connections is avoided for this time, while others are there. */
+  /** An endpoint that refuses connections is avoided for this time, if the Service has other endpoints. */
   avoidFailedMs: 5_000,
   attempts: 3,
   /** A larger body cannot be sent twice. */

@@ -15,8 +15,8 @@ function flushDue(): void {
 }
 
 /**
- * Sends all pieces of one turn of the event loop in one write, after all sockets were read. Reads and writes in batches take less
- * CPU than by turns: their code stays in the caches, and the other side wakes up once.
+ * Sends all pieces of one turn of the event loop in one write, after all sockets were read. Batching takes less CPU
+ * than alternating reads and writes: the code stays in the CPU caches, and the receiver wakes up once.
  */
 export class SocketWriter {
   readonly #socket: Socket;
@@ -36,7 +36,7 @@ export class SocketWriter {
     });
   }
 
-  /** Strings are latin1. Returns false if the other side should read no more for now. */
+  /** Strings are latin1. Returns false if the caller should pause its source until `onRoom`. */
   write(piece: string | Buffer): boolean {
     if (this.#bytes === 0 && due.push(this) === 1) setImmediate(flushDue);
     if (typeof piece === 'string') this.#text += piece;

@@ -28,7 +28,7 @@ export function createVirtualAddresses(deps: ToolDeps): VirtualAddresses {
    */
   const announce = async (link: string, address: string): Promise<void> => {
     for (const setting of [`ipv4/conf/${link}/arp_notify`, `ipv6/conf/${link}/ndisc_notify`]) {
-      // The second does not exist on a machine without IPv6.
+      // ndisc_notify does not exist on a machine without IPv6.
       await runTool(deps, ['sh', '-c', 'if [ -e "$0" ]; then echo 1 > "$0"; fi', `/proc/sys/net/${setting}`]);
     }
     const [{ address: hardware = '' } = {}] = await ip(['-j', 'link', 'show', 'dev', link], `read ${link}`);

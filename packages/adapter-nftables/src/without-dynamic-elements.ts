@@ -1,4 +1,7 @@
-/** A listing of nft without the elements of sets that packets fill (flags dynamic): these come and go by themselves. */
+/**
+ * Removes the elements of dynamic sets from a listing of nft. Packets fill these sets, so their elements change all the
+ * time.
+ */
 export function withoutDynamicElements(listing: string): string {
   const kept: string[] = [];
   let inDynamicSet = false;

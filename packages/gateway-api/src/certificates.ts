@@ -13,7 +13,7 @@ export interface KeyPair {
 }
 
 export interface Certificates {
-  /** Those that can be used, also if others cannot. */
+  /** The usable certificates, even if other certificates of the listener are invalid. */
   readonly pairs: readonly KeyPair[];
   readonly finding: Finding;
 }

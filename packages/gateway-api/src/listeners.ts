@@ -6,7 +6,7 @@ import type { Gateway, Listener, RouteKind } from './kinds/gateway.ts';
 import { gatewayGroup } from './kinds/resources.ts';
 import { managedGateways, oldestFirst, refusalOf } from './managed-gateways.ts';
 
-/** What this controller makes of a listener. */
+/** The result of this controller's checks of a listener. */
 export interface ListenerState {
   readonly gateway: Gateway;
   readonly listener: Listener;

@@ -106,7 +106,7 @@ function parsePattern(pattern: string): RE2JS | undefined {
   }
 }
 
-/** A user's path may have any characters. A space or a line end would add to the message in which it is sent. */
+/** The path of a filter may contain any character. An unescaped space or line end would break the request line or a header. */
 function escapePath(path: string): string {
   return path.replaceAll(/[^!-~]+/g, (part) => encodeURIComponent(part.toWellFormed()));
 }

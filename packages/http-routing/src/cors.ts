@@ -3,7 +3,7 @@ import type { CorsPolicy, HeaderChanges, HeaderValue } from './routing.ts';
 
 type CorsRequest = Pick<RequestFacts, 'method' | 'header'>;
 
-/** The policy alone decides about access, whatever an endpoint answers. */
+/** These headers are removed from the answer of an endpoint, so that only the policy grants access. */
 const granting = ['access-control-allow-origin', 'access-control-allow-credentials', 'access-control-expose-headers'];
 
 /** A browser asks whether a page of another origin may send a request. */

@@ -34,7 +34,10 @@ export interface PolicyHost {
   stop(): Promise<void>;
 }
 
-/** Between two changes of the rules, at least. A pod that starts waits for its address to be known, so it is short. */
+/**
+ * The minimum time between two changes of the rules. It is short, because a new pod has no network until its address is
+ * in the rules.
+ */
 const minPauseMs = 20;
 
 export function createPolicyHost(deps: PolicyHostDeps, options: PolicyHostOptions): PolicyHost {
@@ -54,7 +57,7 @@ export function createPolicyHost(deps: PolicyHostDeps, options: PolicyHostOption
     for (const { table, rules } of tables) await rules.keepTable(table, isResync);
   });
 
-  /** Begins with the first policy, because the pods of a large cluster need much memory. */
+  /** Pods are watched only once a policy exists, because the pods of a large cluster need much memory. */
   const followPods = async (): Promise<void> => {
     const [podInformer, namespaceInformer] = [informers.informer(pods), informers.informer(namespaces)];
     await Promise.all([podInformer.whenSynced(), namespaceInformer.whenSynced()]);
@@ -100,7 +103,7 @@ export function createPolicyHost(deps: PolicyHostDeps, options: PolicyHostOption
   };
 }
 
-/** What the rules depend on. Most changes of a pod are others. */
+/** The fields that rules depend on. Most updates of a pod change none of them. */
 function podFacts(pod: Pod): unknown {
   const { metadata, spec, status } = pod;
   return [metadata.uid, metadata.labels, spec.nodeName, status?.podIP, status?.podIPs, isPodTerminal(pod)];

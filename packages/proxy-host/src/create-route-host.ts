@@ -75,7 +75,7 @@ export function createRouteHost(deps: RouteHostDeps, { nodeName, clusterCidr, re
   };
 }
 
-/** What routes depend on. Most changes of a node are heartbeats. */
+/** The fields that routes depend on. Most updates of a node are heartbeats. */
 function routeFacts({ metadata, spec, status }: Node): unknown {
   return [metadata.annotations?.[nodeLinkAnnotation], spec?.podCIDR, spec?.podCIDRs, status?.addresses];
 }

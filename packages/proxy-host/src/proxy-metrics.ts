@@ -7,7 +7,7 @@ export type SyncKind = 'full' | 'partial' | 'none';
 
 /** The proxy's metrics, under kube-proxy's names. */
 export interface ProxyMetrics {
-  /** A change that the next sync must take up. */
+  /** Records a change that waits for the next sync. */
   changed(kind: 'service' | 'endpoint'): void;
   of(family: IpFamily): FamilyMetrics;
 }

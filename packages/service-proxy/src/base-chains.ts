@@ -65,8 +65,8 @@ function hookChains(): readonly NftChain[] {
 }
 
 /**
- * Packets to these never leave the link. The kernel also filters packets between pods on one bridge, and without neighbour discovery,
- * which uses multicast, pods would not find each other.
+ * Ranges whose packets never leave the link. They must pass, because the kernel also filters packets between pods on
+ * one bridge, and neighbour discovery uses multicast.
  */
 const linkRanges: Readonly<Record<Family, readonly string[]>> = { ip: [], ip6: ['fe80::/10', 'ff00::/8'] };
 

@@ -77,7 +77,7 @@ export function createRuleTable(name: Pick<RuleSet, 'family' | 'table'>): RuleTa
       const owners = [...pending.keys()].sort();
       const named = owners.flatMap((owner) => [parts.get(owner) ?? noPart, pending.get(owner) ?? noPart]);
       const before = excerpt(named, owners);
-      // A shared chain gets new rules only after all its owners have let go of the old ones.
+      // Remove all old parts first: a shared chain gets new rules only once no owner holds the old chain.
       for (const owner of owners) replace(owner, undefined);
       for (const [owner, part] of pending) replace(owner, part);
       pending.clear();

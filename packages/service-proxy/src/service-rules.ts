@@ -91,7 +91,10 @@ export function setServiceRules(
   });
 }
 
-/** Packets for the node's external address can arrive with its own one as their destination. */
+/**
+ * A router may translate the node's external address, so its packets can arrive with the internal address as their
+ * destination.
+ */
 function withTranslated(port: ServicePortPlan, node: NodeRulesInput, family: Family): ServicePortPlan {
   if (!port.loadBalancerIps.some((address) => node.externalAddresses?.includes(address))) return port;
   return { ...port, loadBalancerIps: ofFamily([...port.loadBalancerIps, ...node.nodeAddresses], family) };

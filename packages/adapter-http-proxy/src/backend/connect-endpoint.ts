@@ -1,12 +1,12 @@
 import { connect, type Socket } from 'node:net';
 import type { HttpEndpoint } from '@trireme/http-routing';
 
-/** All sockets read into this buffer. By default, each read allocates 64 KiB and frees them again. */
+/** All sockets read into this buffer. Otherwise Node.js would allocate 64 KiB for each read. */
 const received = Buffer.allocUnsafeSlow(64 * 1024);
 
 /**
- * Opens a connection whose data goes to `onData`, past the stream of the socket, which has no events 'data'. `onData` may keep
- * the bytes. If it returns false, the socket stops reading until `resume` or `read`.
+ * Opens a connection that passes its data to `onData` and emits no 'data' events. `onData` gets a copy, which it may
+ * keep. If it returns false, the socket stops reading until `resume` or `read`.
  */
 export function connectEndpoint({ address, port }: HttpEndpoint, onData: (bytes: Buffer) => boolean): Socket {
   const callback = (length: number): boolean => {

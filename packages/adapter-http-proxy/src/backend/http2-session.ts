@@ -5,7 +5,7 @@ import { limits } from '../limits.ts';
 import type { BackendListener, BackendRequest, BackendStream } from './backend-stream.ts';
 import { Http2BackendStream } from './http2-stream.ts';
 
-/** The endpoint decides about repeated headers. The types of Node.js lack this option. */
+/** Passes repeated headers on to the endpoint instead of refusing them. The types of Node.js lack this option. */
 const sessionOptions: ClientSessionOptions & { readonly strictSingleValueFields: boolean } = {
   strictSingleValueFields: false,
 };
@@ -51,7 +51,10 @@ export class Http2Session {
   }
 }
 
-/** For a request that HTTP/2 cannot express, such as a CONNECT with a path. It fails after the return to the caller. */
+/**
+ * The stream of a request that HTTP/2 cannot express, such as a CONNECT with a path. It reports its failure
+ * asynchronously.
+ */
 function unsent(message: string, listener: BackendListener): BackendStream {
   const failure = setImmediate(() => listener.onFailure({ type: 'malformed', message }));
   const ignore = (): void => undefined;

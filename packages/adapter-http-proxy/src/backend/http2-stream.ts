@@ -38,7 +38,7 @@ export class Http2BackendStream implements BackendStream {
     stream.on('trailers', (headers) => {
       this.#trailers = fieldsOf(headers);
     });
-    // The event also follows a reset. Trailers prove that the answer is whole, even if the client is still sending.
+    // 'end' also follows a reset. Trailers prove that the answer is complete, even if the client is still sending.
     stream.on('end', () => {
       if (this.#trailers) this.#complete();
     });
@@ -85,7 +85,7 @@ export class Http2BackendStream implements BackendStream {
     } catch (error) {
       this.#fail(messageOf(error), 'malformed');
     }
-    // A gRPC error has its status in these headers, which must end the stream of the client too.
+    // A gRPC error has only headers. The client must get them together with the end of its stream.
     if (isAll) this.#complete();
   }
 

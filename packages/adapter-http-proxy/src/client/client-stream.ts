@@ -60,7 +60,7 @@ export interface ClientListener {
 
 /** Takes the requests of clients. */
 export interface RequestHandler {
-  /** Creates the listener of a request. It is called before the body. */
+  /** Creates the listener of a request. Called before any part of the body is delivered. */
   onRequest(client: ClientStream): ClientListener & { start(): void };
   /** A client got this status for a head that is malformed, too large or too slow. */
   onRefusal(place: ClientPlace, status: number): void;

@@ -105,7 +105,7 @@ export class Http1Connection implements ClientStream, Limited {
     if (this.#socket.isPaused()) this.#socket.resume();
     const held = this.#held;
     this.#held = undefined;
-    // Not recursively: a client can send thousands of requests at once.
+    // Defer the next request, or thousands of pipelined requests would overflow the stack.
     if (held) process.nextTick(() => this.#read(held));
   }
 
@@ -182,7 +182,7 @@ export class Http1Connection implements ClientStream, Limited {
       if (isFirstPart) this.deadlineMs = performance.now() + limits.requestHeadMs;
       return undefined;
     }
-    // With TLS, the handshake decides about the version.
+    // With TLS, only ALPN selects HTTP/2.
     if (!this.#request && found.text === http2Head && this.place.scheme === 'http') {
       this.#handOver();
       this.#context.onHttp2(this.#socket, this.place, Buffer.concat([Buffer.from(`${http2Head}\r\n\r\n`), found.rest]));
@@ -239,7 +239,10 @@ export class Http1Connection implements ClientStream, Limited {
     this.#close();
   }
 
-  /** Lets the client read the answer before the connection is reset because of data that it still sends. */
+  /**
+   * Keeps reading for `limits.lingerMs`. Closing with unread data would reset the connection before the client has read
+   * the answer.
+   */
   #close(): void {
     this.#isClosing = true;
     this.#head = undefined;

@@ -38,7 +38,7 @@ export class Http2ClientStream implements ClientStream, RequestListener, Limited
     this.#stream = stream;
     this.#context = context;
     context.deadlines.add(this);
-    // Whether there is a body is known only after the return to the connection.
+    // Start later: the connection reports the end of a request without a body only after this constructor returns.
     queueMicrotask(() => this.#start());
   }
 
@@ -107,7 +107,10 @@ export class Http2ClientStream implements ClientStream, RequestListener, Limited
     else this.#listener?.onBodyEnd();
   }
 
-  /** An endpoint would take a body of another length than announced for the next request (RFC 9113, 8.1.1). */
+  /**
+   * Resets a request whose body differs from its Content-Length. An endpoint would mix it up with the next request (RFC
+   * 9113, 8.1.1).
+   */
   #violate(): void {
     this.#stream.reset(errorCodes.protocolError);
     this.onClose();
@@ -136,7 +139,7 @@ export class Http2ClientStream implements ClientStream, RequestListener, Limited
 
   respond({ status, fields, body }: Answer): void {
     this.#stream.respond(encodeHeaders([[':status', String(status)], ...fields]));
-    // Headers wait for the body, but the client of a stream may wait for them before it sends anything.
+    // Flush the headers, which would wait for the body. A streaming client may send nothing until it has them.
     if (body === 'chunked') queueMicrotask(() => this.#stream.write(noBytes));
   }
 

@@ -19,7 +19,7 @@ export interface KindOptions {
   /** All served versions have the same schema. */
   readonly versions: readonly string[];
   readonly stored: string;
-  /** Without the age, which `columnsAfterAge` follow. */
+  /** The columns before the column Age. */
   readonly columns?: readonly CustomResourceColumnDefinition[];
   readonly columnsAfterAge?: readonly CustomResourceColumnDefinition[];
   readonly spec: Schema;

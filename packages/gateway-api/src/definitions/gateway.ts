@@ -28,7 +28,7 @@ const selector: Schema = {
   'x-kubernetes-map-type': 'atomic',
 };
 
-/** `initial` is also the choice for an object without the whole field. */
+/** `initial` is the default of `from`, also if the whole field is absent. */
 function namespaces(initial: string, ...choices: readonly string[]): Schema {
   return withDefault({ from: initial }, object({}, { from: withDefault(initial, choice(...choices)), selector }));
 }

@@ -38,7 +38,7 @@ export const parentReference = object(
   },
 );
 
-/** A Service, with the fields that the place of the reference adds. */
+/** A reference to a Service. The caller adds its own fields. */
 export function backendReference(more: Readonly<Record<string, Schema>> = {}): Schema {
   const group = withDefault('', groupName);
   const kind = withDefault('Service', kindName);

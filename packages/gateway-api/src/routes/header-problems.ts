@@ -4,8 +4,8 @@ import type { HeaderModifier, RouteFilter } from '../kinds/routes.ts';
 const framing: ReadonlySet<string> = new Set(['content-length', 'transfer-encoding']);
 
 /**
- * The changes of a filter that would make one message look like two. The schema allows them, but the routes of all users share
- * the connections of clients and endpoints.
+ * Finds header changes that would make one message look like two. The schema allows them. They are refused because the
+ * routes of all users share the connections to clients and endpoints.
  */
 export function headerProblems(filter: RouteFilter): readonly string[] {
   if (filter.type === 'RequestHeaderModifier') return problemsOf(filter.requestHeaderModifier);

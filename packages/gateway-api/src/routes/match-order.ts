@@ -1,12 +1,12 @@
 import type { HttpMatch } from '@trireme/http-routing';
 import type { GRPCRouteMatch } from '../kinds/routes.ts';
 
-/** Decides which of two matches has precedence: the first number that differs is greater. */
+/** The precedence of a match. Ranks are compared number by number, and the greater rank wins. */
 export type Rank = readonly [kind: number, length: number, method: number, headers: number, query: number];
 
 const kinds = { call: 4, exact: 3, regex: 2, prefix: 1, any: 0 } as const;
 
-/** Orders the rank with precedence first. */
+/** Sorts the greatest rank first. */
 export function byRank(a: Rank, b: Rank): number {
   const at = a.findIndex((weight, index) => weight !== b[index]);
   return at < 0 ? 0 : (b[at] ?? 0) - (a[at] ?? 0);

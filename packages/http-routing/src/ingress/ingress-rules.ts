@@ -52,7 +52,7 @@ export function ingressRules(
   );
   if (!defaultBackend) return ofPaths;
   const hosts = new Set(['', ...rules.map(({ host = '' }) => host)]);
-  // It is after all other rules of its hosts, including those of other Ingresses.
+  // The default backend comes after all other rules of its hosts, including the rules of other Ingresses.
   const ofDefault = [...hosts].map((host) => ({
     host,
     precedence: -1,

@@ -19,7 +19,7 @@ export interface HttpHostDeps extends DataPathKeeperDeps {
 
 export interface HttpHostOptions {
   readonly nodeName: string;
-  /** Each takes part once the server serves its resources. */
+  /** A source is used once the API server serves its resources. */
   readonly sources: readonly RoutingSource[];
 }
 
@@ -46,7 +46,10 @@ export function createHttpHost(deps: HttpHostDeps, { nodeName, sources }: HttpHo
   const leave: (() => void)[] = [];
   /** Sources that are neither read yet nor known to be absent. */
   const unread = new Set(sources);
-  /** A data path may be serving already. A routing of some objects would take hosts or certificates from it. */
+  /**
+   * True while routing must wait for all objects. A partial routing would take hosts or certificates from a running
+   * data path.
+   */
   let needsAllObjects = true;
   let firstReadLimit: Timer | undefined;
   /** An object that decides about the routing has changed, or the last routing could not be applied. */

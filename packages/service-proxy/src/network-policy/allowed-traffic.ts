@@ -10,7 +10,7 @@ import { numberMatches } from './number-matches.ts';
 export const directions = ['egress', 'ingress'] as const;
 export type Direction = (typeof directions)[number];
 
-/** Rules do not depend on pods; only the elements of their sets do. Labels of a namespace are undefined while it is unknown. */
+/** Rules and their sets. Only the elements of the sets depend on pods. The labels of an unknown namespace are undefined. */
 interface Allowance {
   /** Each ends in `return` for the packets that it allows. */
   readonly rules: readonly string[];
@@ -23,7 +23,7 @@ interface Allowance {
 
 /** The traffic that a policy allows in one direction. */
 export interface AllowedTraffic extends Allowance {
-  /** Unique for the policy and the direction. Its sets begin with it. */
+  /** Unique for the policy and the direction. The names of its sets begin with this name. */
   readonly name: string;
   readonly policyName: string;
   readonly direction: Direction;
@@ -97,7 +97,7 @@ function allowedByRule(
     elementsOf(pod, labels) {
       if (pod.address === undefined) return [];
       const isPeer = selecting.some((peer) => peer.hasNamespace(pod.namespace, labels) && peer.hasPod(pod.labels));
-      // A named port is that of the pod that receives the packet.
+      // A port name is resolved on the pod that receives the packet.
       const receives = direction === 'ingress' ? isolates(pod) : isPeer || peers.length === 0;
       const portKeys = receives ? named.flatMap((port) => portKeysOf(pod, port)) : [];
       const ofPorts = portKeys.map((key) => ({ set: namedSet.name, key, value: '' }));

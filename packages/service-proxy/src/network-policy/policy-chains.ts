@@ -38,7 +38,7 @@ export function forwardPart(family: Family, closedRange: string | undefined): Ru
   };
 }
 
-/** The chains, and the sets of their rules, for a pod of this node. `isolating`: of the policies that select it. */
+/** The chains and sets for a pod of this node. `isolating`: the traffic that the pod's policies allow. */
 export function localPodPart({ namespace, address }: AddressedPod, isolating: readonly AllowedTraffic[]): RulePart {
   const chains = [...Map.groupBy(isolating, ({ direction }) => direction)].map(
     ([direction, own]) => [direction, chainOf(direction, namespace, own)] as const,

@@ -75,7 +75,7 @@ export class PolicyTable implements Pick<RuleTable, 'takeChange' | 'whole'> {
   takeChange(): RuleChange | undefined {
     const before = new Set(this.#enforced.keys());
     for (const key of this.#changed) this.#isolate(key);
-    // A changed policy has new objects with the names of the old ones, so those must leave first.
+    // Remove the elements of old policies first: the sets of a changed policy keep their names.
     for (const [traffic, { targets, members }] of this.#enforced) {
       if (targets.size > 0) continue;
       for (const key of members) this.#rules.set(memberOwner(traffic, key), undefined);
