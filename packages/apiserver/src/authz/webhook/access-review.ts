@@ -26,7 +26,7 @@ function placeOf({ fieldSelector = '', labelSelector = '', ...place }: ResourceA
   };
 }
 
-/** Selectors only narrow a request, so without one that cannot be parsed the webhook decides about the whole. */
+/** An invalid selector is left out. That is safe, because a selector only narrows a request. */
 function selectorAs(name: string, text: string, parse: (text: string) => readonly object[]): object {
   if (text === '') return {};
   try {

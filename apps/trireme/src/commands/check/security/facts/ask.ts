@@ -1,5 +1,6 @@
 import { fromUtf8, utf8 } from '@trireme/base';
 import { type HttpTransport, readBody } from '@trireme/ports';
+import { timeoutMs } from './time-limit.ts';
 
 export interface Answer {
   readonly status: number;
@@ -21,7 +22,7 @@ export async function ask(
       path,
       headers: { ...headers, ...(body ? { 'content-type': 'application/json' } : {}) },
       ...(body ? { body: utf8(JSON.stringify(body)) } : {}),
-      signal: AbortSignal.timeout(5000),
+      signal: AbortSignal.timeout(timeoutMs),
     });
     const bytes = await readBody(response.body, 64 * 1024 * 1024);
     return { status: response.status, headers: response.headers, text: fromUtf8(bytes ?? utf8('')) };

@@ -27,8 +27,7 @@ import { listenersOf } from './listeners.ts';
 import { readMember, readStoredSecrets } from './member-facts.ts';
 import { isSignedBy, readPort } from './port-facts.ts';
 import type { ClusterObjects, KubeletSettings, NodeFacts, Rights, SecurityFacts } from './security-facts.ts';
-
-const timeoutMs = 5000;
+import { timeoutMs } from './time-limit.ts';
 
 /** Observes a running cluster, and changes nothing in it. */
 export async function gatherFacts(cluster: LocalCluster): Promise<SecurityFacts> {

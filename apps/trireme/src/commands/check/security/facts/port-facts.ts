@@ -1,13 +1,12 @@
 import { request } from 'node:https';
 import { type ConnectionOptions, connect, type TLSSocket } from 'node:tls';
 import type { PortFacts } from './security-facts.ts';
+import { timeoutMs } from './time-limit.ts';
 
 export interface Address {
   readonly host: string;
   readonly port: number;
 }
-
-const timeoutMs = 5000;
 
 /** TLS 1.2 suites without forward secrecy or authenticated encryption, or with short tags. */
 const weakSuites = [
