@@ -36,7 +36,7 @@ export function* validateTolerations(tolerations: readonly Toleration[], path: F
 
 export function* validateTaints(taints: readonly Taint[], path: FieldPath): Findings {
   const seen = new Set<string>();
-  for (const [i, { key, value = '', effect }] of taints.entries()) {
+  for (const [i, { key, value = '', effect, timeAdded }] of taints.entries()) {
     const item = path.index(i);
     yield* mustFit(qualifiedNameErrors, item.child('key'), key);
     const messages = labelValueErrors(value);
@@ -44,7 +44,9 @@ export function* validateTaints(taints: readonly Taint[], path: FieldPath): Find
     yield* mustBeOneOf(item.child('effect'), effect, taintEffects);
     if (seen.has(`${effect} ${key}`)) {
       const message = 'taints must be unique by key and effect pair';
-      yield { ...fieldErrors.duplicate(item, taints[i]), detail: message };
+      // Upstream prints its internal type.
+      const shown = { Key: key, Value: value, Effect: effect, TimeAdded: timeAdded ?? null };
+      yield { ...fieldErrors.duplicate(item, shown), detail: message };
     }
     seen.add(`${effect} ${key}`);
   }

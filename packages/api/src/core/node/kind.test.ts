@@ -69,7 +69,7 @@ describe('Node', () => {
           { key: 'a', effect: 'NoSchedule', value: 'b' },
         ],
       ],
-      'metadata.taints[1]: Duplicate value: {"key":"a","effect":"NoSchedule","value":"b"}: taints must be unique by key and effect pair',
+      'metadata.taints[1]: Duplicate value: {"Key":"a","Value":"b","Effect":"NoSchedule","TimeAdded":null}: taints must be unique by key and effect pair',
     ],
     [
       ['spec/podCIDR', '10.0.0.0/33'],
