@@ -85,6 +85,36 @@ it('the size of a list is that of the whole answer', async () => {
   expect(await series('apiserver_response_sizes_sum')).toContain(`{${labels}} ${text.length}`);
 });
 
+it('the bodies of accepted writes are measured', async () => {
+  const map = configMap('a', { x: 'y'.repeat(60_000) });
+  await test.ask('POST', maps, map);
+  expect((await test.ask('POST', maps, map)).status).toBe(409);
+  expect(await series('apiserver_request_body_size_bytes_sum')).toContain(
+    `{resource="configmaps",verb="create"} ${JSON.stringify(map).length}`,
+  );
+});
+
+it('lists show how many objects they read and return, from the cache and from the store', async () => {
+  for (const name of ['a', 'b', 'c']) await test.ask('POST', maps, configMap(name));
+  const { json } = await test.ask('GET', `${maps}?fieldSelector=metadata.name!=a`);
+  await test.ask('GET', `${maps}?limit=1&resourceVersionMatch=Exact&resourceVersion=${json.metadata?.resourceVersion}`);
+  const counts = async (prefix: string) => {
+    const names = ['total', 'fetched_objects_total', 'evaluated_objects_total', 'returned_objects_total'];
+    const all = await Promise.all(names.map((name) => series(`${prefix}_${name}`)));
+    return all.map((lines) => lines.find((line) => line.includes('configmaps'))?.split(' ')[1]);
+  };
+  expect(await counts('apiserver_cache_list')).toEqual(['1', '3', '3', '2']);
+  expect(await counts('apiserver_storage_list')).toEqual(['1', '2', '1', '1']);
+});
+
+it('each step before the handler is timed', async () => {
+  const counts = async () => await series('apiserver_request_filter_duration_seconds_count');
+  const before = await counts();
+  const oneMore = before.map((line) => line.replace(/\d+$/, (count) => String(Number(count) + 1)));
+  expect(before.join()).toMatch(/"authentication".*"priorityandfairness".*"authorization"/);
+  expect(await counts()).toEqual(oneMore);
+});
+
 it('objects, authentication and admission plugins are measured', async () => {
   expect(await series('apiserver_storage_size_bytes')).toEqual([
     expect.stringMatching(/storage_cluster_id="etcd-0"} \d+$/),

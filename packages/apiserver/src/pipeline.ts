@@ -91,8 +91,10 @@ export function createPipeline(deps: PipelineDeps): HttpHandler {
     const work = async (timeoutMs: number): Promise<HttpResponse> => {
       if (!isUrgent(info)) await pace();
       const user = await identify(deps, info, request, peer, audit);
+      const queuedMs = deps.time.monotonic();
       // Connections to containers may last for days, and cost this server little.
       const refusal = isConnecting ? undefined : await passage.enter(user, timeoutMs);
+      deps.metrics.queued(queuedMs);
       if (refusal) {
         deps.metrics.requests.terminated(facts, refusal.status);
         return refusal;
@@ -161,10 +163,11 @@ function createRequestLog({ logger, random }: PipelineDeps, request: HttpRequest
 }
 
 function factsOf({ endpointOf }: PipelineDeps, request: HttpRequest, info: RequestInfo, query: URLSearchParams) {
-  const { method, headers } = request;
+  const { method, headers, body } = request;
+  const bodyBytes = body instanceof Uint8Array ? body.length : Number(headers['content-length'] ?? 0);
   const isApply = headers['content-type']?.startsWith('application/apply-patch') === true;
   const isServed = info.isResource && endpointOf(info) !== undefined;
-  return { method, info, isServed, isApply, dryRun: query.getAll('dryRun') };
+  return { method, info, isServed, isApply, bodyBytes, dryRun: query.getAll('dryRun') };
 }
 
 function splitPath(text: string): { readonly path: string; readonly query: URLSearchParams } {

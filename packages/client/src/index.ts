@@ -46,6 +46,7 @@ export {
   type LeaderElectorDeps,
   type LeaderElectorOptions,
 } from './leader-election.ts';
+export { createRequestMetrics, type RequestMetrics } from './request-metrics.ts';
 export type { ApiClientOptions } from './request-sender.ts';
 export { objectPath, resourcePath } from './resource-path.ts';
 export { errorOfResponse } from './response-status.ts';

@@ -80,6 +80,17 @@ describe.skipIf(process.env.E2E_SKIP)('looking at the cluster', () => {
     ).toBeGreaterThanOrEqual(12);
   });
 
+  it.each([
+    ['/metrics', ['controllers', 'scheduler']],
+    ['/api/v1/nodes/node-1/proxy/metrics', ['kubelet', 'proxy']],
+  ])('%s joins the metrics of several processes', async (path, clients) => {
+    const read = () => mustKubectl(['get', '--raw', path]);
+    for (const client of clients)
+      await expect.poll(read).toContain(`rest_client_requests_total{client="${client}",code="200",method="GET"}`);
+    const headings = (await read()).split('\n').filter((line) => line.startsWith('# TYPE '));
+    expect(headings).toEqual([...new Set(headings)]);
+  });
+
   it('check security passes on a new cluster', async () => {
     const { stdout } = await trireme(['check', 'security', '--json', '--name', clusterName]);
     const { checks } = JSON.parse(stdout) as { checks: { id: string; result: string; found?: string }[] };

@@ -9,7 +9,7 @@ import { resourcePrefix } from '../store/keys.ts';
 import { StoredObject } from '../store/stored-object.ts';
 import type { Selection } from './selection.ts';
 
-type PageDeps = Pick<ServerCore, 'feed' | 'kv'>;
+type PageDeps = Pick<ServerCore, 'feed' | 'kv' | 'metrics'>;
 
 export interface PageRequest {
   readonly at: ListRevision;
@@ -70,17 +70,21 @@ async function fromCache(
   const count = cache.count(selection.prefix, from);
   await selection.load(all);
   const items: StoredObject[] = [];
+  const pageOf = (evaluated: number, meta: ListMeta): Page => {
+    core.metrics.listed(kind.ref, { source: 'cache', fetched: all.length, evaluated, returned: items.length });
+    return { items, meta };
+  };
   for (let i = 0; i < all.length; i++) {
     const stored = all[i] as StoredObject;
     if (limit > 0 && items.length === limit) {
-      return { items, meta: moreMeta(kind, selection, revision, stored.key, count - i) };
+      return pageOf(i, moreMeta(kind, selection, revision, stored.key, count - i));
     }
     // The answer begins before the items are encoded, so this is the last moment for an error.
     stored.requireReadable();
     if (selection.matches(stored)) items.push(stored);
     if (!selection.everything && i % 256 === 255) await pause();
   }
-  return { items, meta: { resourceVersion: String(revision) } };
+  return pageOf(all.length, { resourceVersion: String(revision) });
 }
 
 function moreMeta(kind: Kind, selection: Selection, revision: number, nextKey: string, remaining: number): ListMeta {
@@ -104,6 +108,11 @@ async function fromStore(
 ): Promise<Page> {
   const { limit } = request;
   const items: StoredObject[] = [];
+  let [fetched, evaluated] = [0, 0];
+  const pageOf = (meta: ListMeta): Page => {
+    core.metrics.listed(kind.ref, { source: 'store', fetched, evaluated, returned: items.length });
+    return { items, meta };
+  };
   const end = prefixEnd(utf8(selection.prefix));
   let start = utf8(from);
   for (;;) {
@@ -116,17 +125,19 @@ async function fromStore(
     });
     let left = page.count;
     const found = page.kvs.map((kv) => new StoredObject(fromUtf8(kv.key), kv.modRevision, kv.value));
+    fetched += found.length;
     await selection.load(found);
     for (const stored of found) {
       if (limit > 0 && items.length === limit) {
-        return { items, meta: moreMeta(kind, selection, revision, stored.key, left) };
+        return pageOf(moreMeta(kind, selection, revision, stored.key, left));
       }
       stored.requireReadable();
       if (selection.matches(stored)) items.push(stored);
+      evaluated++;
       left--;
     }
     const last = page.kvs.at(-1);
-    if (!page.more || !last) return { items, meta: { resourceVersion: String(revision) } };
+    if (!page.more || !last) return pageOf({ resourceVersion: String(revision) });
     start = new Uint8Array([...last.key, 0]);
     await request.pause();
   }

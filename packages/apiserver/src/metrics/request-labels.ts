@@ -9,6 +9,8 @@ export interface RequestFacts {
    */
   readonly isServed: boolean;
   readonly isApply: boolean;
+  /** 0 if there is no body, or if its size is not known in advance. */
+  readonly bodyBytes: number;
   readonly dryRun: readonly string[];
 }
 

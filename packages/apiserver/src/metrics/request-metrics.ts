@@ -22,12 +22,21 @@ export const durationBuckets = [
 const sliBuckets = durationBuckets.slice(2);
 
 const readOnlyMethods = new Set(['GET', 'HEAD', 'OPTIONS']);
+const writeVerbs: Readonly<Record<string, string>> = {
+  POST: 'create',
+  PUT: 'update',
+  PATCH: 'patch',
+  APPLY: 'patch',
+  DELETE: 'delete',
+};
 
 /** The series of requests with the same labels, looked up once. */
 interface Series {
   readonly duration: Histogram;
   readonly sli: Histogram | undefined;
   readonly sizes: Histogram | undefined;
+  /** Only for writes. */
+  readonly bodySizes: Histogram | undefined;
   /** Only for long-running requests. */
   readonly active: Gauge | undefined;
   readonly byCode: Map<number, Counter>;
@@ -68,6 +77,8 @@ export function createRequestMetrics(metrics: Metrics, monotonic: () => number):
           series.duration.observe(seconds);
           series.sli?.observe(seconds);
           series.sizes?.observe(sizeBytes);
+          // The size in a refused request is only the client's word.
+          if (status < 400 && request.bodyBytes > 0) series.bodySizes?.observe(request.bodyBytes);
           (series.byCode.get(status) ?? series.codeOf(status)).add(1);
         },
       };
@@ -84,6 +95,7 @@ interface Families {
   readonly duration: Family<Histogram>;
   readonly sli: Family<Histogram>;
   readonly sizes: Family<Histogram>;
+  readonly bodySizes: Family<Histogram>;
   readonly active: Family<Gauge>;
   readonly terminations: Family<Counter>;
 }
@@ -112,6 +124,10 @@ function createFamilies(metrics: Metrics): Families {
       buckets: exponentialBuckets(1000, 10, 7),
       labels: plain,
     }),
+    bodySizes: metrics.histogram('apiserver_request_body_size_bytes', 'Size of the bodies of accepted writes.', {
+      buckets: Array.from({ length: 31 }, (_, i) => 50_000 + i * 100_000),
+      labels: ['group', 'resource', 'verb'],
+    }),
     active: metrics.gauge(
       'apiserver_longrunning_requests',
       'Open watches, logs, sessions and proxied requests.',
@@ -126,11 +142,14 @@ function createFamilies(metrics: Metrics): Families {
 
 function createSeries(families: Families, labels: Labels): Series {
   const [verb, dryRun, ...rest] = labels;
+  const [group = '', , resource = ''] = rest;
+  const write = resource === '' ? undefined : writeVerbs[verb];
   const byCode = new Map<number, Counter>();
   return {
     duration: families.duration.of(...labels),
     sli: dryRun === '' ? families.sli.of(verb, ...rest) : undefined,
     sizes: verb === 'GET' || verb === 'LIST' ? families.sizes.of(verb, ...rest) : undefined,
+    bodySizes: write === undefined ? undefined : families.bodySizes.of(group, resource, write),
     active: verb === 'WATCH' || verb === 'CONNECT' ? families.active.of(verb, ...rest) : undefined,
     byCode,
     codeOf(code) {

@@ -4,14 +4,18 @@ import type { AdmissionPlugin } from '../admission/admission.ts';
 import type { UserInfo } from '../auth/user-info.ts';
 import type { RequestInfo } from '../request/request-info.ts';
 import { measurePlugins } from './admission-metrics.ts';
+import { type CountList, createListMetrics } from './list-metrics.ts';
 import { createRequestMetrics, type RequestMetrics } from './request-metrics.ts';
 
 /** The metrics of an API server. They have Kubernetes' names, so its alerts and dashboards work. */
 export interface ServerMetrics {
   readonly all: Metrics;
   readonly requests: RequestMetrics;
+  readonly listed: CountList;
   authenticated(startedMs: number, user: UserInfo | undefined, peer: Peer): void;
   requestedDeprecated(info: RequestInfo, removedRelease: string): void;
+  /** Flow control has let a request in, or refused it. */
+  queued(startedMs: number): void;
   authorized(startedMs: number, allowed: boolean): void;
   /** Wraps the plugins so that their time is measured. */
   measurePlugins(plugins: readonly AdmissionPlugin[]): readonly AdmissionPlugin[];
@@ -24,6 +28,7 @@ export interface ServerMetrics {
 }
 
 const accessBuckets = exponentialBuckets(0.001, 2, 15);
+const filterBuckets = [0.0001, 0.0003, 0.001, 0.003, 0.01, 0.03, 0.1, 0.3, 1, 5, 10, 15, 30];
 /** Upstream's, from half an hour to a year. */
 const lifetimeBuckets = [0, 0.5, 1, 2, 6, 12, 24, 48, 96, 168, 720, 2160, 4320, 8640].map((hours) => hours * 3600);
 
@@ -39,6 +44,10 @@ export function createServerMetrics(
   const users = all.counter('authenticated_user_requests', 'Authenticated requests by type of user.', ['username']);
   const authorization = all.histogram('authorization_duration_seconds', 'Duration of authorization.', result);
   const verdicts = all.counter('authorization_attempts_total', 'Authorization attempts by result.', ['result']);
+  const filters = all.histogram('apiserver_request_filter_duration_seconds', 'Time of each step before a handler.', {
+    buckets: filterBuckets,
+    labels: ['filter'],
+  });
   const lifetimes = all
     .histogram(
       'apiserver_client_certificate_expiration_seconds',
@@ -62,20 +71,26 @@ export function createServerMetrics(
   return {
     all,
     requests: createRequestMetrics(all, monotonic),
+    listed: createListMetrics(all),
     authenticated(startedMs, user, { certificate }) {
       if (certificate?.notAfterMs !== undefined) lifetimes.observe((certificate.notAfterMs - now()) / 1000);
       const outcome = user ? 'success' : 'failure';
       attempts.of(outcome).add(1);
-      authentication.of(outcome).observe(secondsSince(startedMs));
+      const seconds = secondsSince(startedMs);
+      authentication.of(outcome).observe(seconds);
+      filters.of('authentication').observe(seconds);
       if (user) users.of(kindOfUser(user)).add(1);
     },
     requestedDeprecated({ group, version, resource, subresource }, removedRelease) {
       deprecated.of(group, version, resource, subresource, removedRelease).set(1);
     },
+    queued: (startedMs) => filters.of('priorityandfairness').observe(secondsSince(startedMs)),
     authorized(startedMs, allowed) {
       const outcome = allowed ? 'allowed' : 'no-opinion';
       verdicts.of(outcome).add(1);
-      authorization.of(outcome).observe(secondsSince(startedMs));
+      const seconds = secondsSince(startedMs);
+      authorization.of(outcome).observe(seconds);
+      filters.of('authorization').observe(seconds);
     },
     measurePlugins: (plugins) => measurePlugins(all, monotonic, plugins),
     watchEvents({ group, version, resource }) {

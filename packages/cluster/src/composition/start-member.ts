@@ -20,7 +20,7 @@ import {
   type TokenWebhook,
 } from '@trireme/apiserver';
 import type { Metrics } from '@trireme/base/metrics';
-import { type ApiClient, createApiClient } from '@trireme/client';
+import { type ApiClient, createApiClient, createRequestMetrics } from '@trireme/client';
 import type { CertificateIssuer, ConnectRemoteServer, Kv, Logger, Random, Time, VerifySignature } from '@trireme/ports';
 import { builtinTypes, type Describe } from '@trireme/schema';
 import { createMember, type Member, type MemberDeps, type MemberOptions, type MemberPeer } from '@trireme/store';
@@ -115,7 +115,8 @@ export async function startMember(ports: MemberPorts, settings: MemberSettings):
   const store = await createMember({ ...ports.store, time, random, logger, id, peers, options: settings.store });
   await settings.prepareStore?.(store.kv);
   const own = createDirectTransport((request, peer) => api.handler(request, peer), peerOf(subjects.apiserver));
-  const client = createApiClient(own, { time });
+  const measured = ports.metrics && createRequestMetrics(ports.metrics, time).measure('apiserver', own);
+  const client = createApiClient(measured ?? own, { time });
   const api = createApiServer({
     time,
     random,

@@ -5,8 +5,8 @@ import { createHttpsServer, type ServerTls } from '@trireme/adapter-http';
 import { busyboxNames, defaultSandboxImage, type NodePaths, nodePaths } from '@trireme/adapter-node';
 import { readMachineFacts } from '@trireme/adapter-node-files';
 import { ipFamilyOf, splitRanges } from '@trireme/base';
-import { createMetrics } from '@trireme/base/metrics';
-import { type ApiClient, createApiClient } from '@trireme/client';
+import { createMetrics, type Metrics } from '@trireme/base/metrics';
+import { type ApiClient, createApiClient, createRequestMetrics } from '@trireme/client';
 import { createNodeAgent, type NodeAgent } from '@trireme/cluster';
 import { durationText, type EvictionPolicy, type ImageDiskLimits } from '@trireme/kubelet';
 import type { CloudNode } from '@trireme/pod';
@@ -58,7 +58,10 @@ export async function runAgent(options: AgentOptions): Promise<void> {
   const identity = await identifyNode(world, options, root, nodeName, address);
   const stopping = new AbortController();
   const held = holdIdentity(root, identity);
-  const client = createApiClient(connectNode(world, held, address, options.join, stopping.signal), { time });
+  const metrics = createMetrics();
+  addProcessMetrics(metrics);
+  const transport = connectNode(world, held, address, options.join, stopping.signal);
+  const client = createApiClient(createRequestMetrics(metrics, time).measure('kubelet', transport), { time });
   const marks = () => ({
     [nodeKeyAnnotation]: nodeKeyOf(identity.keys.kubeletClient),
     [authorityAnnotation]: authorityMark(held.current().caPem),
@@ -79,7 +82,7 @@ export async function runAgent(options: AgentOptions): Promise<void> {
   const proxyFlags = ['--node-ip', addresses.join(), '--pod-cidr', podCidr, '--egress', egress];
   if (host) keepProxy(supervisor, root, [...proxyFlags, '--http-access-log', options.httpAccessLog ?? 'off']);
   const port = options.kubeletPort;
-  const kubelet = await startKubelet(world, client, runtime, {
+  const kubelet = await startKubelet({ ...world, metrics }, client, runtime, {
     held,
     paths,
     addresses,
@@ -146,7 +149,7 @@ interface KubeletPlace {
 
 /** Starts the kubelet and serves its API over HTTPS. */
 async function startKubelet(
-  world: World,
+  world: World & { readonly metrics: Metrics },
   client: ApiClient,
   runtime: NodeRuntime,
   place: KubeletPlace,
@@ -162,9 +165,7 @@ async function startKubelet(
     tls: kubeletTls(held),
     logger: world.logger,
   });
-  const metrics = createMetrics();
-  addProcessMetrics(metrics);
-  const ports = { ...world, ...runtime, client, metrics };
+  const ports = { ...world, ...runtime, client };
   const agent = createNodeAgent(ports, {
     nodeName,
     facts: { ...(await readMachineFacts(root)), maxPods, reserved, internalIps: addresses, externalIps },

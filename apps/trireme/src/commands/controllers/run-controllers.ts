@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { createHttpsTransport } from '@trireme/adapter-http';
 import { CodedError } from '@trireme/base';
 import { createMetrics } from '@trireme/base/metrics';
-import { createApiClient } from '@trireme/client';
+import { createApiClient, createRequestMetrics } from '@trireme/client';
 import { type ControlLoop, createControlLoops, subjects } from '@trireme/cluster';
 import { type HttpTransport, randomSuffix, sleep, type Time } from '@trireme/ports';
 import { loadCloud } from '../../cloud/load-cloud.ts';
@@ -50,11 +50,13 @@ export async function runControllers(options: ControllersOptions): Promise<void>
   // The local member comes first. While it restarts, this process renews its leases through the other members.
   let members: readonly string[] = [];
   const endpoints = (): readonly string[] => [...new Set([options.server, ...members])];
+  const metrics = createMetrics();
+  const requests = createRequestMetrics(metrics, time);
   const connect = async (part: 'controllers' | 'scheduler'): Promise<HttpTransport> => {
     const certificate = { subject: subjects[part], usages: ['client'] as const };
     const signing = { authority: secrets.ca, chainPem: secrets.caCrossPem, more: { ca: rootCa } };
     const tls = await renewedCertificate(world, { directory: pki, name: part }, held, () => signing, certificate);
-    return createHttpsTransport({ endpoints, tls, http2: true });
+    return requests.measure(part, createHttpsTransport({ endpoints, tls, http2: true }));
   };
   const transport = await connect('controllers');
   const clients = {
@@ -66,7 +68,6 @@ export async function runControllers(options: ControllersOptions): Promise<void>
       fields: scheduler.ignored.join(', '),
     });
   }
-  const metrics = createMetrics();
   const { podCidr, serviceCidr } = record.network;
   const { cloudProvider, ingress, loadBalancer = cloudProvider === 'external' ? 'off' : undefined } = options;
   const identity = `${options.identity}_${randomSuffix(random)}`;

@@ -1,7 +1,7 @@
 import { createHttpsTransport } from '@trireme/adapter-http';
 import { CodedError } from '@trireme/base';
 import { createMetrics } from '@trireme/base/metrics';
-import { createApiClient, createInformerFactory } from '@trireme/client';
+import { createApiClient, createInformerFactory, createRequestMetrics } from '@trireme/client';
 import { metricsSocket, serveMetrics } from '../../metrics/metrics-socket.ts';
 import { createSystemWorld, untilEndSignal } from '../../world.ts';
 import { followIdentity } from '../agent/held-identity.ts';
@@ -25,9 +25,9 @@ export async function runProxy(options: ProxyOptions): Promise<void> {
       return { ca: caPem, cert: proxyClient, key: keys.proxyClient };
     },
   });
-  const client = createApiClient(transport, { time });
-  const informers = createInformerFactory({ ...world, client });
   const metrics = createMetrics();
+  const client = createApiClient(createRequestMetrics(metrics, time).measure('proxy', transport), { time });
+  const informers = createInformerFactory({ ...world, client });
   const context = { ...world, client, informers, metrics, identity: identityNow(), options };
   const parts = [createNodeServices(context), createNodeDns(context), createNodeAddresses(context)];
   const http = createNodeHttp(context);
