@@ -35,6 +35,7 @@ export {
   hasPodResources,
   heldRequests,
   isPodLevelResource,
+  mayBeResizing,
   podLimits,
   podRequests,
 } from './pod-resources.ts';

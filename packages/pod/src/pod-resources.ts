@@ -13,13 +13,19 @@ export function podRequests({ spec }: WithSpec): Resources {
   return addResources(requests, validResources(spec.overhead));
 }
 
+/** True during a resize, and while the kubelet has not seen the last change of the pod, which may be one. */
+export function mayBeResizing({ metadata, status = {} }: Pod): boolean {
+  if (status.observedGeneration !== undefined && status.observedGeneration !== metadata.generation) return true;
+  return ['PodResizePending', 'PodResizeInProgress'].some((type) => getCondition(status.conditions, type));
+}
+
 /**
  * The resources that a pod holds on its node. During a resize these are the larger of the wanted and the reported requests,
  * and only the reported ones if the resize is infeasible.
  */
 export function heldRequests(pod: Pod): Resources {
+  if (!mayBeResizing(pod)) return podRequests(pod);
   const pending = getCondition(pod.status?.conditions, 'PodResizePending');
-  if (!pending && !getCondition(pod.status?.conditions, 'PodResizeInProgress')) return podRequests(pod);
   const reported = podRequests({ spec: reportedSpec(pod) });
   return pending?.reason === 'Infeasible' ? reported : maxResources(podRequests(pod), reported);
 }

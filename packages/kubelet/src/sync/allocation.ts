@@ -1,6 +1,6 @@
-import { compareQuantities, getCondition, validResources, zeroQuantity } from '@trireme/api-machinery';
+import { compareQuantities, validResources, zeroQuantity } from '@trireme/api-machinery';
 import { equalJson } from '@trireme/base';
-import { containerStatusesOf } from '@trireme/pod';
+import { containerStatusesOf, mayBeResizing } from '@trireme/pod';
 import type { Container, Pod, ResourceRequirements } from '@trireme/schema/types/core/v1';
 
 /** The resources that can change while a container runs. */
@@ -23,17 +23,14 @@ export function allocationOf({ spec }: Pod): Allocation {
 
 /** The allocation by the status in the API, for a kubelet that has just started. The spec fills the gaps. */
 export function reportedAllocation(pod: Pod): Allocation {
-  const { status = {}, metadata } = pod;
+  const { status = {} } = pod;
   const wanted = allocationOf(pod);
   if (!status.startTime) return wanted;
   const statuses = containerStatusesOf({ status });
   const reported = statuses.flatMap(({ name, resources }) => (resources ? [[name, resources] as const] : []));
-  // Older kubelets did not report the resources of the whole pod. Otherwise a resize has added them.
-  const isResizing =
-    (status.observedGeneration !== undefined && status.observedGeneration !== metadata.generation) ||
-    ['PodResizePending', 'PodResizeInProgress'].some((type) => getCondition(status.conditions, type));
   return {
-    pod: status.resources ?? (isResizing ? undefined : wanted.pod),
+    // Older kubelets did not report the resources of the whole pod. Otherwise a resize has added them.
+    pod: status.resources ?? (mayBeResizing(pod) ? undefined : wanted.pod),
     containers: new Map([...wanted.containers, ...reported]),
   };
 }

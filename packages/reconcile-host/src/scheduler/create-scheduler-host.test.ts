@@ -150,6 +150,26 @@ describe('scheduler host', () => {
     expect(await placed()).toMatchObject({ new: 'a' });
   });
 
+  it('gives away the room of a pod that shrinks only when the kubelet has seen the change', async () => {
+    const { time, api, host, placed } = await raise();
+    await api.resource(nodes).create(node('a', '2'));
+    const small = pod('shrunk', '1');
+    const { metadata } = await api.resource(pods).create({ ...small, spec: { ...small.spec, nodeName: 'a' } });
+    const report = (observedGeneration: number, cpu: string) => {
+      const container = { name: 'c', resources: { requests: { cpu } } };
+      const body = { status: { observedGeneration, containerStatuses: [container] } };
+      return api.resource(pods).patch(metadata, { type: 'merge', body }, { subresource: 'status' });
+    };
+    const { generation = 0 } = metadata;
+    await report(generation - 1, '2');
+    await api.resource(pods).create(pod('new'));
+    await Promise.all([host.start(), time.advance(2000)]);
+    expect(await placed()).toMatchObject({ new: undefined });
+    await report(generation, '1');
+    await time.advance(1000);
+    expect(await placed()).toMatchObject({ new: 'a' });
+  });
+
   it('ignores pods with scheduling gates and pods of other schedulers', async () => {
     const { time, api, host, placed } = await raise();
     await api.resource(nodes).create(node('a'));

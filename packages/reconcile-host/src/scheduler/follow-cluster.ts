@@ -1,6 +1,6 @@
 import { semanticEqual } from '@trireme/api-machinery';
 import type { InformerFactory } from '@trireme/client';
-import { isPodTerminal } from '@trireme/pod';
+import { isPodTerminal, mayBeResizing } from '@trireme/pod';
 import {
   type ClusterChange,
   findNode,
@@ -106,9 +106,10 @@ export function followCluster(followed: Followed, reads: readonly ResourceRef<Ap
 }
 
 /** The state of a resize decides which requests count. */
-const factsOfPod = ({ metadata, spec, status }: Pod) => [
-  metadata.labels,
-  spec,
-  status?.conditions?.flatMap(({ type, reason }) => (type.startsWith('PodResize') ? [type, reason] : [])) ?? [],
+const factsOfPod = (pod: Pod) => [
+  pod.metadata.labels,
+  pod.spec,
+  mayBeResizing(pod),
+  pod.status?.conditions?.flatMap(({ type, reason }) => (type.startsWith('PodResize') ? [type, reason] : [])) ?? [],
 ];
 const factsOfNode = ({ metadata, spec, status }: Node) => [metadata.labels, spec, status?.allocatable];
