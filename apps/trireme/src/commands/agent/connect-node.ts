@@ -1,6 +1,8 @@
+import type { Metrics } from '@trireme/base/metrics';
 import type { CancelSignal, HttpTransport, Logger, Time } from '@trireme/ports';
 import { followMembers } from '../../join/follow-members.ts';
 import { memberUrl } from '../../network/addresses.ts';
+import { observeCertificates } from './certificate-metrics.ts';
 import type { HeldIdentity } from './held-identity.ts';
 import { keepRenewed, nodeTransport } from './renew-identity.ts';
 
@@ -9,7 +11,7 @@ import { keepRenewed, nodeTransport } from './renew-identity.ts';
  * certificates up to date. `joined`: the addresses of the option --join.
  */
 export function connectNode(
-  world: { readonly time: Time; readonly logger: Logger },
+  world: { readonly time: Time; readonly logger: Logger; readonly metrics: Metrics },
   held: HeldIdentity,
   address: string,
   joined: readonly string[],
@@ -24,6 +26,7 @@ export function connectNode(
     trustId = found ?? trustId;
   };
   void followMembers(deps, held.current().endpoints, (endpoints) => held.change({ endpoints }), signal, trusted);
-  void keepRenewed(deps, held, { address, trustId: () => trustId }, signal);
+  const failed = observeCertificates(world.metrics, world.time, held.current);
+  void keepRenewed(deps, held, { address, trustId: () => trustId, failed }, signal);
   return transport;
 }

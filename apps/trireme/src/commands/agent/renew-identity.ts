@@ -25,14 +25,22 @@ export async function renewIdentity(
   return { ...answer, nodeName, keys };
 }
 
+export interface Renewal {
+  readonly address: string;
+  /** Names the authorities of the cluster. Undefined if they are unknown. */
+  trustId(): string | undefined;
+  /** Called after each attempt that failed. */
+  failed(): void;
+}
+
 /**
- * Renews the certificates of a running node before they expire, and when the cluster has other authorities (`trustId`, undefined
- * if unknown). Runs until the signal aborts.
+ * Renews the certificates of a running node before they expire, and when the cluster has other authorities. Runs until the
+ * signal aborts.
  */
 export async function keepRenewed(
   { transport, time, logger }: { readonly transport: HttpTransport; readonly time: Time; readonly logger: Logger },
   held: HeldIdentity,
-  { address, trustId }: { readonly address: string; readonly trustId: () => string | undefined },
+  { address, trustId, failed }: Renewal,
   signal: CancelSignal,
 ): Promise<void> {
   const { nodeName: node } = held.current();
@@ -51,6 +59,7 @@ export async function keepRenewed(
       }
     } catch (error) {
       logger.log('warn', 'cannot renew the certificates of this node, retrying', { node, error: messageOf(error) });
+      failed();
       pauseMs = retryMs;
     }
     await sleep(time, pauseMs, signal);

@@ -60,7 +60,7 @@ export async function runAgent(options: AgentOptions): Promise<void> {
   const held = holdIdentity(root, identity);
   const metrics = createMetrics();
   addProcessMetrics(metrics);
-  const transport = connectNode(world, held, address, options.join, stopping.signal);
+  const transport = connectNode({ ...world, metrics }, held, address, options.join, stopping.signal);
   const client = createApiClient(createRequestMetrics(metrics, time).measure('kubelet', transport), { time });
   const marks = () => ({
     [nodeKeyAnnotation]: nodeKeyOf(identity.keys.kubeletClient),
