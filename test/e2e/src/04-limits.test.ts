@@ -65,7 +65,7 @@ describe.skipIf(process.env.E2E_SKIP)('limits and isolation of real pods', () =>
 
   it('a pod cannot exceed its total memory limit', async () => {
     const hoard = 'x=$(head -c 60000000 /dev/zero | tr "\\0" x); echo "$x" | wc -c';
-    const resources = { limits: { memory: '32Mi', cpu: '1' } };
+    const resources = { limits: { memory: '32Mi', cpu: '500m' } };
     await create('whole', { restartPolicy: 'Never', resources, containers: [shell(hoard)] });
     const ended = await eventually('the end of the pod', 60_000, async () => {
       const [status] = (await getJson<Pod>('pod', 'whole')).status?.containerStatuses ?? [];
