@@ -39,7 +39,7 @@ describe.skipIf(process.env.E2E_SKIP)('pods in real containers', () => {
   });
 
   it('cannot exceed their limits', async () => {
-    const limits = { cpu: '100m', memory: '32Mi' };
+    const limits = { cpu: '500m', memory: '32Mi' };
     const read = 'cat /sys/fs/cgroup/memory.max 2>/dev/null || cat /sys/fs/cgroup/memory/memory.limit_in_bytes';
     await create('limited', { containers: [{ ...shell('c', `${read}; exec sleep 3600`), resources: { limits } }] });
     await ready('limited');
