@@ -74,7 +74,8 @@ function machineOf(folder: string, name: string, address: string, pid: string): 
   const logFile = join(folder, `${name}.log`);
   const log = openSync(logFile, 'a');
   // Each machine also has its own home folder, or they would find each other's clusters.
-  const env = { TRIREME_HOME: '/var/lib/home', TRIREME_EGRESS: 'off' };
+  // The developer's HTTPS_PROXY cannot reach the machines.
+  const env = { TRIREME_HOME: '/var/lib/home', TRIREME_EGRESS: 'off', NO_PROXY: '127.0.0.1,10.0.0.0/24' };
   const inside = (line: string): string[] => [
     ...['--target', pid, ...namespaces],
     ...['env', `--chdir=${root}`],
