@@ -1,0 +1,27 @@
+/**
+ * The wire types and paths of what a cluster records: the history of its objects, usage and logs. Pure, and usable in a browser.
+ *
+ * @example
+ * import { type ChangeList, changesPath } from '@trireme/records';
+ *
+ * const changes: ChangeList = await (await fetch(changesPath({ namespace: 'shop', limit: 20 }))).json();
+ */
+export {
+  type Activity,
+  type ActivityBucket,
+  type ActivityQuery,
+  type Author,
+  activityPath,
+  atHeader,
+  type Change,
+  type ChangeList,
+  type ChangeQuery,
+  changesPath,
+  forgetSecretPath,
+  type HistoryGap,
+  type HistoryStatus,
+  historyPath,
+  type Moment,
+  pathAt,
+  recordsRoot,
+} from './history.ts';
