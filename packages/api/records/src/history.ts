@@ -112,7 +112,8 @@ export interface Activity {
   readonly buckets: readonly ActivityBucket[];
 }
 
-function withQuery(path: string, query: object): string {
+/** Adds the values that are neither undefined nor false to the query of a path. */
+export function withQuery(path: string, query: object): string {
   const pairs = Object.entries(query)
     .filter(([, value]) => value !== undefined && value !== false)
     .map(([name, value]) => `${name}=${encodeURIComponent(String(value))}`);

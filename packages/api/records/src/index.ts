@@ -25,3 +25,15 @@ export {
   pathAt,
   recordsRoot,
 } from './history.ts';
+export { type LogItem, type LogLine, type LogsQuery, logsPath, maxLogTail } from './logs.ts';
+export {
+  maxUsagePoints,
+  type Unread,
+  type Usage,
+  type UsageLevel,
+  type UsageQuery,
+  type UsageResources,
+  type UsageSeries,
+  type UsageValues,
+  usagePath,
+} from './usage.ts';
