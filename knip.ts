@@ -25,6 +25,7 @@ export default {
   workspaces: {
     '.': { entry: ['examples/*.ts'], includeEntryExports: false },
     tools: { entry: [...entry, 'pack/{prepare,older-node,package-root}.ts'] },
-    '{apps,test,packages/*}/*': { entry },
+    'apps/dashboard': { entry: ['**/*.test.ts', 'src/main.tsx'] },
+    '{apps/trireme,test/*,packages/*/*}': { entry },
   },
 } satisfies KnipConfig;

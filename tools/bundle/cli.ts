@@ -1,6 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, readdirSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { buildDashboard } from '../dashboard/build-dashboard.ts';
 import { bundleProgram } from './bundle-program.ts';
 import { stampBuild } from './stamp-build.ts';
 
@@ -19,6 +20,7 @@ if (!existsSync(join(dist, 'descriptions.json'))) {
   });
 }
 
+await buildDashboard(join(dist, 'dashboard'));
 const files = await bundleProgram(join(root, 'apps/trireme/src/main.ts'), `builds/${build}`);
 for (const { path, contents } of stampBuild(root, files)) {
   const file = join(dist, path);

@@ -54,6 +54,7 @@ const checks = [
   step('types', 'tsc', '-p', 'tsconfig.json'),
   step('format and lint', 'biome', 'check', '.'),
   step('types of the pure layers', 'tsc', '-p', 'tsconfig.core.json'),
+  step('types of the dashboard', 'tsc', '-p', 'apps/dashboard'),
   step('unused code', 'npm', 'run', '--silent', 'unused'),
   step('layers', process.execPath, 'tools/layers/cli.ts'),
 ];

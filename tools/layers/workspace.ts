@@ -40,7 +40,7 @@ export function readWorkspace(root: string): Workspace {
       if (isPure(layer) !== isPure(owner.layer))
         (isPure(layer) ? pureDirectories : impureDirectories).push(`${directory}/${inside}`);
     }
-    for (const path of globSync('{src,test,bin}/**/*.ts', { cwd: join(root, directory) })) {
+    for (const path of globSync('{src,test,bin}/**/*.{ts,tsx}', { cwd: join(root, directory) })) {
       files.push({ owner, path, text: readFileSync(join(root, directory, path), 'utf8') });
     }
   }

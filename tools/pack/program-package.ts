@@ -6,6 +6,7 @@ import { alertRulesText } from '@trireme/status';
 import type { BuildOptions, Plugin } from 'esbuild';
 import { bundleProgram } from '../bundle/bundle-program.ts';
 import { stampBuild } from '../bundle/stamp-build.ts';
+import { buildDashboard } from '../dashboard/build-dashboard.ts';
 import { type BundledEntryPoints, bundleEntryPoints, type PackedFile } from './bundle-entry-points.ts';
 import { collectDeclarations, type DeclarationSources } from './collect-declarations.ts';
 import { readPublicPackage } from './public-package.ts';
@@ -28,7 +29,8 @@ export async function buildProgramPackage(root: string, declarations: Declaratio
   write(join(directory, 'dist'), stampBuild(root, program));
   const library = await clusterFromCode(root, declarations);
   write(directory, library.files);
-  const inputs = [...program, library].flatMap((bundle) => bundle.inputs);
+  const dashboard = await buildDashboard(join(directory, 'dist/dashboard'));
+  const inputs = [...program, library, dashboard].flatMap((bundle) => bundle.inputs);
   write(directory, licenseFiles([...bundledNotices(root, inputs), ...shippedNotices(root)]));
   const describe = join(root, 'tools/generate-descriptions/cli.ts');
   execFileSync(process.execPath, [describe, join(directory, 'dist/descriptions.json')], { stdio: 'ignore' });

@@ -55,6 +55,7 @@ const testPrograms = {
   ufw: 'ufw',
   age: 'age',
   restic: 'restic',
+  chromium: 'chromium',
 } as const;
 
 /** Installs missing packages that only the tests need. Returns the packages that are still missing, and the reason. */
