@@ -7,6 +7,7 @@ import { registerCheckObjects } from './check-objects/command.ts';
 import { registerCompletion } from './completion/command.ts';
 import { registerControllers } from './controllers/command.ts';
 import { registerDaemon } from './daemon/command.ts';
+import { registerDashboard } from './dashboard/command.ts';
 import { registerDown } from './down/command.ts';
 import { registerEncryption } from './encryption/command.ts';
 import { registerHelp } from './help/command.ts';
@@ -41,6 +42,7 @@ export const commands: readonly ((program: Command) => void)[] = [
   registerUp,
   registerDown,
   registerStatus,
+  registerDashboard,
   registerWhy,
   registerWhatIf,
   registerLogs,

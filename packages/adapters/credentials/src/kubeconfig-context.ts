@@ -9,6 +9,7 @@ type Fields = Readonly<Record<string, unknown>>;
 
 /** A server and the credentials for it, with the content of all files that the kubeconfig names. */
 export interface KubeconfigContext {
+  readonly name: string;
   readonly url: string;
   readonly tls: ClientTls;
   /** The value of the Authorization header. */
@@ -46,7 +47,7 @@ function contextOf(file: string, config: Kubeconfig, contextName: string | undef
   const server = textOf(cluster, 'server');
   if (!server) throw new Error(`its cluster "${context.cluster}" has no server`);
   const url = urlOf(server, Boolean(tls.ca || tls.cert || tls.insecure));
-  return { url, tls, authorization, namespace: textOf(context, 'namespace'), cluster, user };
+  return { name: String(current), url, tls, authorization, namespace: textOf(context, 'namespace'), cluster, user };
 }
 
 /** YAML reads a name such as 2024 as a number. */

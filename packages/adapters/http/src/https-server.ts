@@ -1,5 +1,5 @@
-import type { IncomingMessage } from 'node:http';
-import { createServer, type Server } from 'node:https';
+import { createServer as createPlainServer, type IncomingMessage, type Server } from 'node:http';
+import { createServer } from 'node:https';
 import type { AddressInfo, Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 import type { TLSSocket } from 'node:tls';
@@ -100,6 +100,24 @@ export async function createHttpsServer(options: HttpsServerOptions): Promise<Ht
     close: async (graceMs = 1000) => {
       await Promise.all(listeners.map((listener) => listener.close(graceMs)));
     },
+  };
+}
+
+/** Serves a handler over HTTP/1.1 without TLS, for a browser on the same machine or a proxy in front. */
+export async function createHttpServer(deps: ExchangeDeps, address: ListenAddress): Promise<HttpsServer> {
+  const server = createPlainServer({
+    maxHeaderSize: defaultLimits.maxHeaderSizeBytes,
+    headersTimeout: defaultLimits.headersTimeoutMs,
+    keepAliveTimeout: defaultLimits.keepAliveTimeoutMs,
+  });
+  server.maxConnections = defaultLimits.maxConnections;
+  attachExchanges(server, deps);
+  const sockets = trackSockets(server);
+  await listen(server, address);
+  server.on('error', (error) => deps.logger.log('error', 'listener failed', { error: messageOf(error) }));
+  return {
+    addresses: [{ host: address.host, port: (server.address() as AddressInfo).port }],
+    close: (graceMs = 1000) => closeListener(server, sockets, new Set(), graceMs),
   };
 }
 

@@ -17,7 +17,13 @@
  */
 
 export { connectThrough } from './connect-through.ts';
-export { createHttpsServer, type HttpsServer, type HttpsServerOptions, type ServerTls } from './https-server.ts';
+export {
+  createHttpServer,
+  createHttpsServer,
+  type HttpsServer,
+  type HttpsServerOptions,
+  type ServerTls,
+} from './https-server.ts';
 export { type ClientTls, createHttpsTransport, type HttpsTransportOptions } from './https-transport.ts';
 export { proxyFor } from './proxy-environment.ts';
 export { createRemoteConnector } from './remote-connector.ts';

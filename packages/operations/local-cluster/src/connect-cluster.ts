@@ -12,6 +12,8 @@ export interface ClusterConnection {
   readonly transport: HttpTransport;
   /** The namespace of the context. */
   readonly namespace: string;
+  /** The name of the context. */
+  readonly context: string;
 }
 
 /**
@@ -63,5 +65,5 @@ export function connectContext(
       path: `${prefix}${sent.path}`,
       headers: { ...sent.headers, ...(authorization && { authorization }) },
     });
-  return { transport: { ...https, request }, namespace };
+  return { transport: { ...https, request }, namespace, context: context.name };
 }

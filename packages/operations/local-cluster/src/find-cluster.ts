@@ -77,6 +77,20 @@ export function findClusterToChange(choice: ClusterChoice): Cluster {
   );
 }
 
+/**
+ * For commands that act as the user, like kubectl: $KUBECONFIG, and a `context` of the user's kubeconfigs, come before the cluster of
+ * this machine.
+ */
+export function preferUserKubeconfig(choice: ClusterChoice): ClusterChoice {
+  if (choice.kubeconfig !== undefined || namesLocalCluster(choice)) return choice;
+  if (!process.env.KUBECONFIG && choice.context === undefined) return choice;
+  const files = userKubeconfigs();
+  const found = findContext(files, choice.context);
+  if (found) return { ...choice, kubeconfig: found.kubeconfig, context: found.clusterName };
+  // A $KUBECONFIG that cannot be used must not lead to the administrator's credentials. Reading it reports the cause.
+  return process.env.KUBECONFIG ? { ...choice, kubeconfig: files[0] } : choice;
+}
+
 /** Whether the options name a cluster of this machine, or the machine has one. */
 export function meansLocalCluster(choice: ClusterChoice): boolean {
   return (

@@ -21,6 +21,7 @@ export {
   findLocalCluster,
   type LocalCluster,
   meansLocalCluster,
+  preferUserKubeconfig,
 } from './find-cluster.ts';
 export { defaultClusterName, type Home, homeOf, requireSpec } from './home.ts';
 export { createMemberSurvey, type SurveyedMember } from './member-survey.ts';

@@ -30,4 +30,5 @@ export {
   withCluster,
   withLocalCluster,
   withName,
+  withUserCluster,
 } from './shared-options.ts';

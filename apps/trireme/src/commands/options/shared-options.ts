@@ -25,20 +25,25 @@ export function withLocalCluster(command: Command): Command {
 }
 
 /** As `withLocalCluster`, with `--kubeconfig` and `--context`, for commands that need only the API. */
-export function withCluster(command: Command): Command {
+export function withCluster(
+  command: Command,
+  fallback = '$KUBECONFIG or ~/.kube/config, if this machine has no cluster',
+): Command {
   return withLocalCluster(command)
     .hook('preAction', (parsed) => {
       if (parsed.getOptionValueSource('name') === 'cli') parsed.setOptionValue('isNamed', true);
     })
     .addOption(
-      new Option(
-        '--kubeconfig <file>',
-        'use the cluster and the user of this kubeconfig (default: $KUBECONFIG or ~/.kube/config, if this machine has no cluster)',
-      )
+      new Option('--kubeconfig <file>', `use the cluster and the user of this kubeconfig (default: ${fallback})`)
         .argParser(file)
         .conflicts(['name', 'dataDir']),
     )
     .option('--context <name>', 'the context of the kubeconfig (default: its current one)', nonEmpty);
+}
+
+/** As `withCluster`, for commands that pass their options through `preferUserKubeconfig`. */
+export function withUserCluster(command: Command): Command {
+  return withCluster(command, '$KUBECONFIG, else the cluster of this machine, else ~/.kube/config');
 }
 
 /** `--history-retention`, for every command that runs members of a store. `backups`: the backups that it concerns. */

@@ -1,0 +1,23 @@
+import { spawn } from 'node:child_process';
+import { startDashboard } from '@trireme/dashboard-host';
+import type { DashboardOptions } from './command-options.ts';
+
+/** Serves until the process is ended. Only the address goes to standard output, for scripts. */
+export async function runDashboard(options: DashboardOptions): Promise<void> {
+  const dashboard = await startDashboard(options);
+  console.error('The dashboard acts with your credentials, so keep this address to yourself. Ctrl-C ends it.');
+  console.log(dashboard.url);
+  if (options.open) openBrowser(dashboard.singleUseUrl());
+}
+
+function openBrowser(url: string): void {
+  const opener = process.env.BROWSER || (process.platform === 'darwin' ? 'open' : 'xdg-open');
+  const { port } = new URL(url);
+  const advise = (): void =>
+    console.error(
+      `${opener} opened no browser. Open the address yourself; from another machine, first run: ssh -L ${port}:127.0.0.1:${port} THIS_MACHINE`,
+    );
+  spawn(opener, [url], { stdio: 'ignore', detached: true })
+    .once('error', advise)
+    .once('exit', (code) => code !== 0 && advise());
+}

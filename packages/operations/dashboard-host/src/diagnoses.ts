@@ -1,0 +1,42 @@
+import { takeSnapshot, whatIf } from '@trireme/cluster/node';
+import { type HttpRequest, type HttpResponse, type HttpTransport, readBody, type Time } from '@trireme/ports';
+import { askWhy } from '@trireme/why/host';
+import { failure, json, readField } from './answers.ts';
+import { proxyApi } from './api-proxy.ts';
+
+interface Deps {
+  readonly transport: HttpTransport;
+  readonly time: Time;
+}
+
+const objectPath = /^\/(?:api|apis\/([^/]+))\/([^/]+)\/(?:namespaces\/([^/]+)\/)?([^/]+)\/([^/]+)$/;
+
+/** Asks the subresource `why`, and computes the same answer here if the server has none. `request.path`: that of the object. */
+export async function explainObject(deps: Deps, request: HttpRequest): Promise<HttpResponse> {
+  const { pathname, search, searchParams } = new URL(request.path, 'http://host');
+  const [, group, version, namespace = '', resource, name] = objectPath.exec(pathname) ?? [];
+  if (name === undefined) return failure(400, `explain ${pathname}: it is not the path of an object`);
+  const served = await proxyApi(deps.transport, deps.time, { ...request, path: `${pathname}/why${search}` });
+  const isPast = searchParams.has('at') || searchParams.has('atRevision');
+  // RBAC of another Kubernetes refuses an unknown subresource before the server can miss it.
+  if (isPast || (served.status !== 404 && served.status !== 403)) return served;
+  await readBody(served.body, 0);
+  const kind = group ? `${resource}.${version}.${group}` : `${resource}`;
+  return json(await askWhy(deps, { kind, name: decodeURIComponent(name), namespace }));
+}
+
+/** Drains a node in a copy of the cluster. One copy runs at a time, because each holds the whole cluster in memory. */
+export function createDrainTrial(): (deps: Deps, request: HttpRequest) => Promise<HttpResponse> {
+  let isRunning = false;
+  return async (deps, request) => {
+    const node = await readField(request, 'node');
+    if (!node) return failure(400, 'try a drain: send {"node": "NAME"}');
+    if (isRunning) return failure(429, 'try a drain: another trial is running. Try again in a moment');
+    isRunning = true;
+    try {
+      return json(await whatIf(await takeSnapshot(deps), { drain: [node] }));
+    } finally {
+      isRunning = false;
+    }
+  };
+}

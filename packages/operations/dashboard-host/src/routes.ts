@@ -1,0 +1,57 @@
+import type { HttpHandler, HttpRequest, HttpResponse, HttpTransport, Time } from '@trireme/ports';
+import { failure, failureOf, json } from './answers.ts';
+import { proxyApi, streamApi } from './api-proxy.ts';
+import { createDrainTrial, explainObject } from './diagnoses.ts';
+import type { StaticFiles } from './static-files.ts';
+
+export interface RouteDeps {
+  readonly files: StaticFiles;
+  readonly time: Time;
+  /** The name of the cluster, the namespace to open first, and how users sign in. */
+  readonly session: {
+    readonly cluster: string;
+    readonly namespace: string;
+    readonly login: 'none' | 'token' | 'openid';
+  };
+  /** Reaches the API as the user of the request. Undefined if nobody has signed in. */
+  transportOf(request: HttpRequest): HttpTransport | undefined;
+  /** The result of `trireme status -o json`. Throws if the user may not read it. */
+  status(transport: HttpTransport): Promise<object>;
+}
+
+/**
+ * The routes of the dashboard, below its root.
+ *
+ * | route | answer |
+ * |---|---|
+ * | `GET /`, files | the app |
+ * | `GET /session` | `session` and `isSignedIn` |
+ * | `/k8s/PATH` | the API's answer, also for WebSockets |
+ * | WebSocket `/stream?path=PATH&accept=TYPE` | the body of a GET, as text messages |
+ * | `GET /why/PATH` | the explanation of an object |
+ * | `POST /what-if/drain` | the outcome of draining `{node}` |
+ * | `GET /status` | the state of members and nodes |
+ */
+export function createRoutes(deps: RouteDeps): HttpHandler {
+  const { time } = deps;
+  const tryDrain = createDrainTrial();
+  const route = async (request: HttpRequest): Promise<HttpResponse> => {
+    const { method, path, headers } = request;
+    const [pathname = ''] = path.split('?', 1);
+    const file = method === 'GET' || method === 'HEAD' ? deps.files(pathname, headers) : undefined;
+    if (file) return file;
+    const transport = deps.transportOf(request);
+    const action = `${method} ${pathname}`;
+    if (action === 'GET /session') return json({ ...deps.session, isSignedIn: transport !== undefined });
+    if (!transport) return failure(401, 'sign in first');
+    const below = { ...request, path: path.slice(path.indexOf('/', 1)) };
+    if (pathname.startsWith('/k8s/')) return await proxyApi(transport, time, below);
+    if (action.startsWith('GET /why/')) return await explainObject({ transport, time }, below);
+    if (action === 'GET /stream')
+      return streamApi(transport, request, new URLSearchParams(path.slice(pathname.length)));
+    if (action === 'POST /what-if/drain') return await tryDrain({ transport, time }, request);
+    if (action === 'GET /status') return json(await deps.status(transport));
+    return failure(404, `${action}: the dashboard has no such route`);
+  };
+  return (request) => route(request).catch(failureOf);
+}

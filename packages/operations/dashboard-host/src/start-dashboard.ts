@@ -1,0 +1,52 @@
+import { join } from 'node:path';
+import { createHttpServer } from '@trireme/adapter-http';
+import { programRoot } from '@trireme/adapter-supervisor';
+import { createSystemTime } from '@trireme/adapter-system';
+import { type ClusterChoice, connectCluster, defaultClusterName, preferUserKubeconfig } from '@trireme/local-cluster';
+import { silentLogger } from '@trireme/ports';
+import { collectStatus } from '@trireme/status';
+import { guardLoopback } from './loopback-guard.ts';
+import { requireMembers } from './require-members.ts';
+import { createRoutes } from './routes.ts';
+import { readStaticFiles } from './static-files.ts';
+
+export interface DashboardOptions extends Partial<ClusterChoice> {
+  /** Default: a free one. */
+  readonly port?: number | undefined;
+  /** The built app. Default: `dist/dashboard` of the program. */
+  readonly directory?: string | undefined;
+}
+
+export interface Dashboard {
+  /** Contains the secret. It sets a cookie, and redirects to the app with the same fragment. */
+  readonly url: string;
+  /** An address like `url` that works once. */
+  singleUseUrl(): string;
+  close(): Promise<void>;
+}
+
+/** Serves the dashboard on 127.0.0.1, as the user of a kubeconfig. */
+export async function startDashboard(options: DashboardOptions): Promise<Dashboard> {
+  const files = readStaticFiles(options.directory ?? join(programRoot(), 'dist/dashboard'));
+  const choice = preferUserKubeconfig({ name: defaultClusterName, ...options });
+  const { transport, namespace, context } = connectCluster(choice);
+  const routes = createRoutes({
+    files,
+    time: createSystemTime(),
+    session: { cluster: context, namespace, login: 'none' },
+    transportOf: () => transport,
+    status: () => requireMembers(transport).then(() => collectStatus(choice)),
+  });
+  const guard = guardLoopback(routes);
+  const address = { host: '127.0.0.1', port: options.port ?? 0 };
+  const server = await createHttpServer({ handler: guard.handler, logger: silentLogger }, address);
+  const origin = `http://${address.host}:${server.addresses[0]?.port}`;
+  return {
+    url: `${origin}${guard.entrance}`,
+    singleUseUrl: () => `${origin}${guard.singleEntrance()}`,
+    async close() {
+      await server.close(0);
+      await transport.close?.();
+    },
+  };
+}
