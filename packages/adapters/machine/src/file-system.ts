@@ -47,3 +47,8 @@ export function moveDurably(from: string, to: string): void {
   syncDirectory(dirname(to));
   syncDirectory(dirname(from));
 }
+
+/** A time as a part of a file's name: '2026-01-31T12-00-00-000Z'. */
+export function timeInName(ms: number): string {
+  return new Date(ms).toISOString().replaceAll(/[:.]/g, '-');
+}

@@ -4,7 +4,7 @@
  */
 
 export { clockOffset, clockOffsetOfDate, type RoundTrip } from './clock-offset.ts';
-export { isDirectory, linkTarget, moveDurably, namesIn, pathsIn, readJsonFile } from './file-system.ts';
+export { isDirectory, linkTarget, moveDurably, namesIn, pathsIn, readJsonFile, timeInName } from './file-system.ts';
 export { metricsSocket, readMetrics, serveMetrics } from './metrics/metrics-socket.ts';
 export { addProcessMetrics } from './metrics/process-metrics.ts';
 export { withNeighbourMetrics } from './metrics/with-neighbour-metrics.ts';

@@ -5,6 +5,7 @@ import { requireUnused } from '@trireme/etcd-server';
 import { homeOf, readClusterSecrets, requireSpec } from '@trireme/local-cluster';
 import type { ClusterSecrets, ClusterSettings } from '@trireme/membership';
 import { readSecrets } from '@trireme/membership/node';
+import type { Clock } from '@trireme/ports';
 import { checkVirtualAddress, generatedPassphrase, inspectDirectory, type Passphrase } from '@trireme/server';
 import { type Config, dataDirectoryOf, defaultConfigFile, readConfig } from '@trireme/service';
 import { type OpenedBackup, withBackup } from './archive/open-backup.ts';
@@ -32,6 +33,7 @@ export interface BackupRestoreOptions {
 
 /** Restores a backup for a server or a cluster of `up`. Changes nothing before it has opened all of the backup. */
 export async function restoreBackup(
+  clock: Pick<Clock, 'now'>,
   file: string,
   options: BackupRestoreOptions,
   note: (text: string) => void,
@@ -51,8 +53,8 @@ export async function restoreBackup(
   return withBackup({ file, passphrase, scratchDirectory: scratchDirectory() }, async (backup) => {
     const done =
       target.type === 'up'
-        ? await restoreForUp(backup, target.clusterName, note)
-        : await restoreForServer(backup, target.dataDir, readConfig(options.configFile), present);
+        ? await restoreForUp(clock, backup, target.clusterName, note)
+        : await restoreForServer(clock, backup, target.dataDir, readConfig(options.configFile), present);
     return { ...done, facts: factsOf(file, backup) };
   });
 }
@@ -73,12 +75,17 @@ async function requireReplaceable({ target, force }: BackupRestoreOptions): Prom
     );
 }
 
-function bumpOf({ snapshot }: OpenedBackup): number {
-  return revisionBump(snapshot.facts.revision ?? 0, Date.now());
+function bumpOf({ snapshot }: OpenedBackup, nowMs: number): number {
+  return revisionBump(snapshot.facts.revision ?? 0, nowMs);
 }
 
 /** The cluster keeps its own CAs and settings, because its nodes and its network were made for them. */
-function restoreForUp(backup: OpenedBackup, clusterName: string, note: (text: string) => void): Promise<RestoreDone> {
+function restoreForUp(
+  clock: Pick<Clock, 'now'>,
+  backup: OpenedBackup,
+  clusterName: string,
+  note: (text: string) => void,
+): Promise<RestoreDone> {
   const { network, flags, secrets } = backup.contents;
   const spec = requireSpec(clusterName);
   const needed = [
@@ -93,10 +100,12 @@ function restoreForUp(backup: OpenedBackup, clusterName: string, note: (text: st
       'other-settings',
       `restore to ${clusterName}: the backup needs a cluster with other settings. Create it with: ./trireme up ${needed.join(' ')}`,
     );
-  return restoreCluster(backup.snapshot, clusterName, { bumpRevision: bumpOf(backup), clusterSecrets: secrets }, note);
+  const request = { bumpRevision: bumpOf(backup, clock.now()), clusterSecrets: secrets };
+  return restoreCluster(clock, backup.snapshot, clusterName, request, note);
 }
 
 async function restoreForServer(
+  clock: Pick<Clock, 'now'>,
   backup: OpenedBackup,
   dataDir: string,
   config: Config,
@@ -108,12 +117,13 @@ async function restoreForServer(
     present?.sealingKey === contents.secrets.sealingKey && present.generation > contents.secrets.generation;
   const secrets = secretsWithKey(isNewer ? present : contents.secrets, await keyOfSnapshot(snapshot), contents.secrets);
   const { network, notes } = usableNetwork(contents.network);
-  const files = restoreSettings(contents, config, Date.now());
+  const files = restoreSettings(contents, config, clock.now());
   const settings = { clusterName: contents.clusterName, network };
   const { report, kept } = await replaceServerData(
+    clock,
     snapshot,
     dataDir,
-    { bumpRevision: bumpOf(backup) },
+    { bumpRevision: bumpOf(backup, clock.now()) },
     { secrets, settings },
   );
   const place = [

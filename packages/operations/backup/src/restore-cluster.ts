@@ -1,5 +1,6 @@
 import { existsSync, mkdirSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
+import { timeInName } from '@trireme/adapter-machine';
 import { createSystemRandom } from '@trireme/adapter-system';
 import { withCommandName } from '@trireme/adapter-terminal';
 import { CodedError } from '@trireme/base';
@@ -8,6 +9,7 @@ import type { ClusterSpec } from '@trireme/local-cluster';
 import { type Home, homeOf, readClusterSecrets, requireSpec, withStoppedCluster } from '@trireme/local-cluster';
 import type { MemberRecord } from '@trireme/membership';
 import { clearNextStart, writeMemberRecord, writeSecrets } from '@trireme/membership/node';
+import type { Clock } from '@trireme/ports';
 import { drawMemberId, type OpenedSnapshot, type RestoreReport, restoreSnapshot } from '@trireme/store';
 import type { PointRequest, RestoreDone } from './restore-request.ts';
 import { keyOfSnapshot, readGivenSecrets, secretsWithKey } from './snapshot-key.ts';
@@ -19,16 +21,18 @@ const dataDirectories = ['log', 'state'] as const;
  * when it is complete. The old data is kept.
  */
 export function restoreCluster(
+  clock: Pick<Clock, 'now'>,
   snapshot: OpenedSnapshot,
   clusterName: string,
   request: PointRequest,
   note: (text: string) => void,
 ): Promise<RestoreDone> {
   const change = { clusterName, command: 'store snapshot restore', onWait: note };
-  return withStoppedCluster(change, () => restoreMembers(snapshot, requireSpec(clusterName), request, note));
+  return withStoppedCluster(change, () => restoreMembers(clock, snapshot, requireSpec(clusterName), request, note));
 }
 
 async function restoreMembers(
+  clock: Pick<Clock, 'now'>,
   snapshot: OpenedSnapshot,
   spec: ClusterSpec,
   request: PointRequest,
@@ -58,7 +62,7 @@ async function restoreMembers(
     );
   }
   if (!report) throw new CodedError('no-members', `restore to ${clusterName}: it has no members.`);
-  const kept = `before-restore-${new Date().toISOString().replaceAll(/[:.]/g, '-')}`;
+  const kept = `before-restore-${timeInName(clock.now())}`;
   for (const [index, { ordinal }] of spec.members.entries()) {
     const directory = home.memberDirectory(ordinal);
     exchange(directory, kept);

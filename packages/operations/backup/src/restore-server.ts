@@ -8,6 +8,7 @@ import { CodedError } from '@trireme/base';
 import { requireUnused, withMemberData } from '@trireme/etcd-server';
 import type { ClusterSecrets, ClusterSettings } from '@trireme/membership';
 import { readMemberRecord, readSecrets, writeNextStart, writeSecrets } from '@trireme/membership/node';
+import type { Clock } from '@trireme/ports';
 import { setAside } from '@trireme/server';
 import { dataDirectoryOf } from '@trireme/service';
 import { drawMemberId, type OpenedSnapshot, type RestoreReport, restoreSnapshot } from '@trireme/store';
@@ -19,6 +20,7 @@ const unknownPeerUrl = 'https://127.0.0.1:6380';
 
 /** Restores a snapshot for a `server`, with the given keys or those that the directory has. */
 export async function restoreServer(
+  clock: Pick<Clock, 'now'>,
   snapshot: OpenedSnapshot,
   dataDir: string,
   request: PointRequest,
@@ -32,7 +34,7 @@ export async function restoreServer(
     );
   const secrets = secretsWithKey(present, await keyOfSnapshot(snapshot), file);
   const settings = (await settingsOfSnapshot(snapshot)) ?? settingsIn(dataDir);
-  const { report, kept } = await replaceServerData(snapshot, dataDir, request, { secrets, settings });
+  const { report, kept } = await replaceServerData(clock, snapshot, dataDir, request, { secrets, settings });
   return { report, next: nextText(dataDir, kept, settings) };
 }
 
@@ -41,6 +43,7 @@ export async function restoreServer(
  * member gets a new id, so members of the former cluster that still run cannot connect to it.
  */
 export async function replaceServerData(
+  clock: Pick<Clock, 'now'>,
   snapshot: OpenedSnapshot,
   dataDir: string,
   request: PointRequest,
@@ -59,7 +62,7 @@ export async function replaceServerData(
     );
     // Until the note says that the restore is complete, no server starts here.
     writeNextStart(dataDir, { type: 'outdated' });
-    const kept = setAside(dataDir, 'before-restore', Date.now());
+    const kept = setAside(dataDir, 'before-restore', clock.now());
     for (const path of pathsIn(made).flatMap(pathsIn)) moveDurably(path, join(dataDir, relative(made, path)));
     writeSecrets(join(dataDir, 'pki'), secrets);
     writeNextStart(dataDir, { type: 'restored', id: String(id), settings });

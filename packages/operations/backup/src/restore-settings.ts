@@ -1,6 +1,7 @@
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
+import { timeInName } from '@trireme/adapter-machine';
 import { CodedError, messageOf } from '@trireme/base';
 import type { MemberSettings, SettingsFile } from '@trireme/server';
 import { type Config, type ConfigEntry, readConfig, withChanges, writeConfig } from '@trireme/service';
@@ -64,7 +65,7 @@ function restoreFiles(files: readonly SettingsFile[], nowMs: number): readonly s
     try {
       const present = existsSync(path) ? readFileSync(path) : undefined;
       if (present?.equals(bytes)) return [];
-      const kept = `${path}.before-restore-${new Date(nowMs).toISOString().replaceAll(/[:.]/g, '-')}`;
+      const kept = `${path}.before-restore-${timeInName(nowMs)}`;
       if (present) writeFileSync(kept, present, { mode: 0o600, flush: true });
       mkdirSync(dirname(path), { recursive: true, mode: 0o700 });
       writeFileSync(path, bytes, { mode: 0o600, flush: true });

@@ -1,6 +1,7 @@
 import { resolve } from 'node:path';
 import { text as readText } from 'node:stream/consumers';
 import { createRestic, type Snapshot } from '@trireme/adapter-restic';
+import { createSystemTime } from '@trireme/adapter-system';
 import { createProgress, formatBytes, formatDuration, formatTable, withCommandName } from '@trireme/adapter-terminal';
 import {
   type BackupFacts,
@@ -54,7 +55,7 @@ export async function restore(name: string, options: Options): Promise<void> {
     force: options.force ?? false,
   };
   const { facts, next } = await createProgress().stage('verify and restore', (note) =>
-    withFile(name, options, passphrase, (file) => restoreBackup(file, request, note)),
+    withFile(name, options, passphrase, (file) => restoreBackup(createSystemTime(), file, request, note)),
   );
   print(`Restored ${describe(facts)}.`, ...keyServiceNotes(facts), next);
 }

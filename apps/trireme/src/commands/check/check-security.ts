@@ -1,3 +1,4 @@
+import { createSystemWorld } from '@trireme/adapter-machine';
 import { withCommandName } from '@trireme/adapter-terminal';
 import { findCluster } from '@trireme/local-cluster';
 import { countResults, gatherFacts, renderReport, rules } from '@trireme/security-check';
@@ -5,7 +6,7 @@ import type { CheckSecurityOptions } from './command-options.ts';
 
 /** Prints the result of every check. Exits with 1 if one fails. */
 export async function checkSecurity(options: CheckSecurityOptions): Promise<void> {
-  const facts = await gatherFacts(findCluster(options));
+  const facts = await gatherFacts(createSystemWorld(), findCluster(options));
   const results = rules.map((rule) => ({ id: rule.id, title: rule.title, verdict: rule.judge(facts) }));
   const totals = countResults(results);
   const checks = results.map(({ verdict, ...check }) => ({ ...check, ...verdict }));

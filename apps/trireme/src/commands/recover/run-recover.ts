@@ -1,4 +1,5 @@
 import { createInterface } from 'node:readline/promises';
+import { createSystemTime } from '@trireme/adapter-system';
 import { withCommandName } from '@trireme/adapter-terminal';
 import { recoverFromLastMember } from '@trireme/backup';
 import { CodedError } from '@trireme/base';
@@ -12,7 +13,7 @@ export async function runRecover(
 ): Promise<void> {
   const cluster = findLocalCluster(options);
   const confirm = options.yes ? async () => undefined : ask;
-  const recovery = await recoverFromLastMember(cluster, options.member, { print, confirm });
+  const recovery = await recoverFromLastMember(createSystemTime(), cluster, options.member, { print, confirm });
   if (!recovery) return;
   if (cluster.by === 'up')
     return print(`Start it: ./trireme up --name ${cluster.clusterName}. The other members join again.`);

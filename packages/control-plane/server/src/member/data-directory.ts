@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import { basename, join, relative } from 'node:path';
-import { moveDurably, pathsIn } from '@trireme/adapter-machine';
+import { moveDurably, pathsIn, timeInName } from '@trireme/adapter-machine';
 import { hasLogIn } from '@trireme/etcd-server';
 import type { DirectoryFacts } from '@trireme/membership';
 import type { MemberFiles } from '@trireme/membership/host';
@@ -48,7 +48,7 @@ export async function inspectDirectory(directory: string): Promise<DirectoryFact
 export function setAside(directory: string, prefix: string, nowMs: number): string | undefined {
   const files = pathsOfMember(directory);
   if (files.length === 0) return undefined;
-  const kept = join(directory, `${prefix}-${new Date(nowMs).toISOString().replaceAll(/[:.]/g, '-')}`);
+  const kept = join(directory, `${prefix}-${timeInName(nowMs)}`);
   for (const file of files) moveDurably(file, join(kept, relative(directory, file)));
   return kept;
 }

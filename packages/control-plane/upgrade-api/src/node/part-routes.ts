@@ -1,6 +1,7 @@
-import { createHash, randomUUID } from 'node:crypto';
-import { mkdirSync, renameSync, rmSync } from 'node:fs';
+import { createHash } from 'node:crypto';
+import { mkdirSync, mkdtempSync, renameSync, rmSync } from 'node:fs';
 import { open } from 'node:fs/promises';
+import { join } from 'node:path';
 import { hasCode, messageOf } from '@trireme/base';
 import { BadRequest } from '@trireme/membership';
 import { json, type MemberRequest, readJson, text } from '@trireme/membership/host';
@@ -68,7 +69,8 @@ export function withUpgradeRoutes(
 async function receiveArchive(partDirectory: string, { headers, body = new Uint8Array() }: HttpRequest): Promise<void> {
   const { directory, archive } = upgradeFiles(partDirectory);
   mkdirSync(directory, { recursive: true, mode: 0o700 });
-  const unfinished = `${archive}.${randomUUID()}`;
+  const own = mkdtempSync(`${archive}.`);
+  const unfinished = join(own, 'part');
   const file = await open(unfinished, 'wx', 0o600);
   try {
     const hash = createHash('sha256');
@@ -87,6 +89,6 @@ async function receiveArchive(partDirectory: string, { headers, body = new Uint8
     renameSync(unfinished, archive);
   } finally {
     await file.close();
-    rmSync(unfinished, { force: true });
+    rmSync(own, { recursive: true });
   }
 }

@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { basename, isAbsolute, join } from 'node:path';
 import { readContext } from '@trireme/adapter-credentials';
-import { createSystemWorld } from '@trireme/adapter-machine';
+import type { World } from '@trireme/adapter-machine';
 import { CodedError } from '@trireme/base';
 import { type ApiClient, createApiClient } from '@trireme/client';
 import { type Cluster, homeOf, type LocalCluster } from '@trireme/local-cluster';
@@ -27,11 +27,11 @@ import type { ClientCertificate } from './port-facts.ts';
 import type { ClusterObjects, FileFact, Rights, SecurityFacts } from './security-facts.ts';
 
 /** Observes a running cluster, and changes nothing in it. */
-export async function gatherFacts(cluster: Cluster): Promise<SecurityFacts> {
+export async function gatherFacts(world: World, cluster: Cluster): Promise<SecurityFacts> {
   const places = await placesOf(cluster);
   const [first] = places.members;
   if (!first) throw new CodedError('no-member', `check ${cluster.clusterName}: no member is on this machine`);
-  const client = createApiClient(first.api, createSystemWorld());
+  const client = createApiClient(first.api, world);
   const nodeList = await client
     .resource(nodes)
     .listAll()
@@ -41,12 +41,13 @@ export async function gatherFacts(cluster: Cluster): Promise<SecurityFacts> {
       });
     });
   const cas = first.directory ? trustedCasOf(first.directory) : { api: caOf(cluster), kubelet: undefined };
-  const foreign = await foreignCertificate();
-  const probes = { api: first.api, ca: cas.kubelet, foreign, withoutRights: schedulerCertificate(first) };
+  const nowMs = world.time.now();
+  const foreign = await foreignCertificate(nowMs);
+  const probes = { api: first.api, nowMs, ca: cas.kubelet, foreign, withoutRights: schedulerCertificate(first) };
   const directoryOf = (name: string): string | undefined =>
     places.nodeDirectories.find((path) => basename(path) === name);
   const [members, nodeFacts, rights, objects, storedSecrets] = await Promise.all([
-    Promise.all(places.members.map((member) => readMember(member, cas.api, foreign))),
+    Promise.all(places.members.map((member) => readMember(member, cas.api, foreign, nowMs))),
     Promise.all(nodeList.items.map((node) => readNode(node, directoryOf(node.metadata.name), probes))),
     readRights(client, nodeList.items[0]?.metadata.name),
     readObjects(client),
@@ -95,8 +96,8 @@ function caOf(cluster: Cluster): string {
   return cluster.by === 'kubeconfig' ? (readContext(cluster.kubeconfig, cluster.clusterName).tls.ca ?? '') : '';
 }
 
-async function foreignCertificate(): Promise<ClientCertificate> {
-  const options = { subject: { commonName: 'security-check' }, validDays: 1, nowMs: Date.now() };
+async function foreignCertificate(nowMs: number): Promise<ClientCertificate> {
+  const options = { subject: { commonName: 'security-check' }, validDays: 1, nowMs };
   const ca = await createCa({ ...options, subject: { commonName: 'security-check ca' } });
   const { certificatePem, privateKeyPem } = await issue(ca, { ...options, usages: ['client'] });
   return { cert: certificatePem, key: privateKeyPem };

@@ -14,14 +14,19 @@ import type { MemberFacts } from './security-facts.ts';
 const flagsType = 'application/json;v=v1beta1;g=config.k8s.io;as=Flagz';
 
 /** `ca`: the CA of the cluster's API, or '' if it is unknown. `foreign`: a certificate of another CA. */
-export async function readMember(place: MemberPlace, ca: string, foreign: ClientCertificate): Promise<MemberFacts> {
+export async function readMember(
+  place: MemberPlace,
+  ca: string,
+  foreign: ClientCertificate,
+  nowMs: number,
+): Promise<MemberFacts> {
   const { api, apiAddress, peerAddress, etcdAddress, directory } = place;
   const [settings, profiling, apiPort, etcd, peer, isPeerSigned, foreignClient, hasTokenKey] = await Promise.all([
     ask(api, 'GET', '/flagz', { accept: flagsType }),
     ask(api, 'GET', '/debug/pprof/'),
-    readPort(apiAddress, '/api'),
-    typeof etcdAddress === 'string' ? etcdAddress : readPort(etcdAddress, '/version'),
-    peerAddress ? readPort(peerAddress, '/') : ('unknown' as const),
+    readPort(apiAddress, '/api', nowMs),
+    typeof etcdAddress === 'string' ? etcdAddress : readPort(etcdAddress, '/version', nowMs),
+    peerAddress ? readPort(peerAddress, '/', nowMs) : ('unknown' as const),
     peerAddress && isSignedBy(peerAddress, [ca]),
     statusFor(apiAddress, '/api', foreign),
     hasOwnTokenKey(place, ca),

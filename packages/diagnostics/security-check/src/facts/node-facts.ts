@@ -11,6 +11,7 @@ import { timeoutMs } from './time-limit.ts';
 
 export interface NodeProbes {
   readonly api: HttpTransport;
+  readonly nowMs: number;
   /** The CAs that members trust for kubelets. Undefined on a machine without a member. */
   readonly ca: readonly string[] | undefined;
   /** A certificate of a CA that the cluster does not know. */
@@ -31,7 +32,7 @@ export async function readNode(
   const address = host && kubeletPort ? { host, port: kubeletPort } : undefined;
   const [shown, port, isVerified, foreignClient, withoutRights] = await Promise.all([
     getJson<{ readonly kubeletconfig: KubeletSettings }>(probes.api, `/api/v1/nodes/${name}/proxy/configz`, timeoutMs),
-    address && readPort(address, '/pods'),
+    address && readPort(address, '/pods', probes.nowMs),
     address && probes.ca && isSignedBy(address, probes.ca),
     address && statusFor(address, '/pods', probes.foreign),
     probes.withoutRights ? address && statusFor(address, '/pods', probes.withoutRights) : ('no certificate' as const),
@@ -46,11 +47,11 @@ export async function readNode(
     isVerified,
     foreignClient,
     withoutRights,
-    local: directory === undefined ? undefined : readLocalNode(directory),
+    local: directory === undefined ? undefined : readLocalNode(directory, probes.nowMs),
   };
 }
 
-function readLocalNode(directory: string): LocalNodeFacts | undefined {
+function readLocalNode(directory: string, nowMs: number): LocalNodeFacts | undefined {
   const table = readProcessTable(join(directory, 'run', 'agent.json'));
   const identity = table && readNodeIdentity(directory);
   if (!table || !identity) return undefined;
@@ -59,6 +60,6 @@ function readLocalNode(directory: string): LocalNodeFacts | undefined {
     agentListeners: listenersOf(table.supervisor),
     proxyListeners: listenersOf(proxy),
     hasProxy: proxy !== undefined && isRunning(proxy),
-    isClientOverdue: isOverdue(identity.kubeletClient),
+    isClientOverdue: isOverdue(identity.kubeletClient, nowMs),
   };
 }

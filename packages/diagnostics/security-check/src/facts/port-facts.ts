@@ -33,7 +33,7 @@ const weakSuites = [
 ].join(':');
 
 /** Connects to a TLS port as a client without a certificate. Undefined if the port does not answer. */
-export async function readPort(address: Address, path: string): Promise<PortFacts | undefined> {
+export async function readPort(address: Address, path: string, nowMs: number): Promise<PortFacts | undefined> {
   const [certificate, weakSuite, anonymous] = await Promise.all([
     certificateOf(address),
     acceptedSuite(address),
@@ -41,7 +41,7 @@ export async function readPort(address: Address, path: string): Promise<PortFact
   ]);
   if (certificate === undefined || weakSuite === undefined || anonymous === undefined) return undefined;
   const isTls = certificate !== '';
-  return { isTls, isOverdue: isTls && isOverdue(certificate), weakSuite, anonymous };
+  return { isTls, isOverdue: isTls && isOverdue(certificate, nowMs), weakSuite, anonymous };
 }
 
 /** The certificate of a port in PEM; '' if the handshake fails. Undefined if the port does not answer. */
@@ -49,8 +49,8 @@ export function certificateOf(address: Address): Promise<string | undefined> {
   return handshake(address, {}, (socket) => socket.getPeerX509Certificate()?.toString() ?? '', '');
 }
 
-export function isOverdue(certificatePem: string): boolean {
-  return renewalMs(certificatePem) + renewalGraceMs < Date.now();
+export function isOverdue(certificatePem: string, nowMs: number): boolean {
+  return renewalMs(certificatePem) + renewalGraceMs < nowMs;
 }
 
 /** Whether one of the CAs has signed the certificate of a port. Undefined if the port does not answer. */

@@ -1,5 +1,4 @@
-import { randomUUID } from 'node:crypto';
-import { type FileHandle, open, rm } from 'node:fs/promises';
+import { type FileHandle, mkdtemp, open, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type Bytes, CodedError, fromUtf8, hasCode, messageOf } from '@trireme/base';
 import { upgradeSecrets } from '@trireme/membership';
@@ -44,10 +43,8 @@ export async function withBackup<T>(source: BackupSource, use: (backup: OpenedBa
 
 /** A file without a name, so that no decrypted data stays behind, however this process ends. */
 async function openNameless(directory: string): Promise<FileHandle> {
-  const path = join(directory, `.trireme-${randomUUID()}`);
-  const handle = await open(path, 'wx+', 0o600);
-  await rm(path);
-  return handle;
+  const own = await mkdtemp(join(directory, '.trireme-'));
+  return open(join(own, 'snapshot'), 'wx+', 0o600).finally(() => rm(own, { recursive: true }));
 }
 
 async function unpack(source: BackupSource, scratch: FileHandle): Promise<BackupContents> {

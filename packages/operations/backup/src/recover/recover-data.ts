@@ -1,10 +1,12 @@
 import { existsSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
+import { timeInName } from '@trireme/adapter-machine';
 import { CodedError } from '@trireme/base';
 import { memberDirectory, type StoreRecord, withMemberData, writeStoreRecord } from '@trireme/etcd-server';
 import { homeOf, requireSpec } from '@trireme/local-cluster';
 import type { MemberRecord } from '@trireme/membership';
 import { clearNextStart, readMemberRecord, readSecrets, writeMemberRecord } from '@trireme/membership/node';
+import type { Clock } from '@trireme/ports';
 import { type RecoveryPlan, recoverMember } from '@trireme/store';
 
 interface Mode {
@@ -34,6 +36,7 @@ export async function recoverStoreMember(dataDir: string, record: StoreRecord, m
  * new members, without votes from before.
  */
 export async function recoverCluster(
+  clock: Pick<Clock, 'now'>,
   clusterName: string,
   ordinal: number,
   mode: Mode,
@@ -47,7 +50,7 @@ export async function recoverCluster(
       `recover member ${ordinal} of ${clusterName}: its data is not in ${directory}. Choose another.`,
     );
   const plan = await recoverServer(directory, record, mode);
-  const kept = `.lost-${new Date().toISOString().replaceAll(/[:.]/g, '-')}`;
+  const kept = `.lost-${timeInName(clock.now())}`;
   const others = requireSpec(clusterName).members.filter((other) => other.ordinal !== ordinal);
   for (const other of others.map((each) => home.memberDirectory(each.ordinal)))
     if (!mode.dryRun && existsSync(other)) renameSync(other, `${other}${kept}`);

@@ -1,10 +1,12 @@
 import { cpSync, existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
+import { timeInName } from '@trireme/adapter-machine';
 import { isPeerListening } from '@trireme/adapter-peer';
 import { CodedError, invariant, messageOf } from '@trireme/base';
 import { homeOf, type LocalCluster, transportTo, withStoppedCluster } from '@trireme/local-cluster';
 import { type ListedMember, membersPath, peerCaBundle } from '@trireme/membership';
 import { getJson, readMemberRecord, readSecrets } from '@trireme/membership/node';
+import type { Clock } from '@trireme/ports';
 import { dataDirectoryOf, hasSystemd, serviceFiles, systemctl } from '@trireme/service';
 import type { RecoveryPlan } from '@trireme/store';
 import { hasNothingToDo, recoverCluster, recoverServer, recoveryText, requireOwnStore } from './recover-data.ts';
@@ -29,13 +31,14 @@ const askMs = 3000;
  * nothing to do. `ordinal` chooses the member of a cluster of `up`.
  */
 export async function recoverFromLastMember(
+  clock: Pick<Clock, 'now'>,
   cluster: LocalCluster,
   ordinal: number | undefined,
   dialog: RecoveryDialog,
 ): Promise<Recovery | undefined> {
   if (cluster.by === 'up') {
     const change = { clusterName: cluster.clusterName, command: 'recover', onWait: dialog.print };
-    return withStoppedCluster(change, () => recoverOfUp(cluster, ordinal, dialog));
+    return withStoppedCluster(change, () => recoverOfUp(clock, cluster, ordinal, dialog));
   }
   if (ordinal !== undefined)
     throw new CodedError(
@@ -49,7 +52,7 @@ export async function recoverFromLastMember(
   const isService = hasSystemd() && existsSync(unit) && dataDir === dataDirectoryOf('server');
   if (isService) systemctl('stop', unitName);
   try {
-    const givenUp = await recoverStopped(dataDir, dialog);
+    const givenUp = await recoverStopped(clock, dataDir, dialog);
     return givenUp && { givenUp, isStarted: isService };
   } finally {
     if (isService) systemctl('start', unitName);
@@ -68,7 +71,11 @@ async function requireNoMajority(cluster: LocalCluster): Promise<void> {
     );
 }
 
-async function recoverStopped(dataDir: string, dialog: RecoveryDialog): Promise<readonly string[] | undefined> {
+async function recoverStopped(
+  clock: Pick<Clock, 'now'>,
+  dataDir: string,
+  dialog: RecoveryDialog,
+): Promise<readonly string[] | undefined> {
   const record = readMemberRecord(dataDir);
   invariant(record, 'the cluster was found by its record');
   const secrets = readSecrets(join(dataDir, 'pki'));
@@ -92,7 +99,7 @@ async function recoverStopped(dataDir: string, dialog: RecoveryDialog): Promise<
   await dialog.confirm();
   // The question can stay open for long.
   await requireSilence();
-  const kept = keepCopy(dataDir);
+  const kept = keepCopy(dataDir, clock.now());
   await recoverServer(dataDir, record, { dryRun: false });
   dialog.print(`Recovered. The former data is kept in ${kept}.`);
   return plan.addresses.map(({ name }) => name).filter(Boolean);
@@ -106,6 +113,7 @@ async function runningAmong({ addresses }: RecoveryPlan, ca: string): Promise<re
 }
 
 async function recoverOfUp(
+  clock: Pick<Clock, 'now'>,
   { clusterName, spec }: Extract<LocalCluster, { readonly by: 'up' }>,
   given: number | undefined,
   dialog: RecoveryDialog,
@@ -120,18 +128,18 @@ async function recoverOfUp(
         ? `recover ${clusterName}: no member has data. Restore a backup: ./trireme backup restore`
         : `recover ${clusterName}: the members ${left.join(', ')} have data. If ./trireme up does not start them, choose one with --member`,
     );
-  const { plan, memberName } = await recoverCluster(clusterName, ordinal, { dryRun: true });
+  const { plan, memberName } = await recoverCluster(clock, clusterName, ordinal, { dryRun: true });
   dialog.print(recoveryText(`member ${memberName} of ${clusterName}`, plan, { dryRun: true }));
   if (hasNothingToDo(plan)) return undefined;
   await dialog.confirm();
-  const kept = keepCopy(memberDirectory(ordinal));
-  await recoverCluster(clusterName, ordinal, { dryRun: false });
+  const kept = keepCopy(memberDirectory(ordinal), clock.now());
+  await recoverCluster(clock, clusterName, ordinal, { dryRun: false });
   dialog.print(`Recovered. The former data is kept in ${kept}.`);
   return { givenUp: [], isStarted: false };
 }
 
-function keepCopy(dataDir: string): string {
-  const kept = join(dataDir, `before-recover-${new Date().toISOString().replaceAll(/[:.]/g, '-')}`);
+function keepCopy(dataDir: string, nowMs: number): string {
+  const kept = join(dataDir, `before-recover-${timeInName(nowMs)}`);
   try {
     for (const name of ['member.json', 'pki', 'log', 'state'].filter((each) => existsSync(join(dataDir, each))))
       cpSync(join(dataDir, name), join(kept, name), { recursive: true });

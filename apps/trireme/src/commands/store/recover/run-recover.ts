@@ -1,3 +1,4 @@
+import { createSystemTime } from '@trireme/adapter-system';
 import { withCommandName } from '@trireme/adapter-terminal';
 import { hasNothingToDo, recoverCluster, recoverServer, recoverStoreMember, recoveryText } from '@trireme/backup';
 import { CodedError } from '@trireme/base';
@@ -16,7 +17,9 @@ export async function runRecover({ dataDir, cluster, member, forceNewCluster }: 
   };
   if (cluster !== undefined && member !== undefined) {
     const change = { clusterName: cluster, command: 'store recover', onWait: (text: string) => console.error(text) };
-    const { plan, memberName, kept } = await withStoppedCluster(change, () => recoverCluster(cluster, member, mode));
+    const { plan, memberName, kept } = await withStoppedCluster(change, () =>
+      recoverCluster(createSystemTime(), cluster, member, mode),
+    );
     return report(
       `member ${memberName} of ${cluster}`,
       plan,

@@ -1,3 +1,4 @@
+import { createSystemTime } from '@trireme/adapter-system';
 import { createProgress } from '@trireme/adapter-terminal';
 import type { PointRequest, RestoreDone, RestoreOptions } from '@trireme/backup';
 import {
@@ -51,8 +52,8 @@ async function restore(
   note: (text: string) => void,
 ): Promise<RestoreDone> {
   note('');
-  if (target.type === 'up') return restoreCluster(snapshot, target.clusterName, request, note);
-  if (target.type === 'server') return restoreServer(snapshot, target.dataDir, request);
+  if (target.type === 'up') return restoreCluster(createSystemTime(), snapshot, target.clusterName, request, note);
+  if (target.type === 'server') return restoreServer(createSystemTime(), snapshot, target.dataDir, request);
   return restoreMember(snapshot, options, request);
 }
 

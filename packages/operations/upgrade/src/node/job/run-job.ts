@@ -38,7 +38,7 @@ const memberData = ['log', 'state', 'pki', 'member.json'];
 /** Carries out an order on this machine. Throws only before it has stopped the part. */
 export async function runJob(time: Time, place: PartPlace, order: Order): Promise<Result> {
   const run = <Launch>(launcher: Launcher<Launch>): Promise<Result> =>
-    order.type === 'prepare' ? prepare(launcher, place, order) : restart(time, launcher, place, order);
+    order.type === 'prepare' ? prepare(time, launcher, place, order) : restart(time, launcher, place, order);
   if (place.keeper) return run(createKeeperLauncher(time, place.keeper));
   if (existsSync(join(place.directory, '../../cluster.json')))
     throw new CodedError(
@@ -49,7 +49,12 @@ export async function runJob(time: Time, place: PartPlace, order: Order): Promis
   return run(createServiceLauncher(time, place));
 }
 
-async function prepare<Launch>(launcher: Launcher<Launch>, place: PartPlace, order: Order): Promise<Result> {
+async function prepare<Launch>(
+  time: Time,
+  launcher: Launcher<Launch>,
+  place: PartPlace,
+  order: Order,
+): Promise<Result> {
   const { version: to, running: from } = order;
   const problem = await checkPart(place, from, 0);
   if (problem) return { state: 'failed', problem: `${versionText(from)} ${problem}` };
@@ -68,7 +73,7 @@ async function prepare<Launch>(launcher: Launcher<Launch>, place: PartPlace, ord
   const change: StoredChange<Launch> = {
     from,
     to,
-    atMs: Date.now(),
+    atMs: time.now(),
     hasWayBack,
     back,
     forth,
@@ -125,7 +130,7 @@ async function restart<Launch>(
     async start() {
       await launcher.stop();
       await whileStopped();
-      sinceMs = Date.now();
+      sinceMs = time.now();
       await launcher.start(launch);
     },
   });
