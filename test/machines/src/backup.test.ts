@@ -41,7 +41,8 @@ describe.skipIf(!canRunContainers(title) || !canUseS3(title))('a cluster with a 
   }, async () => {
     const [m1, m2, nas] = (await createSystemdMachines(clusterName, 'm1', 'm2', 'nas')) as [Machine, Machine, Machine];
     mkdirSync(join(nas.disk, 's3/bucket'), { recursive: true });
-    nas.start(`rclone ${s3ServerArgs(`${nas.address}:9000`, '/var/lib/s3').join(' ')}`);
+    const startS3 = () => nas.start(`rclone ${s3ServerArgs(`${nas.address}:9000`, '/var/lib/s3').join(' ')}`);
+    startS3();
     await eventually('S3 listens', 60_000, async () => nas.log().includes(':9000') || undefined);
     writeFileSync(m1.path('/etc/s3.env'), s3Credentials);
     const repository = `--backup-repository s3:http://${nas.address}:9000/bucket --backup-credentials-file /etc/s3.env`;
@@ -68,10 +69,19 @@ describe.skipIf(!canRunContainers(title) || !canUseS3(title))('a cluster with a 
     const expected = '/data:710:0\n/data/rows:710:999\n';
     expect(await inDatabase(m2, facts)).toBe(expected);
 
-    // A node that has lost its volumes fetches them before its pods start.
-    await m2.powerOff();
+    // A node that has lost its volumes fetches them before their pods start, and these wait while the repository is away.
+    await Promise.all([m2.powerOff(), nas.powerOff()]);
+    await nas.powerOn();
     rmSync(join(m2.disk, 'trireme/agent/nodes/m2/kubelet/persistent-volumes'), { recursive: true });
     await m2.powerOn();
+    await eventually('the pod waits', 120_000, async () =>
+      (await m2.type('trireme kubectl get events'))
+        .match(/FailedMount .* the pod waits for its backup: .* mkdir /)
+        ?.at(0),
+    );
+    await m2.type('trireme kubectl run other --image trireme.local/busybox -- sleep 9999');
+    await m2.type('trireme kubectl wait --for=condition=Ready pod/other --timeout=60s');
+    startS3();
     expect(await inDatabase(m2, facts)).toBe(expected);
 
     await m1.powerOn();

@@ -75,14 +75,10 @@ export async function runAgent(flags: AgentOptions): Promise<void> {
   const metrics = agentMetrics(world);
   const transport = connectNode({ time, logger, metrics, tasks }, held, address, options.join);
   const client = createApiClient(createRequestMetrics(metrics, time).measure('kubelet', transport), { time });
-  const marks = () => ({
-    [nodeKeyAnnotation]: nodeKeyOf(identity.keys.kubeletClient),
-    [caAnnotation]: caMark(held.current().caPem),
-  });
-  const name = holdName({ client, time, logger, tasks }, nodeName, marks);
   const noteIfRemoved = (error: unknown): void => {
     if (messageOf(error).includes(removedText)) noteRemoval(root, startToken);
   };
+  const name = holdName({ client, time, logger, tasks }, nodeName, () => marksOf(held));
   await name.confirmed.catch((error: unknown) => {
     noteIfRemoved(error);
     throw error;
@@ -108,7 +104,6 @@ export async function runAgent(flags: AgentOptions): Promise<void> {
     { root, nodeName, volumesDirectory },
     tasks.signal,
   );
-  await backups.restoreMissing();
   tasks.start('back up volumes', backups.keep);
   const routes = nodeRoutes(paths, !host, tasks.signal);
   const place = { held, paths, addresses, podCidr, annotations: network?.annotations, routes, health };
@@ -119,13 +114,7 @@ export async function runAgent(flags: AgentOptions): Promise<void> {
   );
   logger.log('info', 'kubelet started', { node: nodeName, address, podCidr });
   const moved = untilAddressChanges(time, address, () => (options.nodeIp ? address : firstAddress()));
-  const lost = Promise.race([name.lost, moved]).then(async (error) => {
-    logger.log('error', 'this agent must stop', { error: error.message });
-    process.exitCode = 1;
-    noteIfRemoved(error);
-    // The cluster refuses the proxy too, and its ports must be free for the next node on this machine.
-    if (hasCode(error, 'name-taken')) await supervisor.drop('proxy');
-  });
+  const lost = Promise.race([name.lost, moved]).then((error) => giveUp(world, supervisor, error, noteIfRemoved));
   const isAsked = await Promise.race([tasks.untilEnd().then((why) => why.startsWith('SIG')), lost.then(() => false)]);
   if (isAsked && grace && (await isMachineStopping())) await kubelet.shutDown(grace);
   else logger.log('info', 'ending; containers keep running');
@@ -133,6 +122,26 @@ export async function runAgent(flags: AgentOptions): Promise<void> {
   await Promise.all([tasks.stop(), kubelet.stop()]);
   runtime.close();
   process.exit();
+}
+
+/** The annotations of the Node that name its key and the CA that it trusts. */
+function marksOf(held: HeldIdentity) {
+  const { keys, caPem } = held.current();
+  return { [nodeKeyAnnotation]: nodeKeyOf(keys.kubeletClient), [caAnnotation]: caMark(caPem) };
+}
+
+/** Prepares the end of an agent that has lost its name or its address. */
+async function giveUp(
+  { logger }: World,
+  supervisor: Supervisor,
+  error: Error,
+  noteIfRemoved: (error: Error) => void,
+): Promise<void> {
+  logger.log('error', 'this agent must stop', { error: error.message });
+  process.exitCode = 1;
+  noteIfRemoved(error);
+  // The cluster refuses the proxy too, and its ports must be free for the next node on this machine.
+  if (hasCode(error, 'name-taken')) await supervisor.drop('proxy');
 }
 
 function agentMetrics({ time }: World): Metrics {
@@ -222,7 +231,7 @@ async function startKubelet(
     tls: kubeletTls(held),
     logger,
   });
-  const ports = { ...runtime, time, random, logger, metrics, client };
+  const ports = { ...runtime, time, random, logger, metrics, client, restoreVolume: backups.prepare };
   const agent = createNodeAgent(ports, {
     nodeName,
     facts: { ...(await readMachineFacts(root)), maxPods, reserved, internalIps: addresses, externalIps },

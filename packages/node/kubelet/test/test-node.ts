@@ -6,7 +6,7 @@ import type { Container, Event, Pod, PodSpec } from '@trireme/schema/types/core/
 import { createSimulatedRuntime, type SimulatedRuntime } from '@trireme/simulated-runtime';
 import { createSeededRandom, createVirtualTime, type VirtualTime } from '@trireme/testkit';
 import { createKubelet, type NodeAgent } from '../src/host/kubelet.ts';
-import type { KubeletOptions } from '../src/host/kubelet-options.ts';
+import type { KubeletOptions, NodePorts } from '../src/host/kubelet-options.ts';
 import { createAnsweringProber } from '../src/host/testing/answering-prober.ts';
 import { createMemoryNodeFiles, type MemoryNodeFiles } from '../src/host/testing/memory-node-files.ts';
 import { withProcFiles } from '../src/host/testing/proc-files.ts';
@@ -60,7 +60,7 @@ export const container = (name = 'app', more: Partial<Container> = {}): Containe
 /** `features`: the features of the runtime. Default: it does not report any. */
 export async function createTestNode(
   features?: () => Promise<RuntimeFeatures>,
-  options: Partial<KubeletOptions> = {},
+  { restoreVolume, ...options }: Partial<KubeletOptions> & Pick<NodePorts, 'restoreVolume'> = {},
   change: (runtime: SimulatedRuntime, api: FakeApi, time: VirtualTime) => void = () => undefined,
 ): Promise<TestNode> {
   const time = createVirtualTime();
@@ -81,6 +81,7 @@ export async function createTestNode(
     storage: drivers,
     programs: createFakePrograms(written),
     watchdog: runtime.watchdog,
+    restoreVolume,
     time,
     random,
     logger: silentLogger,

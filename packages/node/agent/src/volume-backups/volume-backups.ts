@@ -3,25 +3,17 @@ import { KeyedMutex } from '@trireme/async';
 import { CodedError, messageOf } from '@trireme/base';
 import type { Metrics } from '@trireme/base/metrics';
 import type { ApiClient } from '@trireme/client';
-import {
-  type BackedUpVolume,
-  type VolumeBackupAnswer,
-  type VolumeBackupWork,
-  type VolumeCommand,
-  type VolumeCommandAnswer,
-  volumeBackupPath,
-} from '@trireme/membership';
-import { requestJson } from '@trireme/membership/host';
+import type { BackedUpVolume, VolumeBackupWork, VolumeCommand, VolumeCommandAnswer } from '@trireme/membership';
 import { claimNamesOf, isPodTerminal } from '@trireme/pod-rules';
 import { type HttpTransport, sleep } from '@trireme/ports';
 import { pods } from '@trireme/schema/resources';
-import { createVolumeCopies, type VolumePlace } from './volume-copies.ts';
+import { createMissingVolumes, type MissingVolumes } from './missing-volumes.ts';
+import { createVolumeCopies, type VolumeCopies, type VolumePlace } from './volume-copies.ts';
+import { createVolumeWork, type VolumeWork } from './volume-work.ts';
 
 /** The backups of the volumes of the built-in provisioner on one node. Without a repository, they do nothing. */
-export interface VolumeBackups {
-  /** Brings back the volumes that belong here and are not on this disk. Call it before pods can start. Never throws. */
-  restoreMissing(): Promise<void>;
-  /** Saves each volume at the cluster's interval, until the signal aborts. */
+export interface VolumeBackups extends Pick<MissingVolumes, 'prepare'> {
+  /** Brings back the volumes that are not on this disk. Then saves each volume at the cluster's interval, until the signal aborts. */
   keep(): Promise<void>;
   /** Does what an administrator asks for. */
   perform(command: VolumeCommand): Promise<VolumeCommandAnswer>;
@@ -33,24 +25,27 @@ export interface VolumeBackupDeps extends World {
   readonly metrics: Metrics;
 }
 
+interface Parts extends VolumeBackupDeps {
+  readonly nodeName: string;
+  readonly work: VolumeWork;
+  readonly copies: VolumeCopies;
+  /** By the name of the volume. */
+  readonly mutex: KeyedMutex;
+  countFailure(): void;
+}
+
 /** Also the pause after a failure. */
 const longestPauseMs = 300_000;
-const askMs = 5000;
 
 export function createVolumeBackups(
   deps: VolumeBackupDeps,
   place: VolumePlace & { readonly nodeName: string },
   signal: AbortSignal,
 ): VolumeBackups {
-  const { time, random, logger, transport, metrics } = deps;
+  const { time, random, transport, metrics } = deps;
+  const { nodeName } = place;
   const copies = createVolumeCopies(time, place, signal);
-  const mutex = new KeyedMutex();
-  let last: VolumeBackupAnswer = {};
-  const ask = async (): Promise<VolumeBackupWork | undefined> => {
-    const request = { what: 'ask for the backups of volumes', method: 'GET', path: volumeBackupPath } as const;
-    last = await requestJson(transport, { ...request, signal: AbortSignal.timeout(askMs) });
-    return last.work;
-  };
+  const work = createVolumeWork(time, transport);
   const failures = metrics
     .counter('trireme_volume_backup_failures_total', 'Backups and restores of volumes that failed.')
     .of();
@@ -59,80 +54,76 @@ export function createVolumeBackups(
     'When the data of a claim was last copied to the repository; 0 if never.',
     'gauge',
     () =>
-      (last.work?.volumes ?? [])
+      (work.last().work?.volumes ?? [])
         .filter(copies.hasData)
         .map((volume) => [(copies.savedAtMs(volume) ?? 0) / 1000, { claim: volume.claim }]),
   );
-  /** A failure with one volume does not stop the others. */
-  const forEachVolume = async (
-    verb: string,
-    act: (work: VolumeBackupWork, volume: BackedUpVolume) => Promise<void>,
-  ): Promise<void> => {
-    // Members may be away, or of a release without backups.
-    const work = await ask().catch(() => undefined);
-    if (!work) return;
-    for (const volume of work.volumes)
-      await mutex
-        .run(volume.name, () => act(work, volume))
-        .catch((error: unknown) => {
-          if (signal.aborted) return;
-          failures.add(1);
-          logger.log('error', `cannot ${verb} a volume`, { claim: volume.claim, error: messageOf(error) });
-        });
-  };
-  const newestOf = async (work: VolumeBackupWork, volume: BackedUpVolume) =>
-    (await copies.snapshots(work, volume)).findLast(({ tags }) => tags.volume === volume.name);
-  const saveIfDue = async (work: VolumeBackupWork, volume: BackedUpVolume): Promise<void> => {
-    const savedAtMs = copies.savedAtMs(volume);
-    if (!copies.hasData(volume) || Math.abs(time.now() - (savedAtMs ?? 0)) < (last.intervalMs ?? 0)) return;
-    // Backups of a new, empty directory would push out those with the data.
-    if (savedAtMs === undefined && (await newestOf(work, volume)))
-      throw new CodedError(
-        'not-restored',
-        `its directory is new, and the repository has its former data. Bring that back with trireme backup restore-claim ${volume.claim}, or go on without it with trireme backup save-claim ${volume.claim}`,
-      );
-    await copies.save(work, volume);
-    logger.log('info', 'saved a volume', { claim: volume.claim });
-  };
+  const parts = { ...deps, nodeName, work, copies, mutex: new KeyedMutex(), countFailure: () => failures.add(1) };
+  const missing = createMissingVolumes(parts, nodeName);
   return {
-    restoreMissing: () =>
-      forEachVolume('restore', async (work, volume) => {
-        const newest = copies.hasData(volume) ? undefined : await newestOf(work, volume);
-        if (!newest) return;
-        logger.log('info', 'restoring a volume that is not on this disk', { claim: volume.claim, snapshot: newest.id });
-        await copies.restore(work, volume, newest.id);
-      }),
+    prepare: missing.prepare,
     async keep() {
+      // After a failure here, the pod that needs the volume causes the next attempt.
+      const first = await work.ask().catch(() => undefined);
+      for (const { name } of first?.work?.volumes ?? []) await missing.restore(name).catch(() => undefined);
       for (;;) {
-        await sleep(
-          time,
-          Math.min(last.intervalMs ?? longestPauseMs, longestPauseMs) * (1 - random.float() / 4),
-          signal,
-        );
+        const pauseMs = Math.min(work.last().intervalMs ?? longestPauseMs, longestPauseMs);
+        await sleep(time, pauseMs * (1 - random.float() / 4), signal);
         if (signal.aborted) return;
-        await forEachVolume('save', saveIfDue);
+        await saveAll(parts, signal);
       }
     },
-    async perform({ claim, snapshotId }) {
-      const work = await ask();
-      const volume = work?.volumes.find((each) => each.claim === claim);
-      if (!work || !volume)
-        throw new CodedError('no-volume', `the node ${place.nodeName} backs up no volume of ${claim}`);
-      return mutex.run(volume.name, async () => {
-        if (snapshotId === undefined) {
-          if (!copies.hasData(volume))
-            throw new CodedError('no-volume', `no pod has used ${claim} yet, so it has no data`);
-          await copies.save(work, volume);
-          return {};
-        }
-        if (!(await copies.snapshots(work, volume)).some(({ id }) => id === snapshotId))
-          throw new CodedError('no-snapshot', `${snapshotId} is no snapshot of ${claim}`);
-        return {
-          kept: await copies.restore(work, volume, snapshotId, () => requireUnused(deps.client, place.nodeName, claim)),
-        };
-      });
-    },
+    perform: (command) => perform(parts, command),
   };
+}
+
+/** A failure with one volume does not stop the others. */
+async function saveAll(parts: Parts, signal: AbortSignal): Promise<void> {
+  const { work, intervalMs } = (await parts.work.ask().catch(() => undefined)) ?? {};
+  if (!work || !intervalMs) return;
+  for (const volume of work.volumes)
+    await parts.mutex
+      .run(volume.name, () => saveIfDue(parts, work, volume, intervalMs))
+      .catch((error: unknown) => {
+        if (signal.aborted) return;
+        parts.countFailure();
+        parts.logger.log('error', 'cannot save a volume', { claim: volume.claim, error: messageOf(error) });
+      });
+}
+
+async function saveIfDue(
+  { time, logger, copies }: Parts,
+  work: VolumeBackupWork,
+  volume: BackedUpVolume,
+  intervalMs: number,
+): Promise<void> {
+  const savedAtMs = copies.savedAtMs(volume);
+  if (!copies.hasData(volume) || Math.abs(time.now() - (savedAtMs ?? 0)) < intervalMs) return;
+  // Backups of a new, empty directory would push out those with the data.
+  if (savedAtMs === undefined && (await copies.newest(work, volume)))
+    throw new CodedError(
+      'not-restored',
+      `its directory is new, and the repository has its former data. Bring that back with trireme backup restore-claim ${volume.claim}, or go on without it with trireme backup save-claim ${volume.claim}`,
+    );
+  await copies.save(work, volume);
+  logger.log('info', 'saved a volume', { claim: volume.claim });
+}
+
+async function perform(parts: Parts, { claim, snapshotId }: VolumeCommand): Promise<VolumeCommandAnswer> {
+  const { client, nodeName, copies, mutex } = parts;
+  const { work } = await parts.work.ask();
+  const volume = work?.volumes.find((each) => each.claim === claim);
+  if (!work || !volume) throw new CodedError('no-volume', `the node ${nodeName} backs up no volume of ${claim}`);
+  return mutex.run(volume.name, async () => {
+    if (snapshotId === undefined) {
+      if (!copies.hasData(volume)) throw new CodedError('no-volume', `${claim} has no data on ${nodeName}`);
+      await copies.save(work, volume);
+      return {};
+    }
+    if (!(await copies.snapshots(work, volume)).some(({ id }) => id === snapshotId))
+      throw new CodedError('no-snapshot', `${snapshotId} is no snapshot of ${claim}`);
+    return { kept: await copies.restore(work, volume, snapshotId, () => requireUnused(client, nodeName, claim)) };
+  });
 }
 
 /** The command has checked this too, but a download can take hours. */

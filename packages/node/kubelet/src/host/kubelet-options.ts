@@ -45,6 +45,11 @@ export interface NodePorts {
   readonly storage?: StorageDrivers | undefined;
   /** Absent: the node mounts no volumes of NFS or iSCSI. */
   readonly programs?: NodePrograms | undefined;
+  /**
+   * Called with the name of a volume of the built-in provisioner whose directory is missing. If it is still missing afterwards, the
+   * kubelet creates an empty one. If the call throws, the pod waits. Absent: the node has no backups.
+   */
+  readonly restoreVolume?: ((name: string) => Promise<void>) | undefined;
   readonly time: Time;
   readonly random: Random;
   readonly logger: Logger;

@@ -110,6 +110,7 @@ export function createVolumeParts(ports: NodePorts, nodeParts: NodeParts) {
     growth,
     features,
     currentNode,
+    restoreVolume: ports.restoreVolume,
   });
   return {
     storage,

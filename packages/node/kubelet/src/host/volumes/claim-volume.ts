@@ -22,16 +22,16 @@ export interface ClaimVolumeDeps {
   /** Mounts the volumes of storage drivers. */
   readonly drivers: DriverVolumes;
   readonly growth: ClaimGrowth;
+  /** See `NodePorts`. */
+  readonly restoreVolume?: ((name: string) => Promise<void>) | undefined;
 }
 
 /**
  * Claims whose volume is a path or device of the node, is on a server, or is mounted by a storage driver. The pod's directory has
  * a link to the path, so removing the directory cannot remove data.
  */
-export function createClaimPlugin(
-  { files, objects, currentNode, drivers, growth }: ClaimVolumeDeps,
-  remote: RemoteVolumes,
-): VolumePlugin {
+export function createClaimPlugin(deps: ClaimVolumeDeps, remote: RemoteVolumes): VolumePlugin {
+  const { files, objects, currentNode, drivers, growth } = deps;
   /** The directories of volumes that drivers mount. Only these can change while a pod uses them. */
   const ofDrivers = new Set<string>();
 
@@ -57,7 +57,7 @@ export function createClaimPlugin(
       const ofDriver = volumeOfClaim(bound, volume.persistentVolumeClaim?.readOnly ?? false);
       if (ofDriver) ofDrivers.add(directory);
       const withoutDriver = async (): Promise<string> =>
-        (await remote.mountClaim(request, claim, bound.spec)) ?? preparePath(files, bound, pod.spec.securityContext);
+        (await remote.mountClaim(request, claim, bound.spec)) ?? preparePath(deps, bound, pod.spec.securityContext);
       const path = ofDriver
         ? await drivers.mount(pod, ofDriver)
         : await withoutDriver().catch((error: unknown) => {
@@ -145,7 +145,7 @@ function claimProblem(claim: PersistentVolumeClaim | undefined, name: string): s
 
 /** Returns the path of the volume on the node. Creates the directory of a volume of the built-in provisioner. */
 async function preparePath(
-  files: NodeFiles,
+  { files, restoreVolume }: ClaimVolumeDeps,
   { metadata, spec }: PersistentVolume,
   { fsGroup, fsGroupChangePolicy }: NonNullable<Pod['spec']['securityContext']> = {},
 ): Promise<string> {
@@ -156,15 +156,15 @@ async function preparePath(
   }
   if (!spec.local) throw new Error('this kubelet does not mount volumes of this kind');
   const { path } = spec.local;
+  const isProvisioned = metadata.annotations?.[bindingAnnotations.provisionedBy] === localPathProvisioner;
+  if (isProvisioned && (await files.realPath(path)) === undefined) await restoreVolume?.(metadata.name);
   const real = await files.realPath(path);
   if (real !== undefined) {
     const hasGroup = fsGroup !== undefined && spec.volumeMode !== 'Block';
     if (hasGroup) await shareWithGroup(files, real, fsGroup, fsGroupChangePolicy);
     return path;
   }
-  if (metadata.annotations?.[bindingAnnotations.provisionedBy] !== localPathProvisioner) {
-    throw new Error(`path "${path}" does not exist`);
-  }
+  if (!isProvisioned) throw new Error(`path "${path}" does not exist`);
   // Containers of any user can write. A program may restrict its directory later, so only a new one gets a mode.
   await files.makeDirectory(path, fsGroup === undefined ? { mode: 0o777 } : { mode: 0o2777, gid: fsGroup });
   return path;
