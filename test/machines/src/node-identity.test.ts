@@ -24,10 +24,29 @@ spec:
   volumes: [{ name: note, secret: { secretName: note } }]
 `;
 
+const keeper = `
+apiVersion: v1
+kind: PersistentVolumeClaim
+metadata: { name: data }
+spec: { accessModes: [ReadWriteOnce], resources: { requests: { storage: 1Mi } } }
+---
+apiVersion: v1
+kind: Pod
+metadata: { name: keeper }
+spec:
+  terminationGracePeriodSeconds: 0
+  containers:
+    - name: keeper
+      image: busybox:1.36
+      command: [sleep, '7777']
+      volumeMounts: [{ name: data, mountPath: /data }]
+  volumes: [{ name: data, persistentVolumeClaim: { claimName: data } }]
+`;
+
 const kubectl = (machine: Machine, words: string): Promise<string> => machine.type(`./trireme kubectl ${words}`);
 
 describe.skipIf(!canRunContainers('tests on several machines'))('a node of real containers', () => {
-  it('runs pods with its own credentials, and keeps its name until the Node is deleted', async () => {
+  it('runs pods with its own credentials, keeps its name until the Node is deleted, and comes back after its removal', async () => {
     const all = await createMachines(clusterName, 'server-1', 'node-1', 'newcomer');
     const [server, node, newcomer] = all as [Machine, Machine, Machine];
 
@@ -62,11 +81,37 @@ describe.skipIf(!canRunContainers('tests on several machines'))('a node of real 
     await kubectl(server, 'wait --for=condition=Ready node/node-1 --timeout=60s');
     expect(await kubectl(server, 'get node node-1 -o wide')).toContain(newcomer.address);
 
+    writeFileSync(join(server.disk, 'keeper.yaml'), keeper);
+    const startKeeper = async (): Promise<void> => {
+      await kubectl(server, 'apply -f /var/lib/keeper.yaml');
+      await kubectl(server, 'wait --for=condition=Ready pod/keeper --timeout=90s');
+    };
+    await startKeeper();
+    await kubectl(server, 'exec keeper -- touch /data/kept');
+
     // A removed machine cannot use its certificates any more, so its kubelet does not create the Node again.
     await server.type('./trireme node remove node-1');
     await eventually('the agent of the removed machine ends', 60_000, async () =>
       newcomer.log().includes('this machine was removed from the cluster') ? true : undefined,
     );
     expect(await kubectl(server, 'get nodes -o name')).toBe('');
+    await kubectl(server, 'delete pod keeper --force --ignore-not-found');
+
+    // Only a new token adds it again. It keeps its volumes and its containerd, and its new proxy gets the ports of the old one.
+    await eventually('the agent refuses its old token', 60_000, async () =>
+      (await newcomer.run(taking)).stderr.includes('print a new token') ? true : undefined,
+    );
+    newcomer.start(`${(await server.type('./trireme token')).trim().split('\n')[1]} --node-name node-1`);
+    await startKeeper();
+    expect(await kubectl(server, 'exec keeper -- ls /data')).toBe('kept\n');
+    await eventually('DNS answers', 60_000, () =>
+      kubectl(server, 'exec keeper -- nslookup -type=a kubernetes.default.svc.cluster.local'),
+    );
+    await eventually('the former pod has ended', 60_000, async () =>
+      (await newcomer.type('pgrep -cf ^sleep.7777')) === '1\n' ? true : undefined,
+    );
+    expect(await newcomer.type('pgrep -cx containerd')).toBe('1\n');
+    const proxyLog = readFileSync(join(newcomer.disk, 'trireme/agent/nodes/node-1/logs/proxy.log'), 'utf8');
+    expect(proxyLog).not.toContain('EADDRINUSE');
   });
 });
