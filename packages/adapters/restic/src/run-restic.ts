@@ -22,7 +22,7 @@ export interface ResticCall {
   readonly timeoutMs?: number;
 }
 
-/** `backup` has saved a snapshot, but files vanished while it ran. That is usual for a directory in use. */
+/** `backup` has saved a snapshot, but could not read all files. */
 const incomplete = 3;
 const keptErrorLength = 4000;
 const inherited = /^(https?_proxy|no_proxy|SSL_CERT_(FILE|DIR)|SSH_AUTH_SOCK|TMPDIR)$/i;
@@ -63,10 +63,15 @@ export function runRestic(repository: Repository, options: ResticOptions, call: 
       reject(cause.code === 'ENOENT' ? new CodedError('no-restic', missing) : cause);
     });
     child.once('close', (code) => {
-      if (code === 0 || (code === incomplete && args[0] === 'backup')) resolve(stdout);
+      if (code === 0 || (code === incomplete && args[0] === 'backup' && !hasUnreadableFile(stderr))) resolve(stdout);
       else reject(failure(`${what} ${url}`, child.killed ? `${stderr}\nno answer in time` : stderr));
     });
   });
+}
+
+/** Files that vanish are usual in a directory in use. Any other file that is left out makes the snapshot incomplete. */
+export function hasUnreadableFile(stderr: string): boolean {
+  return stderr.split('\n').some((line) => line.startsWith('error: ') && !line.includes('no such file or directory'));
 }
 
 function failure(what: string, stderr: string): CodedError {
