@@ -12,7 +12,9 @@ export async function replaceFile<T>(
   write: (handle: FileHandle, part: string) => Promise<T>,
 ): Promise<T> {
   const part = `${file}.part`;
-  const handle = await open(part, 'w', 0o600);
+  // An existing file would keep its mode and its owner, and a link would be followed.
+  await rm(part, { force: true });
+  const handle = await open(part, 'wx', 0o600);
   try {
     const result = await write(handle, part);
     await handle.sync();
