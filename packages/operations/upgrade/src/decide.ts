@@ -90,12 +90,13 @@ function goForward(moment: Moment, version: string): Decision {
   if (!next) return finish(run, true, doneText(view, version));
   const obstacle = run.orders === 0 && upgradeObstacle(view, goal, version, todo);
   if (obstacle) return fail(run, version, obstacle);
+  // The backup has failed. This comes before any order, because an order clears the error.
+  if (run.hasBackup && !run.hasSwitched && run.error) return fail(run, version, run.error);
   const unprepared = todo.find(({ id }) => !run.prepared.includes(id));
   if (unprepared) return giveOrder({ ...moment, run }, unprepared, 'prepare', version);
   // Releases before 0.3 cannot save a backup, so their worker copies the data.
   if (!run.hasBackup && next.role === 'member' && next.version !== undefined)
     return { run: { ...run, hasBackup: true, error: undefined }, action: { type: 'back-up' }, text: 'Saving a backup' };
-  if (run.hasBackup && !run.hasSwitched && run.error) return fail(run, version, run.error);
   return (
     handOver(run, view, next) ?? giveOrder({ ...moment, run: { ...run, hasSwitched: true } }, next, 'switch', version)
   );
