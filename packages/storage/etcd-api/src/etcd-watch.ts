@@ -39,14 +39,14 @@ const retryBackoff = { initialMs: 100, maxMs: 3_000 };
  */
 export function createEtcdWatch(deps: EtcdWatchDeps, request: WatchRequest): WatchStream {
   const over = new AbortController();
-  let next = request.startRevision ?? 0;
-  let created = false;
-  let progressWanted = false;
   let call: StreamsCall | undefined;
+  const position = createPosition(deps, request.startRevision ?? 0, () => {
+    if (!over.signal.aborted) call?.send({ progressRequest: {} });
+  });
 
   const open = (): StreamsCall => {
     call = deps.channel.streams(path);
-    call.send({ createRequest: watchToMessage({ ...request, startRevision: next }) });
+    call.send({ createRequest: watchToMessage({ ...request, startRevision: position.next() }) });
     return call;
   };
 
@@ -57,12 +57,53 @@ export function createEtcdWatch(deps: EtcdWatchDeps, request: WatchRequest): Wat
     deps.onEnd();
   };
 
+  const first = attempt(open);
+
+  const read = async function* (): AsyncGenerator<WatchResponse, void> {
+    let failures = 0;
+    let opened = first;
+    while (!over.signal.aborted) {
+      try {
+        if (opened.error) throw opened.error;
+        for await (const message of opened.call as AsyncIterable<WatchResponseMessage>) {
+          if (deps.confirm && (await position.isEarly(message))) continue;
+          const response = position.take(message);
+          failures = 0;
+          if (!response) continue;
+          yield response;
+          if (response.type === 'compacted' || over.signal.aborted) return finish();
+        }
+      } catch (error) {
+        if (over.signal.aborted) return;
+        if (deps.channel.closed || !mayRetry(error)) {
+          finish();
+          throw error;
+        }
+      }
+      await sleep(deps.time, backoffMs(++failures, retryBackoff), over.signal);
+      if (!over.signal.aborted) opened = attempt(open);
+    }
+  };
+
+  return {
+    cancel: finish,
+    requestProgress: position.requestProgress,
+    [Symbol.asyncIterator]: () => cancelOnReturn(read(), finish),
+  };
+}
+
+/** The state of a watch that outlasts its connections: the next revision, and whether the reader waits for a progress. */
+function createPosition(deps: EtcdWatchDeps, startRevision: Revision, askForProgress: () => void) {
+  let next = startRevision;
+  let created = false;
+  let progressWanted = false;
+
   /** Converts a message to a response and advances `next`. Undefined if the reader need not see the message. */
   const take = (message: WatchResponseMessage): WatchResponse | undefined => {
     const revision = toNumber(message.header?.revision);
     if (message.canceled) return cancelled(deps, message);
     if (message.created) {
-      if (progressWanted) call?.send({ progressRequest: {} });
+      if (progressWanted) askForProgress();
       if (next === 0) next = revision + 1;
       if (created) return undefined;
       created = true;
@@ -86,46 +127,16 @@ export function createEtcdWatch(deps: EtcdWatchDeps, request: WatchRequest): Wat
   const isEarly = async (message: WatchResponseMessage): Promise<boolean> => {
     if (message.created || message.canceled || message.events?.length) return false;
     if (await deps.confirm?.(next - 1, toNumber(message.header?.revision)).catch(() => false)) return false;
-    if (progressWanted) call?.send({ progressRequest: {} });
+    if (progressWanted) askForProgress();
     return true;
   };
 
-  const first = attempt(open);
-
-  const read = async function* (): AsyncGenerator<WatchResponse, void> {
-    let failures = 0;
-    let opened = first;
-    while (!over.signal.aborted) {
-      try {
-        if (opened.error) throw opened.error;
-        for await (const message of opened.call as AsyncIterable<WatchResponseMessage>) {
-          if (deps.confirm && (await isEarly(message))) continue;
-          const response = take(message);
-          failures = 0;
-          if (!response) continue;
-          yield response;
-          if (response.type === 'compacted' || over.signal.aborted) return finish();
-        }
-      } catch (error) {
-        if (over.signal.aborted) return;
-        if (deps.channel.closed || !mayRetry(error)) {
-          finish();
-          throw error;
-        }
-      }
-      await sleep(deps.time, backoffMs(++failures, retryBackoff), over.signal);
-      if (!over.signal.aborted) opened = attempt(open);
-    }
+  const requestProgress = (): void => {
+    progressWanted = true;
+    if (created) askForProgress();
   };
 
-  return {
-    cancel: finish,
-    requestProgress() {
-      progressWanted = true;
-      if (created && !over.signal.aborted) call?.send({ progressRequest: {} });
-    },
-    [Symbol.asyncIterator]: () => cancelOnReturn(read(), finish),
-  };
+  return { next: () => next, take, isEarly, requestProgress };
 }
 
 /** A generator handles `return` only after its pending `next`, which may wait for ever unless the watch is cancelled first. */
