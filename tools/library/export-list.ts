@@ -4,10 +4,10 @@ import type { Item, Library } from './read-library.ts';
  * The public names of a library as text. A heading lists the entry points that share one source. Each line below it is an
  * export with its members: `type WaitOptions: intervalMs timeoutMs`.
  */
-export function exportList(library: Library): string {
-  const sections = [...Map.groupBy(library.sources, ([, source]) => source).values()].map((group) => {
+export function exportList(api: Library): string {
+  const sections = [...Map.groupBy(api.sources, ([, source]) => source).values()].map((group) => {
     const entryPoints = group.map(([name]) => name);
-    return [`# ${entryPoints.join(' ')}`, ...library.exportsOf(entryPoints[0] ?? '').map(exportLine)].join('\n');
+    return [`# ${entryPoints.join(' ')}`, ...api.exportsOf(entryPoints[0] ?? '').map(exportLine)].join('\n');
   });
   return `${sections.join('\n\n')}\n`;
 }

@@ -35,23 +35,23 @@ const sections: readonly Section[] = [
 const reachedThrough: Readonly<Record<string, string>> = { ApiClient: 'resource', Member: 'kv' };
 
 /** The page docs/reference/library.md. */
-export function libraryReference(library: Library): string {
-  const others = [...library.sources]
-    .filter(([, source]) => !sections.some(({ entryPoint }) => library.sources.get(entryPoint) === source))
+export function libraryReference(api: Library): string {
+  const others = [...api.sources]
+    .filter(([, source]) => !sections.some(({ entryPoint }) => api.sources.get(entryPoint) === source))
     .map(([name]) => name);
   return `${[
     '# The library',
     'Generated from the types by `npm run library`. It shows the first paragraph of each docstring; your editor shows all. ' +
       '[exports.txt](../../tools/library/exports.txt) names all exports, types included.',
-    ...sections.flatMap((section) => sectionText(library, section)),
+    ...sections.flatMap((section) => sectionText(api, section)),
     '## Other entry points',
     `${codeList(others)}.`,
   ].join('\n\n')}\n`;
 }
 
-function sectionText(library: Library, { entryPoint, described, instead }: Section): readonly string[] {
-  const { sources } = library;
-  const exports = library.exportsOf(entryPoint);
+function sectionText(api: Library, { entryPoint, described, instead }: Section): readonly string[] {
+  const { sources } = api;
+  const exports = api.exportsOf(entryPoint);
   const aliases = [...sources.keys()].filter(
     (name) => name !== entryPoint && sources.get(name) === sources.get(entryPoint),
   );

@@ -78,7 +78,7 @@ if [ -f "$1.image" ]; then
   disk=${imageMount}/disk
 fi
 for each in ${overlays.join(' ')}; do
-  mount -t overlay overlay -o "lowerdir=/$each,upperdir=$disk.system/$each,workdir=$disk.system/work/$each" "/$each"
+  mount -t overlay overlay -o "lowerdir=/$each,upperdir=$disk.system/$each,workdir=$disk.system/scratch/$each" "/$each"
 done
 mount --bind "$1.system/log" /var/log
 mount --bind "$disk" /var/lib
@@ -213,7 +213,7 @@ function formatDisk(disk: string, systemd: boolean): void {
   const system = `${disk}.system`;
   const directories = [
     ...overlays,
-    ...overlays.map((each) => `work/${each}`),
+    ...overlays.map((each) => `scratch/${each}`),
     'log',
     'usr/local/bin',
     'etc/systemd/system',

@@ -1,9 +1,9 @@
-/** A mutex for each key. Callers get it in the order of their calls. A key that nobody holds takes no memory. */
+/** One mutex per key. Waiters acquire it first in, first out. An unlocked key uses no memory. */
 export class KeyedMutex {
-  /** Per key, resolves when the last caller in the queue has unlocked. */
+  /** For each key, a promise that resolves when the last waiter unlocks. */
   readonly #last = new Map<string, Promise<void>>();
 
-  /** Resolves with the function that unlocks. */
+  /** Waits for the mutex of `key`, and returns the function that releases it. */
   async lock(key: string): Promise<() => void> {
     const previous = this.#last.get(key);
     const unlocked = Promise.withResolvers<void>();

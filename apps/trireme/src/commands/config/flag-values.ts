@@ -8,7 +8,7 @@ export function keyOf(option: Option): string {
   return option.long?.slice(2) ?? '';
 }
 
-/** The option's value for a value of the file, by the option's own parser. `directory`: the one that relative paths start from. */
+/** Parses a value of the configuration file with the option's own parser. Relative paths start from `directory`. */
 export function parseValue(option: Option, value: ConfigValue, directory: string): unknown {
   const texts = textsOf(option, value).map((text) => absolute(option, withOwnWords(option, text), directory));
   if (!option.isBoolean()) return parseAll(option, texts);
@@ -16,7 +16,7 @@ export function parseValue(option: Option, value: ConfigValue, directory: string
   throw new InvalidArgumentError('Give true or false.');
 }
 
-/** The value for the file that has the effect of giving the flag once with each text. */
+/** Converts the values of a repeated flag to one value of the configuration file with the same effect. */
 export function valueOfTexts(option: Option, given: readonly string[], directory: string): ConfigValue {
   const texts = given.map((text) => absolute(option, text, directory));
   if (isRepeatable(option)) return texts;
@@ -24,9 +24,9 @@ export function valueOfTexts(option: Option, given: readonly string[], directory
   return (isDeepStrictEqual(parseAll(option, texts), parseAll(option, last)) ? last : texts).join();
 }
 
-/** A service starts in the root directory, so it needs absolute paths. Returns other values as they are. */
+/** Makes a path absolute, because a service starts in the root directory. Other values stay unchanged. */
 export function absolute(option: Option, text: string, directory: string): string {
-  // By the option's placeholder: `<path>`, `<file>`, or `<external|file>`, whose other words are no paths. '-' is a standard stream.
+  // An option takes a path if its placeholder has `path` or `file`. Keywords, like `external` in `<external|file>`, and '-' are not paths.
   const kinds = placeholderWords(option);
   const words = kinds.filter((kind) => kind !== 'path' && kind !== 'file');
   const isPath = words.length < kinds.length && text !== '-' && text.trim() !== '' && !words.includes(text);
@@ -41,7 +41,7 @@ function isRepeatable({ description }: Option): boolean {
   return description.includes('repeatable');
 }
 
-/** A list is a repeated flag, or a flag with commas. Lines like `name: value` are pairs like `name=value`. */
+/** Converts a value of the file to values of the flag. A list is repeated or joined with commas; `name: value` becomes `name=value`. */
 function textsOf(option: Option, value: ConfigValue): readonly string[] {
   if (typeof value === 'string') return [value];
   const separator = placeholderWords(option).includes('thresholds') ? '<' : '=';
@@ -49,7 +49,7 @@ function textsOf(option: Option, value: ConfigValue): readonly string[] {
   return isRepeatable(option) ? items : [items.join()];
 }
 
-/** YAML has several words for true and false, and each flag accepts one pair. */
+/** Translates YAML's booleans (true, yes, on and their opposites) to the spelling that the option accepts. */
 function withOwnWords(option: Option, text: string): string {
   const isTrue = /^(true|yes|on)$/i.test(text);
   if (!isTrue && !/^(false|no|off)$/i.test(text)) return text;

@@ -2,14 +2,14 @@ import { closedPorts, type Firewall, type FirewallPort } from './firewall.ts';
 import { closeFirewalldPorts, openFirewalldPorts, readFirewalld } from './firewalld.ts';
 import { closeUfwPorts, openUfwPorts, readUfw } from './ufw.ts';
 
-/** The active one of ufw and firewalld, if any. Throws if its rules cannot be read, as without root. */
+/** Reads the rules of ufw or firewalld. Undefined if neither is active. Throws if it cannot read them, for example without root. */
 export async function readFirewall(): Promise<Firewall | undefined> {
   return (await readUfw()) ?? (await readFirewalld());
 }
 
 /**
- * Lets all other machines reach the ports through ufw or firewalld, also after a reboot. A port that has a rule stays as it
- * is. Returns what it opened; undefined if nothing was needed.
+ * Adds permanent rules to ufw or firewalld that open the ports to all addresses. Skips ports that already have a rule.
+ * Returns the opened ports, or undefined if there are none.
  */
 export async function openPorts(
   ports: readonly FirewallPort[],

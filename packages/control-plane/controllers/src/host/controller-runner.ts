@@ -19,7 +19,7 @@ import { createPlanExecutor, type PlanOutcome } from './plan-executor.ts';
 import type { ControllerSeries } from './reconcile-metrics.ts';
 import type { ServedResources } from './served-resources.ts';
 
-/** Counts since the series began, and the state of the queue now. */
+/** The controller's counters, and the current size of its queue. */
 export interface ControllerMetrics {
   readonly reconciles: number;
   /** Reconciles whose plan was refused or outdated, or that threw. */
@@ -55,9 +55,9 @@ export interface ControllerRunnerDeps {
 }
 
 export interface ControllerRunnerOptions {
-  /** Keys that are worked on at the same time. */
+  /** The maximum number of concurrent reconciles. */
   readonly concurrency: number;
-  /** A key that has waited this long for the view to show its own writes is reported, and checked again. */
+  /** How long a key waits for the cache to show the controller's last writes before a warning is logged. */
   readonly maxWaitMs: number;
   readonly backoff?: WorkQueueOptions | undefined;
 }
@@ -86,7 +86,7 @@ export function createControllerRunner(
     });
   };
   const dispatch = async (signal: AbortSignal, isDue: boolean): Promise<NextRun> => {
-    // Waits for one microtask, so that a burst of events is in the queue.
+    // Waits for one microtask, so that all events of a burst are queued first.
     await Promise.resolve();
     // Rounding can make the timer fire a fraction of a millisecond early.
     const nowMs = Math.max(time.monotonic(), isDue ? (dueMs ?? 0) : 0);
@@ -115,7 +115,7 @@ export function createControllerRunner(
     });
   };
 
-  /** Follows the served resources. Subscribing again reports every object once more, as `watchServed` promises. */
+  /** Subscribes again when the served resources change. Each object is then reported again, as `watchServed` requires. */
   const followServed = (): void => {
     if (workers.signal.aborted || !controller.watchServed || view.served === served.followed) return;
     view.serve(served.followed);
@@ -175,7 +175,7 @@ function createReconciler(
   };
   const cooldown = createKeyCooldown(time, requeue);
 
-  /** Sets a key aside until the view shows its own writes. */
+  /** Delays a key until the cache shows the writes of its last reconcile. Returns false if the cache is current. */
   const park = (key: string): boolean => {
     if (parked.has(key)) return true;
     const shown = ownWrites.whenShown(key);
@@ -210,7 +210,7 @@ function createReconciler(
     const startedMs = time.monotonic();
     const plan = decide(key);
     cooldown.begin(key, time.monotonic() - startedMs);
-    // A plan can have later decisions, which depend on answers of the server.
+    // `perform` can throw too: a plan may contain callbacks that run on the server's answers.
     const outcome = await (plan && executor.perform(plan).catch((error: unknown) => reportPanic(key, error)));
     if (!plan || !outcome) {
       series.results.error.add(1);

@@ -3,17 +3,17 @@ import { BadRequest } from '@trireme/membership';
 import { type CancelSignal, type Kv, sleep, type Time } from '@trireme/ports';
 import { isOlder, newestFormat } from '../versions.ts';
 
-/** Its value is the oldest release that reads the cluster's data. Clusters of 0.1 and 0.2 lack it until they are finalized. */
+/** The value is the oldest release that can read the cluster's data. Absent: every release can. */
 const formatKey = utf8('/trireme/format');
 const everyMs = 1000;
 
-/** Reads this member's copy, which can only be behind: a format is never lowered. */
+/** Reads from this member only. A stale value is safe, because the format is never lowered. */
 async function readFormat(kv: Kv): Promise<string | undefined> {
   const [found] = (await kv.range({ key: formatKey, serializable: true })).kvs;
   return found && fromUtf8(found.value);
 }
 
-/** True once members may store what only this release reads. */
+/** True if members may write data that older releases cannot read. */
 export async function isFinalized(kv: Kv): Promise<boolean> {
   return !isOlder(await readFormat(kv), newestFormat);
 }
@@ -29,7 +29,7 @@ export async function finalizeFormat(kv: Kv): Promise<void> {
   }
 }
 
-/** What members of other releases forbid. `isOfFirstRelease`: 0.1 created the cluster. */
+/** Refuses joins and rotations that would leave a member unable to read the data. `isOfFirstRelease`: 0.1 created the cluster. */
 export function releaseRules(kv: Kv, isOfFirstRelease: boolean) {
   return {
     async checkJoiningServer(reads: string | undefined): Promise<void> {
@@ -49,11 +49,11 @@ export function releaseRules(kv: Kv, isOfFirstRelease: boolean) {
 }
 
 export interface ClusterFormat {
-  /** The format of the cluster, once this member's disk keeps out older releases. */
+  /** The cluster's format. Undefined until this member has marked its disk, so that older releases refuse to open it. */
   current: string | undefined;
 }
 
-/** Follows the cluster's format into `format`. Throws 'newer-format' if this release cannot read it. */
+/** Keeps `format` and the mark on this member's disk equal to the cluster's format. Throws 'newer-format' if this release cannot read it. */
 export async function followFormat(
   { time, store }: { readonly time: Time; readonly store: { readonly kv: Kv; raiseFormat(): Promise<boolean> } },
   format: ClusterFormat,

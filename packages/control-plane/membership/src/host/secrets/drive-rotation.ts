@@ -17,7 +17,7 @@ export interface RotationDeps {
   readonly shared: SharedSecrets;
 }
 
-/** Takes the steps of a rotation while this member leads the store. Runs until the signal aborts. */
+/** Advances rotations of keys while this member is the leader. Runs until the signal aborts. */
 export function driveRotation(deps: RotationDeps, signal: CancelSignal): Promise<void> {
   const { shared, store, logger, time } = deps;
   const run = async (): Promise<void> => {
@@ -43,7 +43,7 @@ async function takeStep(deps: RotationDeps): Promise<void> {
     deps.logger.log('info', 'the rotation of keys has advanced', { keys: Object.keys(rotation.keys).join(), phase });
 }
 
-/** For each rotation, the next step or what it waits for. */
+/** Returns the next step of each rotation: a change of the secrets, or the reason to wait. */
 export async function findSteps(deps: RotationDeps) {
   const secrets = deps.shared.held.current();
   const facts = await findFacts(deps, secrets);
@@ -72,7 +72,7 @@ async function findFacts(
   };
 }
 
-/** Removes the service account tokens of other keys from Secrets. The tokens controller fills in new ones. */
+/** Removes tokens that an older key has signed from Secrets. The tokens controller then issues new tokens. */
 async function renewSecretTokens(client: ApiClient, { publicKeyPem }: KeyPair): Promise<void> {
   const present = tokenKeyId(publicKeyPem);
   const resource = client.resource(secretObjects);

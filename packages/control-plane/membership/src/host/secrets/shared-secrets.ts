@@ -36,7 +36,7 @@ export function followSharedSecrets(
   let confirmed = 0;
   const run = async (): Promise<void> => {
     await synchronize(shared, logger);
-    // A member that confirmed keys before it has their certificates would be locked out when the rotation ends.
+    // Confirm only after the new certificates are issued. Otherwise the rotation could end and lock this member out.
     await shared.held.finishChange();
     const { generation } = shared.held.current();
     if (generation === confirmed) return;
@@ -51,18 +51,18 @@ export function followSharedSecrets(
 
 async function synchronize(shared: SharedSecrets, logger: Logger): Promise<void> {
   const own = shared.held.current();
-  // Read from this member only, so that the check costs nothing. It may be old: then the comparison of a write fails.
+  // A local read needs no quorum. If it is stale, `put` fails its comparison and changes nothing.
   const { stored, modRevision } = await read(shared, { serializable: true });
   if (stored && stored.generation > own.generation) {
     await shared.held.replace(stored);
     logger.log('info', "changed the cluster's secrets", { generation: stored.generation });
   } else if (own.generation > (stored?.generation ?? 1)) {
-    // The store was restored from an older backup, or from a backup of another cluster.
+    // The store's copy is older or unreadable, as after a restore, so this member's secrets replace it.
     await put(shared, own, modRevision);
   }
 }
 
-/** Changes the secrets of all members. `change` gets the newest ones, and returns undefined to leave them. Returns what was written. */
+/** Updates the secrets in the store, and retries on conflict. Returns the new secrets, or undefined if `change` returned undefined. */
 export async function changeSecrets(
   shared: SharedSecrets,
   change: (secrets: ClusterSecrets) => ClusterSecrets | undefined,
@@ -93,7 +93,7 @@ async function read({ kv, held, cipher }: SharedSecrets, { serializable }: { rea
   };
 }
 
-/** The value is the nonce, the tag and the encrypted JSON. */
+/** Stores the nonce, the tag and the encrypted JSON. Returns false if the key has changed since `modRevision`. */
 async function put(
   { kv, cipher, random }: SharedSecrets,
   secrets: ClusterSecrets,
