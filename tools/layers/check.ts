@@ -46,7 +46,7 @@ export interface Violation {
 }
 
 /** Third-party packages without I/O, which pure layers may use. */
-const pureLibraries = new Set(['yaml', 'dns-packet', 'pako', '@noble/hashes', 're2js', 'jose']);
+const pureLibraries = new Set(['yaml', 'dns-packet', 'pako', '@noble/hashes', 're2js', 'jose', 'diff']);
 const nodeModules = new Set([...builtinModules, ...builtinModules.map((name) => `node:${name}`)]);
 const importPattern =
   /(?:^|[\s;])(?:import|export)\s(?:[^'"`;]*?\sfrom\s)?['"]([^'"]+)['"]|import\(\s*['"]([^'"]+)['"]\s*\)/g;

@@ -1,0 +1,132 @@
+import type { ApiObject } from '@trireme/schema';
+import type { Job } from '@trireme/schema/types/batch/v1';
+import type { Pod, Service, ServiceAccount } from '@trireme/schema/types/core/v1';
+import type { OwnerReference } from '@trireme/schema/types/meta/v1';
+import { kindOf, labelOf, type PastObject, type Remark, type UndeletePlan, type UndeleteStep } from './plan.ts';
+import { revive, type VolumeOf } from './revive.ts';
+
+export interface UndeleteFacts {
+  readonly deleted: UndeletePlan['deleted'];
+  /** The object that the user named. */
+  readonly target: PastObject;
+  /** The objects that were deleted with it. */
+  readonly content: readonly PastObject[];
+  /** By `keyOf`: the uids of today's objects with the names of these objects or their owners. Null: the user may not know. */
+  readonly present: ReadonlyMap<string, string | null>;
+  readonly volumeOf: VolumeOf;
+  /** The objects that could not be read. */
+  readonly unread: readonly Remark[];
+}
+
+export function keyOf(type: Pick<ApiObject, 'apiVersion' | 'kind'>, namespace = '', name = ''): string {
+  return `${kindOf(type)}/${namespace}/${name}`;
+}
+
+/** Pods need these first. A quota comes last, because it refuses everything until its usage is counted. */
+const firstKinds = [
+  'CustomResourceDefinition.apiextensions.k8s.io',
+  'Namespace',
+  'LimitRange',
+  'NetworkPolicy.networking.k8s.io',
+  'ServiceAccount',
+  'Secret',
+  'ConfigMap',
+  'PersistentVolume',
+  'PersistentVolumeClaim',
+  'Role.rbac.authorization.k8s.io',
+  'RoleBinding.rbac.authorization.k8s.io',
+  'Service',
+];
+/** An owner would make them again, but with other content. */
+const dataKinds = ['Secret', 'ConfigMap', 'PersistentVolumeClaim'];
+
+/** Decides which objects return, in which order and form, and what cannot return. */
+export function planUndelete(facts: UndeleteFacts): UndeletePlan {
+  const all = [facts.target, ...facts.content];
+  const formerUids = new Set(all.map(({ object }) => object.metadata.uid));
+  const services = new Set(all.filter(({ object }) => hasSelector(object)).map(({ object }) => object.metadata.name));
+  const [steps, leftOut, lost]: [UndeleteStep[], Remark[], Remark[]] = [[], [], [...facts.unread]];
+  const reasons = all.map((past) => reasonToLeaveOut(facts, past, formerUids, services));
+  const returning = new Set(all.filter((_past, at) => !reasons[at]).map(({ object }) => object.metadata.uid));
+  for (const [at, { ref, object: former }] of all.entries()) {
+    const { namespace, name, uid = '', managedFields, ownerReferences = [] } = former.metadata;
+    const label = labelOf(ref.kind, namespace, name);
+    const reason = reasons[at];
+    if (reason) {
+      leftOut.push({ label, reason });
+      continue;
+    }
+    const { object, volume, notes = [], lost: loss } = revive(former, facts.volumeOf);
+    if (loss) lost.push({ label, reason: loss });
+    const uidOf = (owner: OwnerReference) =>
+      returning.has(owner.uid) ? owner.uid : presentOwner(facts, former, owner);
+    const owners = ownerReferences.flatMap((owner) => (uidOf(owner) ? [{ ...owner, uid: uidOf(owner) ?? '' }] : []));
+    // The garbage collector would delete an object whose owner is gone.
+    const orphaned = ownerReferences
+      .filter((owner) => !uidOf(owner))
+      .map((owner) => `is no longer owned by ${titleOf(owner)}`);
+    steps.push({ ref, label, object, formerUid: uid, owners, managedFields, volume, notes: [...notes, ...orphaned] });
+  }
+  const { ref, object } = facts.target;
+  const label = labelOf(ref.kind, object.metadata.namespace, object.metadata.name);
+  return { label, deleted: facts.deleted, steps: steps.sort((a, b) => rankOf(a) - rankOf(b)), leftOut, lost };
+}
+
+function reasonToLeaveOut(
+  facts: UndeleteFacts,
+  { object }: PastObject,
+  formerUids: ReadonlySet<string | undefined>,
+  services: ReadonlySet<string | undefined>,
+): string | undefined {
+  const { namespace, name, deletionTimestamp, ownerReferences, annotations } = object.metadata;
+  const kind = kindOf(object);
+  if (facts.present.get(keyOf(object, namespace, name))) return 'exists';
+  if (annotations?.['kubernetes.io/config.mirror']) return 'made again by its node';
+  const controller = ownerReferences?.find((owner) => owner.controller);
+  const isData = dataKinds.includes(kind) && controller?.kind !== 'Pod';
+  if (controller && !isData && (formerUids.has(controller.uid) || presentOwner(facts, object, controller)))
+    return `left to its ${controller.kind}`;
+  if (object === facts.target.object) return undefined;
+  if (deletionTimestamp) return 'was being deleted already';
+  if (hasFinished(object)) return 'had finished, and would run again';
+  const isDerived =
+    (kind === 'Endpoints' && services.has(name)) || (kind === 'ConfigMap' && name === 'kube-root-ca.crt');
+  return isDerived || isPlainDefaultAccount(object) ? 'made again by the cluster' : undefined;
+}
+
+/** The uid of today's object with the owner's name. An owner that the user may not read does not count. */
+function presentOwner({ present }: UndeleteFacts, { metadata }: ApiObject, owner: OwnerReference): string | undefined {
+  return (
+    present.get(keyOf(owner, metadata.namespace, owner.name)) ?? present.get(keyOf(owner, '', owner.name)) ?? undefined
+  );
+}
+
+function hasSelector(object: ApiObject): boolean {
+  return kindOf(object) === 'Service' && (object as Service).spec?.selector !== undefined;
+}
+
+function hasFinished(object: ApiObject): boolean {
+  if (kindOf(object) === 'Pod') return ['Succeeded', 'Failed'].includes((object as Pod).status?.phase ?? '');
+  const conditions = kindOf(object) === 'Job.batch' ? ((object as Job).status?.conditions ?? []) : [];
+  return conditions.some(({ type, status }) => status === 'True' && (type === 'Complete' || type === 'Failed'));
+}
+
+export function isDefaultAccount(object: ApiObject): boolean {
+  return kindOf(object) === 'ServiceAccount' && object.metadata.name === 'default';
+}
+
+function isPlainDefaultAccount(object: ApiObject): boolean {
+  const { metadata, imagePullSecrets, secrets, automountServiceAccountToken } = object as ServiceAccount;
+  const settings = [metadata.labels, metadata.annotations, imagePullSecrets, secrets, automountServiceAccountToken];
+  return isDefaultAccount(object) && settings.every((setting) => setting === undefined);
+}
+
+function titleOf({ kind, name }: OwnerReference): string {
+  return labelOf(kind, undefined, name);
+}
+
+function rankOf({ object }: UndeleteStep): number {
+  const kind = kindOf(object);
+  if (firstKinds.includes(kind)) return firstKinds.indexOf(kind);
+  return firstKinds.length + (kind === 'ResourceQuota' ? 1 : 0);
+}
