@@ -27,6 +27,8 @@ export interface HistoryStatus {
   readonly maxBytes: number;
   /** The greatest age, as a duration such as `168h0m0s`. */
   readonly retention: string;
+  /** Why the server does not record now. */
+  readonly problem?: string;
 }
 
 /** The state after the last change at or before a time, or after a revision. `change.revision - 1` is the state before a change. */
@@ -81,7 +83,7 @@ export interface ActivityQuery {
   readonly group?: string | undefined;
   /** The plural name. Events appear only if this is `events`. */
   readonly resource?: string | undefined;
-  /** Leave out changes of status alone. */
+  /** Leave out changes of status alone, unless they have a mark. */
   readonly hideStatus?: boolean | undefined;
   /** Default 100, at most 1,000. */
   readonly buckets?: number | undefined;

@@ -31,6 +31,7 @@ import type { EncryptionControl } from './encryption/control-encryption.ts';
 import type { EncryptionOptions } from './encryption/encrypt-store.ts';
 import type { ExplainObject } from './explain-object.ts';
 import type { FlowControlOptions } from './flow-control/flow-control.ts';
+import type { HistoryOptions } from './history/open-history.ts';
 import type { NodeDialer, StartTls } from './node-dialer.ts';
 import type { CheckElsewhere } from './registry/check-object.ts';
 
@@ -120,6 +121,8 @@ export interface ApiServerOptions {
   readonly checkElsewhere?: CheckElsewhere | undefined;
   /** Absent: objects have no subresource `why`. */
   readonly explain?: ExplainObject | undefined;
+  /** Absent: the server keeps no history of objects. */
+  readonly history?: HistoryOptions | undefined;
   /** Events kept per resource for watches that resume. Default 1024. */
   readonly historySize?: number | undefined;
 }

@@ -18,6 +18,7 @@ import { createAuthorizationMetrics } from './authz/webhook/authorization-metric
 import { createApiCatalogue } from './catalogue/api-catalogue.ts';
 import { configuredKinds } from './catalogue/runtime-config.ts';
 import { encryptStore } from './encryption/encrypt-store.ts';
+import { openHistory } from './history/open-history.ts';
 import { measureSteps } from './metrics/admission-metrics.ts';
 import { measureStore } from './metrics/measure-store.ts';
 import { createServerMetrics } from './metrics/server-metrics.ts';
@@ -62,7 +63,9 @@ export function composeCore(deps: ApiServerDeps): ServerCore {
     },
   });
   const { types } = catalogue;
-  const store = createObjectStore(kv, feed, time, encryption?.isOutdated);
+  const { advertise } = options;
+  const history = options.history && openHistory({ kv: deps.kv, time, logger, encryption, advertise }, options.history);
+  const store = createObjectStore(kv, feed, time, encryption?.isOutdated, history);
   const remoteServers = createRemoteServers({ ...options, store, random });
   const webhooks = createWebhookClient({ servers: remoteServers, time });
   const rbac = createRbac(feed);
@@ -102,6 +105,7 @@ export function composeCore(deps: ApiServerDeps): ServerCore {
   return {
     kv,
     encryption,
+    history,
     time,
     random,
     logger,

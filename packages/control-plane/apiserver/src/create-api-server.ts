@@ -42,6 +42,8 @@ import { limitInFlight } from './flow-control/limit-in-flight.ts';
 import { allEndpoints } from './handlers/all-endpoints.ts';
 import { createEndpointTable } from './handlers/endpoint-table.ts';
 import { createWhyEndpoints } from './handlers/subresources/why.ts';
+import { createHistoryEndpoints } from './history/history-endpoints.ts';
+import { createPastReader } from './history/read-past.ts';
 import { createMetricsPath, metricsType } from './metrics/metrics-path.ts';
 import { observeServer } from './metrics/observe-server.ts';
 import { createPipeline } from './pipeline.ts';
@@ -75,6 +77,7 @@ export function createApiServer(deps: ApiServerDeps): ApiServer {
   if (fair) tasks.start('flow control', (signal) => fair.run(signal));
   const auditor = options.audit ? createAuditor({ time, types, metrics }, options.audit) : silentAuditor;
   const whyOf = options.explain && createWhyEndpoints(core, options.explain, (request, peer) => handler(request, peer));
+  const historyOf = createHistoryEndpoints(core);
   const handler: HttpHandler = createPipeline({
     authenticate: authenticatorOf(auth, core),
     authorizer: core.authorizer,
@@ -84,7 +87,8 @@ export function createApiServer(deps: ApiServerDeps): ApiServer {
     whenCurrent: () => core.feed.whenCurrent(),
     discovery: createDiscoveryPaths(catalogue, groupVersions),
     paths: ownPaths(deps, core, state, groupVersions, fair),
-    endpointOf: (info) => endpoints.find(info) ?? whyOf?.(info),
+    endpointOf: (info) => endpoints.find(info) ?? historyOf(info) ?? whyOf?.(info),
+    readPast: createPastReader(core),
     remoteAt: (path) => catalogue.remotes.find((remote) => `${path}/`.startsWith(`${remotePath(remote)}/`)),
     types,
     time,
@@ -109,7 +113,7 @@ export function createApiServer(deps: ApiServerDeps): ApiServer {
     async stop() {
       const { advertise } = options;
       const end = (signal: AbortSignal) =>
-        Promise.allSettled([tasks.stop(), advertise && removeMember(kv, advertise, signal)]);
+        Promise.allSettled([tasks.stop(), core.history?.stop(), advertise && removeMember(kv, advertise, signal)]);
       await withTimeout(time, stopLimitMs, end, () => undefined);
       feed.stop();
     },

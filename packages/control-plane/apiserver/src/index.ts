@@ -61,6 +61,7 @@ export { keepEncrypted } from './encryption/keep-encrypted.ts';
 export { readEncryptionConfiguration } from './encryption/read-encryption-configuration.ts';
 export { writeKeyRecord } from './encryption/store-encryption.ts';
 export type { FlowControlOptions } from './flow-control/flow-control.ts';
+export type { HistoryOptions } from './history/open-history.ts';
 export type { NodeDialer, StartTls } from './node-dialer.ts';
 export { answerCheck, type CheckElsewhere } from './registry/check-object.ts';
 export { parseRequestInfo } from './request/request-info.ts';

@@ -18,13 +18,14 @@ import { proxyToServer } from './aggregation/proxy-to-server.ts';
 import type { RemoteGroupVersion } from './aggregation/remote-group-version.ts';
 import { type AuditedRequest, type Auditor, AuditRefusal } from './audit/auditor.ts';
 import { impersonate } from './auth/impersonation.ts';
-import type { UserInfo } from './auth/user-info.ts';
+import { authenticatedGroup, type UserInfo } from './auth/user-info.ts';
 import { type Authorizer, attributesOf, forbidden } from './authz/authorizer.ts';
 import type { DiscoveryPaths } from './discovery/discovery-paths.ts';
 import type { ServerPaths } from './discovery/server-paths.ts';
 import type { FlowControl } from './flow-control/flow-control.ts';
 import { Passage, requestTimeoutMs } from './flow-control/passage.ts';
 import type { Endpoint } from './handlers/endpoint.ts';
+import { asksForPast } from './history/read-past.ts';
 import { measureAnswer } from './metrics/measure-answer.ts';
 import type { ServerMetrics } from './metrics/server-metrics.ts';
 import type { RequestContext } from './request/context.ts';
@@ -45,6 +46,7 @@ export interface PipelineDeps {
   readonly discovery: DiscoveryPaths;
   readonly paths: ServerPaths;
   readonly endpointOf: (info: RequestInfo) => Endpoint | undefined;
+  readonly readPast: (endpoint: Endpoint, context: RequestContext) => Promise<HttpResponse>;
   /** The group version of another server to which a path belongs. */
   readonly remoteAt: (path: string) => RemoteGroupVersion | undefined;
   readonly types: TypeTable;
@@ -95,7 +97,7 @@ export function createPipeline(deps: PipelineDeps): HttpHandler {
         deps.metrics.requests.terminated(facts, refusal.status);
         return refusal;
       }
-      await authorize(deps, info, user, auditAnnotations);
+      if (!checksPermissions(deps, info, user)) await authorize(deps, info, user, auditAnnotations);
       isAllowed = true;
       const remote = deps.remoteAt(info.path);
       if (remote) {
@@ -207,6 +209,11 @@ async function identify(
   return acting;
 }
 
+function checksPermissions(deps: PipelineDeps, info: RequestInfo, user: UserInfo): boolean {
+  if (info.group !== 'trireme.dev' || deps.remoteAt(info.path)) return false;
+  return user.groups.includes(authenticatedGroup) && deps.endpointOf(info)?.checksPermissions === true;
+}
+
 async function authorize(
   deps: PipelineDeps,
   info: RequestInfo,
@@ -247,7 +254,7 @@ async function route(deps: PipelineDeps, context: RequestContext): Promise<HttpR
     }
     if (!endpoint.namespaced && info.namespace !== '' && info.resource !== 'namespaces')
       throw statusErrors.unknownResource();
-    return await endpoint.handle(context);
+    return await (asksForPast(context) ? deps.readPast(endpoint, context) : endpoint.handle(context));
   }
   const found = deps.discovery.serve(context) ?? (await deps.paths.serve(info.path, context.query, context.request));
   return found ?? respondText(404, '404 page not found\n');

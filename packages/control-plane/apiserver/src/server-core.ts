@@ -1,4 +1,5 @@
 import type { TaskGroup } from '@trireme/async';
+import type { History } from '@trireme/history';
 import type { Kv, Logger, Random, Time } from '@trireme/ports';
 import type { TypeTable } from '@trireme/schema';
 import type { ForeignTokens } from './auth/foreign-tokens.ts';
@@ -21,6 +22,8 @@ export interface ServerCore {
   readonly kv: Kv;
   /** Absent: all values are stored as they are. */
   readonly encryption: EncryptedStore | undefined;
+  /** Absent: the server keeps no history. */
+  readonly history: History | undefined;
   readonly time: Time;
   readonly random: Random;
   readonly logger: Logger;

@@ -10,6 +10,7 @@ import {
   type EncryptionOptions,
   type FlowControlOptions,
   type FrontProxy,
+  type HistoryOptions,
   type MemberAddress,
   type NodeDialer,
   parseRuntimeConfig,
@@ -58,6 +59,8 @@ export interface MemberPorts {
   readonly certificates?: CertificateIssuer | undefined;
   /** Absent: requests are not recorded. */
   readonly audit?: Audit | undefined;
+  /** Absent: the member keeps no history of objects. */
+  readonly history?: HistoryOptions | undefined;
   /** Absent: Secrets are not encrypted in the store. */
   readonly encryption?: Omit<EncryptionOptions, 'memberIds'> | undefined;
   /** Absent: long checks of objects run on the event loop. */
@@ -170,7 +173,8 @@ export async function startMember(ports: MemberPorts, settings: MemberSettings):
       describe: ports.describe,
       metrics: ports.metrics,
       audit: ports.audit,
-      explain: (reads, subject) => askWhy({ ...reads, time, maxSchedulingCost }, subject),
+      history: ports.history,
+      explain: (reads, subject) => askWhy({ ...reads, maxSchedulingCost }, subject),
     },
   });
   return {

@@ -1,4 +1,4 @@
-import type { NodeDialer } from '@trireme/apiserver';
+import type { HistoryOptions, NodeDialer } from '@trireme/apiserver';
 import { CodedError } from '@trireme/base';
 import type { MemberSettings } from '@trireme/member';
 import type { ConnectRemoteServer, ContainerRuntime, HttpHandler } from '@trireme/ports';
@@ -37,13 +37,14 @@ export interface ClusterMemberOptions extends ControlPlaneOptions {
 export interface MemberReach {
   readonly dialNode: NodeDialer;
   readonly connectRemote: ConnectRemoteServer;
+  readonly connectMember: HistoryOptions['connectMember'];
 }
 
 const pollMs = 10;
 
 export function createClusterMember<R extends ContainerRuntime>(
   world: ClusterWorld<R>,
-  { dialNode, connectRemote }: MemberReach,
+  { dialNode, connectRemote, connectMember }: MemberReach,
   options: ClusterMemberOptions,
 ): ClusterMember {
   const name = memberName(options.position);
@@ -57,7 +58,7 @@ export function createClusterMember<R extends ContainerRuntime>(
     incarnation += 1;
     const { tokens, encryption, verifySignature, linkToApi } = world;
     const random = world.random(`${name}/${incarnation}`);
-    const { disk, level, transport } = machine.attach(() => !own.ended);
+    const { disk, level, transport, history } = machine.attach(() => !own.ended);
     const deps = {
       life: own,
       random,
@@ -67,6 +68,7 @@ export function createClusterMember<R extends ContainerRuntime>(
       transport,
       tokens,
       encryption,
+      history: history && { ...history, connectMember },
       verifySignature,
       linkToApi,
       dialNode,

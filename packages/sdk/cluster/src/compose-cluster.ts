@@ -134,9 +134,19 @@ function createMembers<R extends ContainerRuntime>(
   // Only one member imports the objects. All members wait for it, so that no controller sees an incomplete import.
   const { from } = options;
   const prepareStore = from && ((kv: Kv) => (imported ??= importObjects(kv, from.resources)));
-  return peers.map((_, position) =>
-    createClusterMember(world, { dialNode, connectRemote }, { ...options, position, peers, prepareStore }),
+  const connectMember = ({ ip }: { readonly ip: string }) => {
+    const member = members.find((_, position) => options.addresses.memberIp(position) === ip);
+    if (!member) throw new CodedError('unreachable', `no member has the address ${ip}`);
+    return createDirectTransport(member.handler, peerOf(subjects.apiserver));
+  };
+  const members: readonly ClusterMember[] = peers.map((_, position) =>
+    createClusterMember(
+      world,
+      { dialNode, connectRemote, connectMember },
+      { ...options, position, peers, prepareStore },
+    ),
   );
+  return members;
 }
 
 function assembleCluster<R extends ContainerRuntime>(

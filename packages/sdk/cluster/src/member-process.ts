@@ -1,4 +1,10 @@
-import { createDirectTransport, type EncryptionOptions, type NodeDialer, type TokenSigner } from '@trireme/apiserver';
+import {
+  createDirectTransport,
+  type EncryptionOptions,
+  type HistoryOptions,
+  type NodeDialer,
+  type TokenSigner,
+} from '@trireme/apiserver';
 import { createMetrics } from '@trireme/base/metrics';
 import { createApiClient } from '@trireme/client';
 import {
@@ -34,6 +40,7 @@ export interface MemberProcessDeps {
   readonly transport: PeerTransport;
   readonly tokens: TokenSigner;
   readonly encryption: EncryptionOptions | undefined;
+  readonly history: HistoryOptions | undefined;
   readonly linkToApi?: LinkToApi | undefined;
   readonly verifySignature?: VerifySignature | undefined;
   readonly dialNode: NodeDialer;
@@ -82,6 +89,7 @@ export async function startMemberProcess(
       frontProxy: options.frontProxy,
       certificates: options.certificates,
       audit: options.audit,
+      history: deps.history,
       dialNodes: () => dialNode,
       store: { disk, level, transport },
     },

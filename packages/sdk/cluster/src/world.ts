@@ -1,4 +1,4 @@
-import type { EncryptionOptions, TokenSigner } from '@trireme/apiserver';
+import type { EncryptionOptions, HistoryOptions, TokenSigner } from '@trireme/apiserver';
 import type { SimulatedNodeHooks } from '@trireme/kubelet/host';
 import type {
   ConnectRemoteServer,
@@ -48,6 +48,8 @@ export interface Machine {
     readonly disk: Disk;
     readonly level: () => StateLevel;
     readonly transport: PeerTransport;
+    /** Absent: the member keeps no history of objects. */
+    readonly history?: Omit<HistoryOptions, 'connectMember'> | undefined;
   };
   /** Simulates a kill or a power failure: writes that were not synced may be lost. */
   crash(): void;

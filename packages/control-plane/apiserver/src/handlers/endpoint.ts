@@ -23,5 +23,7 @@ export interface EndpointFacts {
 
 /** Serves one resource in one version, or one of its subresources. */
 export interface Endpoint extends EndpointFacts, Forms {
+  /** True: every authenticated user reaches `handle`, which checks the permissions for the objects that it uses. */
+  readonly checksPermissions?: true | undefined;
   handle(context: RequestContext): Promise<HttpResponse>;
 }

@@ -40,7 +40,7 @@ export function rendererOf(core: RenderDeps, kind: Kind, context: RequestContext
     kind,
     types: core.types,
     output: context.output,
-    table: { now: () => core.time.now(), includeObject },
+    table: { now: () => context.atMs ?? core.time.now(), includeObject },
     pause: createPause(core.time),
   });
 }

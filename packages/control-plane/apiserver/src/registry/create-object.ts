@@ -78,7 +78,7 @@ async function createOnce(deps: RegistryDeps, request: CreateRequest): Promise<S
   const name = prepared.metadata.name ?? '';
   const admitted = { ...attributes, name, old: undefined };
   let isChecked = false;
-  const written = await store.write(writeTarget(kind, namespace, name, context.dryRun), async (current) => {
+  const written = await store.write(writeTarget(kind, namespace, name, context), async (current) => {
     if (current && (isChecked || request.onlyIfMissing)) throw new NameTakenError(current);
     const writes = createWriteSet();
     const allocated = admission.allocate({ ...admitted, object: prepared }, writes);

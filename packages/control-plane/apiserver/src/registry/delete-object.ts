@@ -19,7 +19,7 @@ export async function deleteObject(
 ): Promise<Written & { readonly gone: boolean }> {
   const { kind, namespace, name, options, context } = request;
   let gone = false;
-  const written = await deps.store.write(writeTarget(kind, namespace, name, context.dryRun), async (current) => {
+  const written = await deps.store.write(writeTarget(kind, namespace, name, context), async (current) => {
     if (!current) throw statusErrors.notFound(kind.ref, name);
     const old = kind.defaults(await readForm(kind, current));
     const failed = failedDeletePrecondition(options.preconditions, old.metadata);

@@ -86,7 +86,19 @@ export function isAsStored(kind: Kind, stored: StoredObject): boolean {
   return stored.isOf(kind.ref.kind, apiVersionOf(kind.ref));
 }
 
-export function writeTarget(kind: Kind, namespace: string, name: string, dryRun: boolean | undefined): WriteTarget {
+export function writeTarget(
+  kind: Kind,
+  namespace: string,
+  name: string,
+  context: WriteTarget['author'] & Pick<WriteTarget, 'dryRun'>,
+): WriteTarget {
   const place = kind.ref.namespaced ? namespace : undefined;
-  return { ref: storageRef(kind), namespace: place, name, dryRun, ttlSeconds: kind.ttlSeconds };
+  return {
+    ref: storageRef(kind),
+    namespace: place,
+    name,
+    dryRun: context.dryRun,
+    author: context,
+    ttlSeconds: kind.ttlSeconds,
+  };
 }

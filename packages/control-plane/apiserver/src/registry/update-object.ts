@@ -43,7 +43,7 @@ async function updateOrCreate(deps: RegistryDeps, request: UpdateRequest): Promi
   const { kind, namespace, name, context } = request;
   let gone = false;
   try {
-    const written = await deps.store.write(writeTarget(kind, namespace, name, context.dryRun), async (current) => {
+    const written = await deps.store.write(writeTarget(kind, namespace, name, context), async (current) => {
       if (!current) throw new MissingError();
       const decision = await decide(deps, request, current);
       gone = decision.type === 'remove';

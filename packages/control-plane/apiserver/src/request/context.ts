@@ -21,4 +21,6 @@ export interface RequestContext {
   readonly onInitialized?: (() => void) | undefined;
   /** The time at which handling began (wall clock). */
   readonly nowMs: number;
+  /** The moment of a read in the past. Ages count from it. */
+  readonly atMs?: number | undefined;
 }

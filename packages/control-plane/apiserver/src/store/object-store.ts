@@ -1,6 +1,7 @@
 import { statusErrors } from '@trireme/api-machinery';
 import { KeyedMutex } from '@trireme/async';
 import { equalBytes, equalJson, utf8 } from '@trireme/base';
+import type { History } from '@trireme/history';
 import { type Compare, type KeyValue, type Kv, KvError, type Op, type Time } from '@trireme/ports';
 import type { ApiObject } from '@trireme/schema';
 import { contendedKey, type WriteSet } from './guarded-writes.ts';
@@ -44,6 +45,10 @@ export interface WriteTarget {
   readonly dryRun?: boolean | undefined;
   /** The store deletes the object this long after its last write. */
   readonly ttlSeconds?: number | undefined;
+  /** For the history. */
+  readonly author?:
+    | { readonly user: { readonly name: string }; readonly fieldManager?: string | undefined }
+    | undefined;
 }
 
 /** Attempts that may fail because the object itself has changed. */
@@ -57,6 +62,7 @@ export function createObjectStore(
   feed: ObjectFeed,
   time: Time,
   mustRewrite: (stored: StoredObject) => boolean = () => false,
+  history?: Pick<History, 'note'>,
 ): ObjectStore {
   const leases = createSharedLeases(kv, time);
   const mutex = new KeyedMutex();
@@ -105,7 +111,7 @@ export function createObjectStore(
         if (!isLatest && (isUnchanged || target.dryRun) && (await takeLatest())) continue;
         const outcome = isUnchanged
           ? ({ done: true, after: current } as const)
-          : await carryOut({ kv, key, current, decision, value, target, leases });
+          : await carryOut({ kv, key, current, decision, value, target, leases, time, history });
         if (outcome.done) return { before: current, after: outcome.after };
         const writes = 'writes' in decision ? decision.writes : undefined;
         if (writes && outcome.latest?.modRevision === current?.revision) {
@@ -152,21 +158,24 @@ interface Attempt {
   readonly value: Uint8Array | undefined;
   readonly target: WriteTarget;
   readonly leases: SharedLeases;
+  readonly time: Time;
+  readonly history: Pick<History, 'note'> | undefined;
 }
 
-async function carryOut({ kv, key, current, decision, value, target, leases }: Attempt): Promise<Outcome> {
+async function carryOut(attempt: Attempt): Promise<Outcome> {
+  const { key, current, decision, value, target, leases } = attempt;
   if (decision.type === 'put' && value) {
     if (target.dryRun) return { done: true, after: new StoredObject(key, current?.revision ?? 0, value) };
     const { ttlSeconds } = target;
     const lease = ttlSeconds === undefined ? {} : { lease: await leases.leaseFor(ttlSeconds) };
     const request = { key: utf8(key), value, ...lease };
-    const answer = await guarded(kv, key, current, decision.writes, { type: 'put', request });
+    const answer = await guarded(attempt, decision.writes, { type: 'put', request });
     if (!answer.succeeded) return { done: false, latest: answer.latest };
     return { done: true, after: new StoredObject(key, answer.revision, value) };
   }
   if (decision.type !== 'remove' || target.dryRun || !current) return { done: true, after: current };
   const remove: Op = { type: 'delete-range', request: { key: utf8(key) } };
-  const answer = await guarded(kv, key, current, decision.writes, remove);
+  const answer = await guarded(attempt, decision.writes, remove);
   if (!answer.succeeded) return { done: false, latest: answer.latest };
   return { done: true, after: current.at(answer.revision) };
 }
@@ -181,19 +190,24 @@ function changesNothing(decision: Decision, current: StoredObject | undefined, v
 }
 
 async function guarded(
-  kv: Kv,
-  key: string,
-  current: StoredObject | undefined,
+  { kv, key, current, target, time, history }: Attempt,
   writes: WriteSet | undefined,
   op: Op,
 ): Promise<{ readonly succeeded: boolean; readonly revision: number; readonly latest: KeyValue | undefined }> {
   const bytes = utf8(key);
   const guard: Compare = { key: bytes, target: 'mod', result: 'equal', value: current?.revision ?? 0 };
+  const sentMs = time.now();
   const answer = await kv.txn({
     compare: [guard, ...(writes?.compare ?? [])],
     success: [op, ...(writes?.ops ?? [])],
     failure: [{ type: 'range', request: { key: bytes } }],
   });
+  if (history && answer.succeeded && target.ref.group !== 'coordination.k8s.io') {
+    // A time before the answer and after the request: a read at the time of either has the state that the client knew then.
+    const timeMs = Math.floor(Math.min(sentMs + 1, time.now()));
+    const { user, fieldManager: manager = '' } = target.author ?? {};
+    history.note({ revision: answer.header.revision, timeMs, user: user?.name ?? '', manager });
+  }
   const first = answer.responses[0];
   const latest = !answer.succeeded && first?.type === 'range' ? first.response.kvs[0] : undefined;
   return { succeeded: answer.succeeded, revision: answer.header.revision, latest };

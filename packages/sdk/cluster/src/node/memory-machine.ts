@@ -1,8 +1,18 @@
+import { defaultHistoryLimits } from '@trireme/history';
+import { zlibCodec } from '@trireme/history/node';
 import type { StateLevel } from '@trireme/store';
-import type { MemoryDisk, PeerNetwork, SeededRandom } from '@trireme/testkit';
+import {
+  createMemoryDisk,
+  createSeededRandom,
+  type MemoryDisk,
+  type PeerNetwork,
+  type SeededRandom,
+} from '@trireme/testkit';
 import type { AbstractBatchOperation } from 'abstract-level';
 import { MemoryLevel } from 'memory-level';
 import type { Machine } from '../world.ts';
+
+const historyLimits = { ...defaultHistoryLimits, maxBytes: 64 * 2 ** 20 };
 
 /** A machine with disk and database in memory. Both outlive the processes that use them. */
 export function createMemoryMachine(
@@ -11,14 +21,18 @@ export function createMemoryMachine(
 ): Machine {
   const { disk, network, random } = deps;
   const level = new MemoryLevel<Uint8Array, Uint8Array>({ keyEncoding: 'view', valueEncoding: 'view' });
+  const historyDisk = createMemoryDisk();
+  const ofHistory = createSeededRandom(Number(id));
   return {
     attach: (isAlive) => ({
       disk: disk.attach(),
       level: () => levelWithLifetime(level, isAlive),
       transport: network.connect(id),
+      history: { disk: historyDisk.attach(), codec: zlibCodec, limits: historyLimits },
     }),
     crash() {
       disk.crash(random);
+      historyDisk.crash(ofHistory);
       // Disconnects the dead process, so messages that it still sends are dropped.
       void network.connect(id).close();
     },

@@ -1,6 +1,7 @@
 import { statusErrors } from '@trireme/api-machinery';
 import { CodedError } from '@trireme/base';
-import { type HttpHandler, type HttpTransport, readBody } from '@trireme/ports';
+import { type HttpHandler, type HttpTransport, readBody, type Time } from '@trireme/ports';
+import { pathAt } from '@trireme/records';
 import type { ApiObject, ResourceRef } from '@trireme/schema';
 import { createDirectTransport } from '../../direct-transport.ts';
 import type { ExplainObject } from '../../explain-object.ts';
@@ -31,7 +32,9 @@ export function createWhyEndpoints(
     context.onInitialized?.();
     running.add(context);
     try {
-      const access = { transport: readingAs(context, server), pause: createPause(time) };
+      const { atMs } = context;
+      const clock = atMs === undefined ? time : stoppedAt(time, atMs);
+      const access = { transport: readingAs(context, server), pause: createPause(time), time: clock };
       return respondObject({ ...context, types }, 200, await explain(access, { kind, name, namespace }));
     } finally {
       running.delete(context);
@@ -53,6 +56,14 @@ export function createWhyEndpoints(
   };
 }
 
+function stoppedAt(time: Time, atMs: number): Time {
+  return {
+    now: () => atMs,
+    monotonic: () => time.monotonic(),
+    after: (delayMs, callback) => time.after(delayMs, callback),
+  };
+}
+
 /** One answer is parsed without a pause. */
 const maxAnswerBytes = 4 * 2 ** 20;
 const maxTotalBytes = 32 * 2 ** 20;
@@ -62,7 +73,14 @@ const maxReads = 1000;
  * Sends GET requests with the credentials and impersonation headers of the caller. They pass authentication, authorization, flow
  * control and the audit log like the caller's own, so an explanation cannot contain more than the caller may read.
  */
-function readingAs({ request, peer }: RequestContext, server: HttpHandler): HttpTransport {
+function readingAs({ request, peer, query, atMs }: RequestContext, server: HttpHandler): HttpTransport {
+  const dated = (path: string): string => {
+    if (atMs === undefined) return path;
+    return pathAt(
+      path,
+      query.has('at') ? { at: new Date(atMs).toISOString() } : { atRevision: Number(query.get('atRevision')) },
+    );
+  };
   const direct = createDirectTransport(server, peer);
   const { upgrade: _upgrade, 'if-none-match': _etag, 'accept-encoding': _encoding, ...kept } = request.headers;
   const tooMuch = (): Error => new CodedError('too-large', 'too much for the server; use the command "trireme why"');
@@ -74,7 +92,7 @@ function readingAs({ request, peer }: RequestContext, server: HttpHandler): Http
       if (++reads > maxReads || leftBytes <= 0) throw tooMuch();
       const response = await direct.request({
         method: 'GET',
-        path,
+        path: dated(path),
         headers: { ...kept, accept },
         headerValues: request.headerValues,
         signal,

@@ -28,6 +28,10 @@ export function copyWorld(
   return {
     ...world,
     encryption: undefined,
+    machine(id) {
+      const { attach, crash } = world.machine(id);
+      return { attach: (isAlive) => ({ ...attach(isAlive), history: undefined }), crash };
+    },
     runtime(place) {
       const node = world.runtime(place);
       const sandboxes = (podsByNode.get(place.name) ?? []).flatMap(

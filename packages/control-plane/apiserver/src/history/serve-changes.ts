@@ -1,0 +1,136 @@
+import { goQuote, statusErrors } from '@trireme/api-machinery';
+import { type Bytes, fromUtf8, type JsonObject } from '@trireme/base';
+import type { ChangeFilter, FoundChange, History } from '@trireme/history';
+import type { Activity, Change, ChangeList } from '@trireme/records';
+import { parseExactJson } from '@trireme/schema';
+import { type Attributes, demand } from '../authz/authorizer.ts';
+import { createPause } from '../handlers/pause.ts';
+import type { RequestContext } from '../request/context.ts';
+import { isTrue } from '../request/query-values.ts';
+import type { ServerCore } from '../server-core.ts';
+import {
+  countParameter,
+  refOfResourceId,
+  resourceIdOf,
+  resourceIdOfKind,
+  timeParameter,
+  timeTextOf,
+} from './history-query.ts';
+import { maskSecret } from './mask-secret.ts';
+
+type ChangesDeps = Pick<ServerCore, 'authorizer' | 'catalogue' | 'time'> & { readonly history: History };
+
+export async function listChanges(core: ChangesDeps, context: RequestContext): Promise<ChangeList> {
+  const { query } = context;
+  const order = query.get('order') || 'newest';
+  if (order !== 'newest' && order !== 'oldest')
+    throw statusErrors.badRequest(`order=${goQuote(order)} must be "newest" or "oldest"`);
+  const name = query.get('name') || undefined;
+  const filter = { ...(await filterOf(core, context, name)), name, uid: query.get('uid') || undefined };
+  const { changes, hasMore } = await core.history.changes(filter, {
+    order,
+    limit: countParameter(query, 'limit'),
+    after: positionOf(query.get('continue')),
+    withObjects: isTrue(query.get('objects')),
+  });
+  const pause = createPause(core.time);
+  const items: Change[] = [];
+  for (const found of changes) {
+    items.push(changeOf(found));
+    if (found.before ?? found.after) await pause();
+  }
+  const last = changes.at(-1);
+  return { items, ...(hasMore && last && { continue: last.position.join('_') }) };
+}
+
+export async function countChanges(core: ChangesDeps, context: RequestContext): Promise<Activity> {
+  const { history, time } = core;
+  const given = await filterOf(core, context, undefined);
+  const untilMs = Number.isFinite(given.untilMs) ? given.untilMs : Math.floor(time.now());
+  const oldestMs = Math.min(history.state().periods[0]?.sinceMs ?? untilMs, untilMs) - 1;
+  const sinceMs = Number.isFinite(given.sinceMs) ? given.sinceMs : oldestMs;
+  const buckets = await history.activity({ ...given, sinceMs, untilMs }, countParameter(context.query, 'buckets'));
+  return { since: timeTextOf(sinceMs), until: timeTextOf(untilMs), buckets };
+}
+
+function positionOf(token: string | null): FoundChange['position'] | undefined {
+  if (!token) return undefined;
+  const [, era, revision, key] = /^(\d+)_(\d+)_(.+)$/.exec(token) ?? [];
+  if (!key) throw statusErrors.badRequest(`continue=${goQuote(token)} is not from a list of changes`);
+  return [Number(era), Number(revision), key];
+}
+
+/** Selects by the query, and by the caller's permissions. Throws 403 if the query names objects of which the caller may read none. */
+async function filterOf(
+  core: ChangesDeps,
+  { query, user }: RequestContext,
+  name: string | undefined,
+): Promise<ChangeFilter> {
+  const sinceMs = timeParameter(query, 'since') ?? Number.NEGATIVE_INFINITY;
+  const untilMs = timeParameter(query, 'until') ?? Number.POSITIVE_INFINITY;
+  if (sinceMs > untilMs) throw statusErrors.badRequest('"since" must not be after "until"');
+  const [group, resource, namespace] = ['group', 'resource', 'namespace'].map((each) => query.get(each) || undefined);
+  const kind = core.catalogue.kinds.find(({ ref }) => ref.group === (group ?? '') && ref.resource === resource);
+  // The resource of a deleted definition has no kind.
+  const wanted = resource && (kind ? resourceIdOfKind(kind) : resourceIdOf({ group: group ?? '', resource }));
+  const attributes = (verb: string, id: string, scope: string, named = ''): Attributes => ({
+    user,
+    verb,
+    resource: {
+      ...(id === wanted && kind ? kind.ref : refOfResourceId(id)),
+      subresource: '',
+      namespace: scope,
+      name: named,
+    },
+  });
+  const may = async (asked: Attributes): Promise<boolean> => (await core.authorizer.authorize(asked)).allowed;
+  const everywhere = new Map<string, boolean>();
+  const mayRead = async (id: string, scope: string): Promise<boolean> => {
+    if (!everywhere.has(id)) everywhere.set(id, await may(attributes('list', id, '')));
+    if (everywhere.get(id)) return true;
+    if (id === 'core/namespaces') return await may(attributes('get', id, scope, scope));
+    if (scope !== '' && (await may(attributes('list', id, scope)))) return true;
+    return name !== undefined && (await may(attributes('get', id, scope, name)));
+  };
+  const place = kind?.ref.namespaced === false && wanted !== 'core/namespaces' ? '' : namespace;
+  if (wanted && place !== undefined && !(await mayRead(wanted, place)))
+    await demand(core.authorizer, attributes(name ? 'get' : 'list', wanted, place, name));
+  const isAsked = (id: string): boolean =>
+    wanted ? id === wanted : id !== 'core/events' && (group === undefined || refOfResourceId(id).group === group);
+  return {
+    sinceMs,
+    untilMs,
+    hideStatus: isTrue(query.get('hideStatus')),
+    includes: async (id, scope) => isAsked(id) && (place ?? scope) === scope && (await mayRead(id, scope)),
+  };
+}
+
+function changeOf({ row, before, beforeRevision, after }: FoundChange): Change {
+  const { revision, timeMs, type, path, user, manager, facts } = row;
+  const slash = path.indexOf('/');
+  const versions = [objectOf(before, beforeRevision), objectOf(after, revision)] as const;
+  const [old, now] = row.resource === 'core/secrets' ? maskSecret(...versions) : versions;
+  return {
+    revision,
+    time: timeTextOf(timeMs),
+    type: type as Change['type'],
+    ...refOfResourceId(row.resource),
+    version: facts.apiVersion.slice(facts.apiVersion.indexOf('/') + 1),
+    kind: facts.kind,
+    namespace: path.slice(0, Math.max(0, slash)),
+    name: path.slice(slash + 1),
+    uid: facts.uid,
+    ...(facts.ownerUid !== '' && { ownerUid: facts.ownerUid }),
+    ...(user !== '' && { author: { user, ...(manager !== '' && { manager }) } }),
+    part: facts.part,
+    ...(facts.mark !== '' && { mark: facts.mark }),
+    ...(old && { before: old }),
+    ...(now && { after: now }),
+  };
+}
+
+function objectOf(json: Bytes | undefined, revision: number | undefined): JsonObject | undefined {
+  if (!json) return undefined;
+  const object = parseExactJson(fromUtf8(json)) as JsonObject;
+  return { ...object, metadata: { ...(object.metadata as JsonObject), resourceVersion: String(revision) } };
+}

@@ -1,0 +1,76 @@
+import type { Bytes } from '@trireme/base';
+
+/** A field of a JSON object: its name begins at `start` with a quote, and its value is at [`valueAt`, `end`). */
+export interface Field {
+  readonly start: number;
+  readonly valueAt: number;
+  readonly end: number;
+}
+
+/** The fields of an object and of its metadata. */
+export interface Outline {
+  readonly json: Bytes;
+  readonly top: readonly Field[];
+  readonly metadata: readonly Field[];
+}
+
+const [quote, backslash, colon, comma, openBrace, closeBrace, openBracket, closeBracket] = [
+  34, 92, 58, 44, 123, 125, 91, 93,
+];
+
+/** Finds the fields in one pass over JSON without white space. This is several times faster than parsing it. */
+export function outlineOf(json: Bytes): Outline {
+  const top: Field[] = [];
+  const metadata: Field[] = [];
+  readFields(json, 0, top, metadata);
+  return { json, top, metadata };
+}
+
+/** Returns the position after the object that begins at `at`. */
+function readFields(json: Bytes, at: number, fields: Field[], metadata?: Field[]): number {
+  let next = at + 1;
+  while (json[next] === quote) {
+    const start = next;
+    const valueAt = endOfString(json, start) + 1;
+    if (json[valueAt - 1] !== colon) break;
+    const isMetadata = metadata && json[valueAt] === openBrace && hasName(json, start, 'metadata');
+    const end = isMetadata ? readFields(json, valueAt, metadata) : endOfValue(json, valueAt);
+    fields.push({ start, valueAt, end });
+    next = json[end] === comma ? end + 1 : end;
+  }
+  return next + 1;
+}
+
+function endOfString(json: Bytes, at: number): number {
+  for (let i = at + 1; i < json.length; i++) {
+    const byte = json[i];
+    if (byte === quote) return i + 1;
+    if (byte === backslash) i++;
+  }
+  return json.length;
+}
+
+function endOfValue(json: Bytes, at: number): number {
+  let depth = 0;
+  let i = at;
+  while (i < json.length) {
+    const byte = json[i];
+    if (byte === quote) {
+      i = endOfString(json, i);
+      continue;
+    }
+    if (byte === openBrace || byte === openBracket) depth++;
+    else if (byte === closeBrace || byte === closeBracket) {
+      if (depth-- === 0) return i;
+    } else if (byte === comma && depth === 0) return i;
+    i++;
+  }
+  return i;
+}
+
+/** `name` is ASCII. `start`: that of a field. */
+export function hasName(json: Bytes, start: number, name: string): boolean {
+  if (json[start + name.length + 1] !== quote) return false;
+  for (let i = 0; i < name.length; i++) if (json[start + 1 + i] !== name.charCodeAt(i)) return false;
+  return true;
+}
