@@ -16,8 +16,9 @@ import {
   unlink,
 } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
+import { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
-import { createGzip } from 'node:zlib';
+import { createGunzip, createGzip } from 'node:zlib';
 import { type FileAccess, type Logger, type NodeFiles, NodeFilesError, silentLogger } from '@trireme/ports';
 import { cgroupUsage } from './cgroup-usage.ts';
 import { processCount, removeCgroup, setCgroup } from './cgroups.ts';
@@ -90,6 +91,8 @@ export function createNodeFiles(options: NodeFilesOptions = {}): NodeFiles {
       }),
     usedBytes: (path) => usedBytes(path),
     compress: (path) => attempt('compress', path, () => compressFile(path)),
+    copyCompressed: (from, to) => attempt('compress', from, () => copyCompressed(from, to)),
+    decompress,
     spaceOf: (path) => attemptPresent('measure', path, () => diskSpaceOf(path)),
     open: (path) => attemptPresent('open', path, () => openNodeFile(path)),
     mountTmpfs: (path, mountOptions) => attempt('mount', path, () => tmpfs.mount(resolve(path), mountOptions)),
@@ -143,8 +146,30 @@ async function readUpTo(path: string, limitBytes: number): Promise<Uint8Array> {
 
 /** Replaces a file by `path`.gz. A crash can leave `path`.gz.tmp, which the next call replaces. */
 async function compressFile(path: string): Promise<void> {
-  const unfinished = `${path}.gz.tmp`;
-  await pipeline(createReadStream(path), createGzip(), createWriteStream(unfinished, { mode: 0o640 }));
-  await rename(unfinished, `${path}.gz`);
+  await copyCompressed(path, `${path}.gz`);
   await rm(path);
+}
+
+async function copyCompressed(from: string, to: string): Promise<void> {
+  const unfinished = `${to}.tmp`;
+  const gzip = from.endsWith('.gz') ? [] : [createGzip()];
+  try {
+    await pipeline([createReadStream(from), ...gzip, createWriteStream(unfinished, { mode: 0o640 })]);
+    await rename(unfinished, to);
+  } catch (error) {
+    await unlink(unfinished).catch(() => undefined);
+    throw error;
+  }
+}
+
+async function* decompress(compressed: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
+  const gunzip = createGunzip({ chunkSize: 64 * 1024 });
+  // A failure of the source also ends the reading of `gunzip`.
+  const fed = pipeline(Readable.from(compressed, { objectMode: false }), gunzip).catch(() => undefined);
+  try {
+    yield* gunzip;
+  } finally {
+    gunzip.destroy();
+    await fed;
+  }
 }

@@ -46,6 +46,7 @@ import { createHistoryEndpoints } from './history/history-endpoints.ts';
 import { createPastReader } from './history/read-past.ts';
 import { createMetricsPath, metricsType } from './metrics/metrics-path.ts';
 import { observeServer } from './metrics/observe-server.ts';
+import { createNodeRecordsEndpoints } from './node-records/node-records-endpoints.ts';
 import { createPipeline } from './pipeline.ts';
 import { respondJson, respondText } from './request/respond.ts';
 import { serveResourceMetrics } from './resource-metrics/serve-resource-metrics.ts';
@@ -78,6 +79,7 @@ export function createApiServer(deps: ApiServerDeps): ApiServer {
   const auditor = options.audit ? createAuditor({ time, types, metrics }, options.audit) : silentAuditor;
   const whyOf = options.explain && createWhyEndpoints(core, options.explain, (request, peer) => handler(request, peer));
   const historyOf = createHistoryEndpoints(core);
+  const nodeRecordsOf = createNodeRecordsEndpoints(core);
   const handler: HttpHandler = createPipeline({
     authenticate: authenticatorOf(auth, core),
     authorizer: core.authorizer,
@@ -87,7 +89,7 @@ export function createApiServer(deps: ApiServerDeps): ApiServer {
     whenCurrent: () => core.feed.whenCurrent(),
     discovery: createDiscoveryPaths(catalogue, groupVersions),
     paths: ownPaths(deps, core, state, groupVersions, fair),
-    endpointOf: (info) => endpoints.find(info) ?? historyOf(info) ?? whyOf?.(info),
+    endpointOf: (info) => nodeRecordsOf(info) ?? endpoints.find(info) ?? historyOf(info) ?? whyOf?.(info),
     readPast: createPastReader(core),
     remoteAt: (path) => catalogue.remotes.find((remote) => `${path}/`.startsWith(`${remotePath(remote)}/`)),
     types,

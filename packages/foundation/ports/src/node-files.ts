@@ -26,6 +26,10 @@ export interface NodeFiles {
   rename(from: string, to: string): Promise<void>;
   /** Replaces a file by a gzip file with the suffix '.gz'. Absent if the platform cannot compress. */
   compress?(path: string): Promise<void>;
+  /** Writes a gzip file with the content of a file, or of a gzip file. `to` appears complete. Absent as `compress` is. */
+  copyCompressed?(from: string, to: string): Promise<void>;
+  /** The content of a gzip stream. Throws if the stream is damaged. Absent as `compress` is. */
+  decompress?(compressed: AsyncIterable<Bytes>): AsyncIterable<Bytes>;
   /** The names in a directory, sorted. Empty if it does not exist. */
   list(path: string): Promise<readonly string[]>;
   /** Does not follow a symbolic link. */

@@ -43,18 +43,24 @@ export interface AgentOptions
   readonly joinTimeout: number;
 }
 
-/** The kubelet's flags that restrict containers. An absent flag has the kubelet's default. */
+/** The kubelet's flags that restrict containers and their records. An absent flag has the kubelet's default. */
 export interface ContainerOptions {
   readonly seccompDefault?: boolean;
   /** -1: no limit. */
   readonly podMaxPids?: number;
+  /** In bytes; 0: off. */
+  readonly usageMaxSize?: number;
+  readonly logsMaxSize?: number;
 }
 
 /** The same options as flags of another process. */
-export function containerFlags({ seccompDefault, podMaxPids }: ContainerOptions): readonly string[] {
+export function containerFlags(options: ContainerOptions): readonly string[] {
+  const { seccompDefault, podMaxPids, usageMaxSize, logsMaxSize } = options;
   return [
     ...(seccompDefault === undefined ? [] : [`--seccomp-default=${seccompDefault}`]),
     ...(podMaxPids === undefined ? [] : [`--pod-max-pids=${podMaxPids}`]),
+    ...(usageMaxSize === undefined ? [] : [`--usage-max-size=${usageMaxSize}`]),
+    ...(logsMaxSize === undefined ? [] : [`--logs-max-size=${logsMaxSize}`]),
   ];
 }
 

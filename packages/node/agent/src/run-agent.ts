@@ -163,6 +163,7 @@ function kubeletSettings(options: AgentOptions) {
     reserved: options.systemReserved,
     seccompDefault: options.seccompDefault,
     podPidsLimit: options.podMaxPids,
+    recordSizes: { usageMaxBytes: options.usageMaxSize, logsMaxBytes: options.logsMaxSize },
     hostConfiguration: {
       protectKernelDefaults: options.protectKernelDefaults ?? false,
       streamingConnectionIdleTimeout: durationText(options.streamingConnectionIdleTimeout),
@@ -200,6 +201,7 @@ interface KubeletPlace {
   readonly reserved: ReservedResources | undefined;
   readonly seccompDefault: boolean | undefined;
   readonly podPidsLimit: number | undefined;
+  readonly recordSizes: { readonly usageMaxBytes: number | undefined; readonly logsMaxBytes: number | undefined };
   readonly hostConfiguration: Readonly<Record<string, unknown>>;
   readonly health: { readonly eviction: EvictionPolicy; readonly imageDiskLimits: ImageDiskLimits };
 }
@@ -247,6 +249,7 @@ async function startKubelet(
     ...place.health,
     seccompDefault: place.seccompDefault,
     podPidsLimit: place.podPidsLimit,
+    ...place.recordSizes,
     hostConfiguration: place.hostConfiguration,
     keptImages: [defaultSandboxImage, ...Object.keys(localImages)],
     localImages: runtime.localImages,

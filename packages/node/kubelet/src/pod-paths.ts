@@ -80,6 +80,11 @@ export function persistentVolumesDirectory({ rootDirectory }: Pick<PodPaths, 'ro
   return `${rootDirectory}/persistent-volumes`;
 }
 
+/** Has the past usage of the node, and the logs of removed containers. */
+export function recordsDirectory({ rootDirectory }: Pick<PodPaths, 'rootDirectory'>): string {
+  return `${rootDirectory}/records`;
+}
+
 /** Has the mounts of subPaths. */
 export function subPathsDirectory(paths: PodPaths, uid: string): string {
   return `${podDirectory(paths, uid)}/volume-subpaths`;

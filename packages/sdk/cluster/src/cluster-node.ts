@@ -82,6 +82,9 @@ export function createClusterNode<R extends ContainerRuntime>(
         clusterDns: [addresses.dnsAddress],
         clusterDomain: addresses.clusterDomain,
         podCidrs,
+        // Simulated nodes have their files in memory, and nobody asks a copy of a cluster for its past.
+        usageMaxBytes: model ? 0 : 8 * 2 ** 20,
+        logsMaxBytes: model ? 0 : 16 * 2 ** 20,
         cloud: options.isInCloud ? {} : undefined,
       },
     );

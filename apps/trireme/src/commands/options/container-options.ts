@@ -1,3 +1,4 @@
+import { quantityAsNumber, tryParseQuantity } from '@trireme/api-machinery';
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import { trueOrFalse } from './true-or-false.ts';
 
@@ -10,7 +11,24 @@ export function withContainers(command: Command): Command {
         'containers without a seccomp profile get that of the runtime (default: true)',
       ).argParser(trueOrFalse),
     )
-    .option('--pod-max-pids <number>', 'the most processes and threads of a pod; -1: no limit (default: 4096)', pids);
+    .option('--pod-max-pids <number>', 'the most processes and threads of a pod; -1: no limit (default: 4096)', pids)
+    .option(
+      '--usage-max-size <size>',
+      'the disk space of a node for past usage; 0: record none (default: 64Mi)',
+      recordSize,
+    )
+    .option(
+      '--logs-max-size <size>',
+      'the disk space of a node for the logs of deleted pods and earlier restarts; 0: keep none (default: 256Mi)',
+      recordSize,
+    );
+}
+
+function recordSize(text: string): number {
+  const quantity = tryParseQuantity(text);
+  const bytes = quantity ? quantityAsNumber(quantity) : -1;
+  if (bytes === 0 || (bytes >= 2 ** 20 && bytes <= 2 ** 50)) return Math.round(bytes);
+  throw new InvalidArgumentError('Give a size of at least 1Mi, like 500Mi or 2Gi, or 0.');
 }
 
 function pids(text: string): number {

@@ -1,4 +1,5 @@
 import { parseFieldSelector } from '@trireme/api-machinery';
+import { recordsRoot } from '@trireme/records';
 import { isTrue } from './query-values.ts';
 
 /** The meaning of a request for routing and authorization, read from its method, path and query alone. */
@@ -73,11 +74,34 @@ export function parseRequestInfo(method: string, path: string, query: URLSearchP
   const place = placeOf(parts.slice(skipped).map(decodePart), isCore);
   const verb = verbOf(method, place.name, place.isWatchPath, query);
   const info = { ...plain, isResource: true, group, version, verb, ...withoutWatch(place) };
+  const ofNodes = nodeRecordsInfo(info, query);
+  if (ofNodes) return ofNodes;
   // Authorization ignores selectors for paths below /watch/ and for requests of a single object.
   if (place.isWatchPath || place.name !== '' || !verbsOfMany.has(verb)) return info;
   const fieldSelector = query.get('fieldSelector') ?? '';
   const labelSelector = query.get('labelSelector') ?? '';
   return { ...info, fieldSelector, labelSelector, name: verb === 'deletecollection' ? '' : nameFrom(fieldSelector) };
+}
+
+/** The route, if a request reads the usage or the logs that nodes keep. */
+export function nodeRecordsRoute(path: string): 'usage' | 'logs' | undefined {
+  if (!path.startsWith(recordsRoot)) return undefined;
+  const rest = path.slice(recordsRoot.length);
+  return rest === '/usage' ? 'usage' : /^\/namespaces\/[^/]+\/logs$/.test(rest) ? 'logs' : undefined;
+}
+
+/** Past usage counts as a read of metrics.k8s.io, and merged logs as one of pods/log: for rights, audit and flow control. */
+function nodeRecordsInfo(info: RequestInfo, query: URLSearchParams): RequestInfo | undefined {
+  const route = info.verb === 'list' ? nodeRecordsRoute(info.path) : undefined;
+  if (!route) return undefined;
+  const given = (name: string): string => query.get(name) ?? '';
+  if (route === 'logs')
+    return { ...info, verb: 'get', group: '', version: 'v1', resource: 'pods', subresource: 'log', name: given('pod') };
+  const target =
+    given('level') === 'node'
+      ? { resource: 'nodes', name: given('node') }
+      : { resource: 'pods', name: given('pod'), namespace: given('namespace') };
+  return { ...info, ...target, verb: target.name ? 'get' : 'list', group: 'metrics.k8s.io', version: 'v1beta1' };
 }
 
 interface Place {

@@ -120,6 +120,10 @@ export interface KubeletOptions {
   readonly routes?: ReadonlyMap<string, (request: HttpRequest) => Promise<HttpResponse>> | undefined;
   /** Kernel parameters that pods may set beyond the safe ones: 'net.core.somaxconn', 'kernel.msg*'. Default none. */
   readonly allowedUnsafeSysctls?: readonly string[] | undefined;
+  /** The most disk space for past usage; 0: none is recorded. Default 64 MiB. */
+  readonly usageMaxBytes?: number | undefined;
+  /** The most disk space for the logs of removed containers; 0: none are kept. Default 256 MiB. */
+  readonly logsMaxBytes?: number | undefined;
   /** The period for listing the runtime. Default 1000. */
   readonly relistMs?: number | undefined;
   /** The period for updating volumes that are made from API objects. Default 60 000. */

@@ -2,6 +2,7 @@ import { createMetrics } from '@trireme/base/metrics';
 import type { InformerFactory } from '@trireme/client';
 import { createEventRecorder } from '@trireme/client';
 import { pods, services } from '@trireme/schema/resources';
+import { recordsDirectory } from '../pod-paths.ts';
 import { registerKubeletMetrics } from './kubelet-metrics.ts';
 import { isolationPolicy, type KubeletOptions, type NodePorts, nodeSettings, podSettings } from './kubelet-options.ts';
 import { createCgroupKeeper } from './node/cgroup-keeper.ts';
@@ -15,6 +16,7 @@ import { createPodManager } from './pods/pod-manager.ts';
 import { createPodWorker, type PodWorkerDeps } from './pods/pod-worker.ts';
 import { createStatusWriter } from './pods/status-writer.ts';
 import { createProbeMetrics } from './probes/probe-metrics.ts';
+import { createKeptLogs } from './records/kept-logs.ts';
 import { createImagePuller } from './runtime/image-puller.ts';
 import { withLocalImages } from './runtime/local-images.ts';
 import { measuredRuntime } from './runtime/measured-runtime.ts';
@@ -69,7 +71,13 @@ export function createNodeParts(
   );
   const metrics = registerKubeletMetrics(registry, nodeSettings(options), view);
   const usage = createUsageMeter({ runtime, view, files, time }, rootDirectory);
+  const keptLogs = createKeptLogs(
+    { files, time, logger, isDiskShort: () => gauge.pressure.includes('DiskPressure') },
+    `${recordsDirectory(settings)}/logs`,
+    options.logsMaxBytes,
+  );
   return {
+    keptLogs,
     settings,
     registry,
     metrics,
@@ -159,6 +167,7 @@ export function createPodParts(
     cgroups,
     statuses,
     probeMetrics,
+    keptLogs: nodeParts.keptLogs,
     simulatedNode: ports.imitation,
     services: apiServices.lister,
     images: withLocalImages(

@@ -10,6 +10,7 @@ import { createNodeParts, createPodParts, createVolumeParts } from './kubelet-pa
 import { endPods } from './node/node-shutdown.ts';
 import { nodeTasks } from './periodic/node-tasks.ts';
 import { repeatTask } from './periodic/periodic-task.ts';
+import { createNodeRecords } from './records/node-records.ts';
 import { followEvents } from './runtime/follow-events.ts';
 import type { RuntimeView } from './runtime/runtime-view.ts';
 import { createClientAccess } from './server/client-access.ts';
@@ -43,7 +44,8 @@ export function createKubelet(ports: NodePorts, informers: InformerFactory, opti
   });
   const volumeParts = createVolumeParts(ports, nodeParts);
   const podParts = createPodParts(ports, options, nodeParts, volumeParts);
-  const periodicTasks = nodeTasks(ports, options, nodeParts, volumeParts, podParts);
+  const records = createNodeRecords(ports, options, nodeParts, volumeParts, podParts);
+  const periodicTasks = nodeTasks(ports, options, nodeParts, volumeParts, podParts, records);
   const { settings, registry, runtime, apiPods, apiServices, view, fencing, node, usage } = nodeParts;
   const { storage, volumeGauge, volumeUsage } = volumeParts;
   const { pods, nodePods, allocatedPods, cgroups, statuses, probeMetrics } = podParts;
@@ -69,6 +71,7 @@ export function createKubelet(ports: NodePorts, informers: InformerFactory, opti
       const driversSynced = storage.syncDrivers().catch(() => undefined);
       await withTimeout(time, driverWaitMs, unlessAborted(driversSynced, signal), () => undefined);
       if (signal.aborted) return;
+      records.start();
       pods.start();
       // Renew again: the first renewal may have run before the pods were listed.
       if (fencing) node.lease.renew();
@@ -85,12 +88,16 @@ export function createKubelet(ports: NodePorts, informers: InformerFactory, opti
     },
     async stop() {
       await Promise.all([tasks.stop(), node.stop(), pods.stop()]);
+      await records.stop().catch((error: unknown) => {
+        logger.log('warn', 'writing the last usage failed', { error: messageOf(error) });
+      });
       storage.stop();
       informers.stop();
     },
     handler: createKubeletHandler(
       {
         routes: options.routes,
+        records,
         files,
         time,
         settings,

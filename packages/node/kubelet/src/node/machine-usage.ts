@@ -71,6 +71,11 @@ function numberAfter(text: string, word: string): number {
   return Number(line?.slice(word.length).trim().split(' ')[0] ?? 0);
 }
 
+/** The interface that stands for the network of a pod or node, as upstream. */
+export function mainInterface(interfaces: readonly InterfaceUsage[]): InterfaceUsage | undefined {
+  return interfaces.find(({ name }) => name === 'eth0') ?? interfaces[0];
+}
+
 /** Parses /proc/net/dev. Leaves out the loopback interface, as upstream. */
 export function interfacesOf(netDev: string): readonly InterfaceUsage[] {
   return netDev.split('\n').flatMap((line) => {

@@ -18,6 +18,10 @@ export interface StaticPodPlace {
 const hashAnnotation = 'kubernetes.io/config.hash';
 const sourceAnnotation = 'kubernetes.io/config.source';
 
+export function isStaticPod({ metadata }: Pod): boolean {
+  return metadata.annotations?.[sourceAnnotation] === 'file';
+}
+
 /** Node problems do not evict a static pod, because no other node can run it. */
 const tolerateAll: Toleration = { operator: 'Exists', effect: 'NoExecute' };
 

@@ -42,6 +42,8 @@ export function withSettings(spec: ClusterSpec, options: UpOptions): ClusterSpec
       ingress,
       seccompDefault,
       podMaxPids,
+      usageMaxSize: options.usageMaxSize,
+      logsMaxSize: options.logsMaxSize,
       encryptionProviderConfig,
     }),
     ...(Object.keys(admission).length > 0 && { admission: { ...spec.admission, ...admission } }),

@@ -12,7 +12,7 @@ import { ifPresent } from '../runtime/if-present.ts';
 import { createSandbox, type SandboxDeps } from './create-sandbox.ts';
 import { type KillDeps, killContainer, killPod } from './kill-container.ts';
 import { type MemoryChange, unchanged } from './memory-change.ts';
-import { deletePod, type RemoveDeps, removeContainer, removePod } from './remove-pod.ts';
+import { deletePod, keepLog, type RemoveDeps, removeContainer, removePod } from './remove-pod.ts';
 import { resizePod } from './resize-pod.ts';
 import { type StartDeps, startContainer } from './start-container.ts';
 
@@ -62,6 +62,7 @@ export async function performAction(deps: ActionDeps, input: ActionInput, action
     case 'resize-pod':
       return resizePod(deps, input);
     case 'remove-container':
+      await keepLog(deps, pod, observed, action.containerId);
       await removeContainer(deps, observed, action.containerId);
       return unchanged;
     case 'unmount-volumes':

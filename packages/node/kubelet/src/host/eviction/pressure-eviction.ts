@@ -6,6 +6,7 @@ import { evictionMessage, evictionOrder } from '../../node/eviction-order.ts';
 import { nodeReference } from '../../node/node-events.ts';
 import type { Shortage } from '../../node/node-pressure.ts';
 import type { PressureGauge } from '../node/pressure-gauge.ts';
+import type { KeptLogs } from '../records/kept-logs.ts';
 import type { DiskReclaimer } from './disk-reclaimer.ts';
 import type { EvictionRule } from './eviction-rule.ts';
 import { type ConsumptionDeps, measurePods } from './pod-consumption.ts';
@@ -14,6 +15,7 @@ export interface PressureEvictionDeps extends ConsumptionDeps {
   readonly gauge: PressureGauge;
   readonly recorder: EventRecorder;
   readonly reclaimer: DiskReclaimer;
+  readonly keptLogs: Pick<KeptLogs, 'giveWay'>;
 }
 
 export interface PressureEvictionOptions {
@@ -41,9 +43,11 @@ export function createPressureEviction(
   };
 }
 
-/** The most urgent shortage that is left after the removal of images and containers that no pod needs. */
+const isOfDisk = ({ resource }: Shortage): boolean => resource === 'ephemeral-storage' || resource === 'inodes';
+
+/** The most urgent shortage that is left after the removal of kept logs, and then of images and containers that no pod needs. */
 async function remainingShortage(
-  { gauge, recorder, reclaimer }: PressureEvictionDeps,
+  { gauge, recorder, reclaimer, keptLogs }: PressureEvictionDeps,
   nodeName: string,
   pods: readonly Pod[],
 ): Promise<Shortage | undefined> {
@@ -51,7 +55,11 @@ async function remainingShortage(
   if (!shortage) return undefined;
   const message = `Attempting to reclaim ${shortage.resource}`;
   recorder.event(nodeReference(nodeName), 'Warning', 'EvictionThresholdMet', message);
-  if (shortage.resource !== 'ephemeral-storage' && shortage.resource !== 'inodes') return shortage;
+  if (!isOfDisk(shortage)) return shortage;
+  while (await keptLogs.giveWay()) {
+    const left = await gauge.measure();
+    if (!left.some(isOfDisk)) return left[0];
+  }
   await reclaimer.reclaim(new Set(pods.map(podUid)));
   return (await gauge.measure())[0];
 }

@@ -11,6 +11,7 @@ import type { KubeletMetrics } from '../kubelet-metrics.ts';
 import type { KubeletOptions, NodePorts } from '../kubelet-options.ts';
 import type { NodeParts, PodParts, VolumeParts } from '../kubelet-parts.ts';
 import type { PodManager } from '../pods/pod-manager.ts';
+import type { NodeRecords } from '../records/node-records.ts';
 import type { RuntimeView } from '../runtime/runtime-view.ts';
 import { syncMirrorPods } from '../static-pods/mirror-pods.ts';
 import type { NodePods } from '../static-pods/node-pods.ts';
@@ -23,9 +24,10 @@ import type { PeriodicTask } from './periodic-task.ts';
 export function nodeTasks(
   { client, files, time, random, logger }: NodePorts,
   options: KubeletOptions,
-  { settings, metrics, runtime, recorder, apiPods, view, gauge, node, usage }: NodeParts,
+  { settings, metrics, runtime, recorder, apiPods, view, gauge, node, keptLogs }: NodeParts,
   { storage, volumes, volumeGauge }: VolumeParts,
   { pods, nodePods, pullRecords, cgroups, statuses }: PodParts,
+  records: NodeRecords,
 ): readonly PeriodicTask[] {
   const { nodeName, relistMs = 1000, imageDiskLimits: limits = defaultImageDiskLimits, keptImages = [] } = options;
   // Spread, so that nodes that started together do not read all their Secrets at the same moments.
@@ -37,7 +39,7 @@ export function nodeTasks(
   const evictionRules = [
     createStorageEviction({ runtime, files, view, settings }),
     createPressureEviction(
-      { runtime, files, view, settings, gauge, recorder, reclaimer },
+      { runtime, files, view, settings, gauge, recorder, reclaimer, keptLogs },
       { nodeName, maxPodGraceSeconds: options.eviction?.maxPodGraceSeconds },
     ),
   ];
@@ -56,7 +58,9 @@ export function nodeTasks(
     { name: 'release unused volumes', periodMs: 10_000, run: storage.releaseUnused },
     { name: 'remove leftovers of deleted pods', periodMs: 10_000, run: removeOrphans },
     { name: 'rotate logs', periodMs: 10_000, run: () => rotateLogs(view, runtime, files, time) },
-    { name: 'sample resource usage', periodMs: usageSamplingMs, run: () => usage.sample() },
+    { name: 'sample resource usage', periodMs: usageSamplingMs, run: records.sample },
+    { name: 'measure emptyDirs', periodMs: 120_000, run: records.measureVolumes },
+    { name: 'remove old logs of removed containers', periodMs: 300_000, run: keptLogs.prune },
     { name: 'remove unused images', periodMs: 300_000, run: () => reclaimer.collectImages() },
     { name: 'remove records of removed images', periodMs: 300_000, run: pullRecords.prune },
     { name: 'retry image pulls', periodMs: 10_000, run: () => retryCuredPulls(pods) },

@@ -159,11 +159,11 @@ function refreshNode({ node, logger }: PodManagerDeps): Promise<void> {
 }
 
 /** A minimal pod object from the labels in the runtime, which is enough to end the pod. */
-function orphanPod({ uid, name, namespace, containerNames }: PodIdentity): Pod {
+function orphanPod({ uid, name, namespace, labels, containerNames }: PodIdentity): Pod {
   return {
     apiVersion: 'v1',
     kind: 'Pod',
-    metadata: { name, namespace, uid },
+    metadata: { name, namespace, uid, labels },
     spec: { containers: containerNames.map((container) => ({ name: container })), terminationGracePeriodSeconds: 1 },
   };
 }

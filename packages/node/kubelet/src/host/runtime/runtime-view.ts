@@ -32,6 +32,8 @@ export interface PodIdentity {
   readonly uid: string;
   readonly name: string;
   readonly namespace: string;
+  /** Those of the pod when its sandbox was created, and the runtime's own. */
+  readonly labels: Readonly<Record<string, string>>;
   readonly containerNames: readonly string[];
 }
 
@@ -150,6 +152,7 @@ function identitiesOf({ sandboxes, containers }: Snapshot): readonly PodIdentity
       uid,
       name: podLabels[labels.podName] ?? '',
       namespace: podLabels[labels.podNamespace] ?? '',
+      labels: podLabels,
       containerNames: [...new Set(own.map((container) => container.labels[labels.containerName] ?? container.name))],
     };
   });

@@ -1,10 +1,12 @@
-import { dnsSubdomainErrors } from '@trireme/api-machinery';
+import { dnsSubdomainErrors, isStatus } from '@trireme/api-machinery';
 import { hasCode, messageOf } from '@trireme/base';
 import type { HttpHandler, HttpRequest, HttpResponse } from '@trireme/ports';
+import { nodeLogsRoute, nodeUsageRoute } from '@trireme/record-queries';
 import { persistentVolumesDirectory } from '../../pod-paths.ts';
 import type { PodSettings } from '../../sandbox/sandbox-config.ts';
 import type { PodManager } from '../pods/pod-manager.ts';
 import type { PodWorker } from '../pods/pod-worker.ts';
+import type { NodeRecords } from '../records/node-records.ts';
 import type { CheckAccess } from './client-access.ts';
 import { HttpRefusal, jsonAnswer, notFound, parsePath, textAnswer } from './http-answers.ts';
 import { answerLogFiles } from './log-files.ts';
@@ -15,6 +17,7 @@ import { answerMetrics, answerStats, type UsageDeps } from './usage-request.ts';
 
 export interface HandlerDeps extends LogDeps, StreamDeps, TunnelDeps, UsageDeps {
   readonly settings: PodSettings;
+  readonly records: Pick<NodeRecords, 'answerUsage' | 'answerLogs'>;
   readonly routes?: ReadonlyMap<string, (request: HttpRequest) => Promise<HttpResponse>> | undefined;
   /** The settings of the kubelet as upstream's KubeletConfiguration. */
   readonly configuration: Readonly<Record<string, unknown>>;
@@ -29,6 +32,7 @@ export function createKubeletHandler(deps: HandlerDeps, checkAccess: CheckAccess
       return await route(deps, request);
     } catch (error) {
       if (error instanceof HttpRefusal) return textAnswer(error.status, `${error.message}\n`);
+      if (isStatus(error, 'BadRequest')) return textAnswer(400, `${messageOf(error)}\n`);
       const status = hasCode(error, 'not-found') ? 404 : 500;
       return textAnswer(status, `${messageOf(error)}\n`);
     }
@@ -56,6 +60,10 @@ async function route(deps: HandlerDeps, request: HttpRequest): Promise<HttpRespo
       const [namespace = '', name = '', container = ''] = rest;
       return answerLogs(deps, findPod(pods, namespace, name), container, query, request);
     }
+    case nodeUsageRoute:
+      return deps.records.answerUsage(query, request);
+    case nodeLogsRoute:
+      return deps.records.answerLogs(query, request);
     case 'removeVolume':
       return removeVolume(deps, rest, request);
     case 'exec':

@@ -1,5 +1,5 @@
 import type { DiskSpace, PressureStall, StallTime } from '@trireme/ports';
-import type { InterfaceUsage } from '../../node/machine-usage.ts';
+import { type InterfaceUsage, mainInterface } from '../../node/machine-usage.ts';
 
 /** The file system that contains a part of the node. */
 export function diskSummary(time: string, { totalBytes, availableBytes, inodes, inodesFree }: DiskSpace): object {
@@ -19,7 +19,7 @@ export function networkSummary(time: string, all: readonly InterfaceUsage[]): ob
     txBytes,
     txErrors,
   }));
-  const main = interfaces.find(({ name }) => name === 'eth0') ?? interfaces[0];
+  const main = interfaces.find(({ name }) => name === mainInterface(all)?.name);
   return main ? { network: { time, ...main, interfaces } } : {};
 }
 
