@@ -86,7 +86,7 @@ describe.skipIf(!canRunContainers(title) || !canUseS3(title))('a cluster with a 
 
     await m1.powerOn();
     const line = (await m2.type('trireme token')).split('\n')[0]?.replace('trireme server', 'trireme setup');
-    await m1.type(`${line?.replace('| trireme', '| ./trireme')} --runtime simulated --ingress off`);
+    await m1.type(`${line} --runtime simulated --ingress off`);
     await eventually('both vote', 60_000, async () => (await m2.type('trireme member list')).match(/voter/g)?.[1]);
     expect(await refusal(m2, 'trireme recover --yes')).toContain('needs no recovery');
     await m1.powerOff();

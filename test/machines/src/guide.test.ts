@@ -35,7 +35,10 @@ describe.skipIf(!canRunContainers('the guide to three machines'))('the guide to 
       const [, name = '', command] = /^(m\d)\$ (.*)$/.exec(line) ?? [];
       const [machine] = named(name);
       if (machine && command) {
-        const typed = command.replace('sudo ', '').replace('trireme.server.…', token).replaceAll('/mnt/nas', nas);
+        const typed = command
+          .replace('sudo ', 'SUDO_USER=ada ')
+          .replace('trireme.server.…', token)
+          .replaceAll('/mnt/nas', nas);
         const { code, stdout, stderr } = await machine.run('sh', { input: `${typed}\n`, timeoutMs: 600_000 });
         if (process.env.TRIREME_VERBOSE) process.stderr.write(`${line}\n${stderr}${stdout}\n`);
         expect(code, `${line}\n${stderr}${stdout}`).toBe(0);

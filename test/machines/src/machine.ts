@@ -104,6 +104,8 @@ export function createMachine({ name, directory, systemd, plug, ...place }: Mach
     // Each machine also has its own home directory, or they would find each other's clusters.
     TRIREME_HOME: '/var/lib/home',
     TRIREME_EGRESS: 'off',
+    // The tests may run under sudo, but the machines' user is root.
+    SUDO_USER: '',
     // The developer's HTTPS_PROXY cannot reach the machines.
     NO_PROXY: '127.0.0.1,10.0.0.0/24',
     ...(systemd && { PATH: '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin' }),

@@ -52,7 +52,7 @@ describe.skipIf(!canRunContainers('tests of setup'))('setup and uninstall', () =
     const flags = `--cluster-name ${clusterName} --disable-admission-plugins PodSecurity --node-labels disk=ssd`;
     const line = (await first.type(`./trireme setup ${flags}`)).trim();
     expect(line).toMatch(/^echo trireme\.server\.\S+ \| \.\/trireme setup --join 10\.0\.0\.1:6443 --token-file -$/);
-    expect(await first.type('trireme token')).toMatch(/\necho trireme\.agent\.\S+ \| trireme setup --join /);
+    expect(await first.type('trireme token')).toMatch(/\necho trireme\.agent\.\S+ \| \.\/trireme setup --join /);
     expect(read(first, configFile)).toContain('\nnode-labels: disk=ssd\n');
     expect(statSync(first.path('/etc/systemd/system/trireme-agent.service')).mode & 0o777).toBe(0o644);
     writeFileSync(first.path('/etc/trireme/manifests/bad.yaml'), 'kind: Pod\n');

@@ -33,6 +33,7 @@ export {
   switchRelease,
 } from './releases.ts';
 export { removeService, type ServiceFiles, serviceFiles, writeService } from './service-files.ts';
+export { recordFirstCommand, setupLine } from './setup-line.ts';
 export { hasSystemd, lastLogLines, systemctl, unitState } from './systemd.ts';
 export {
   commandOfUnit,

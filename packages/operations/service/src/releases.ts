@@ -36,6 +36,8 @@ export function installationPaths(root = '/') {
     current: join(directory, 'current'),
     /** The command in units. */
     serviceCommand: join(directory, 'current/trireme'),
+    /** A file that says how the user called the program before it was installed. */
+    firstCommand: join(directory, 'first-command'),
     /** The command on PATH. */
     userCommand: join(root, 'usr/local/bin/trireme'),
   } as const;

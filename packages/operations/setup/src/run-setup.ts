@@ -20,8 +20,10 @@ import {
   hasSystemd,
   installRelease,
   readConfig,
+  recordFirstCommand,
   removeOldReleases,
   serviceFiles,
+  setupLine,
   switchRelease,
   withChanges,
   writeConfig,
@@ -57,6 +59,7 @@ export async function runSetup(flags: FlagReader, request: SetupRequest): Promis
   const release = await progress.stage('install the program', async (note) => {
     const { name, directory } = installRelease({ source: programRoot() });
     switchRelease(name);
+    recordFirstCommand(programRoot());
     note(before && before !== name ? `${directory}, in place of ${before}` : directory);
     return name;
   });
@@ -177,9 +180,9 @@ async function printNextSteps({ progress, config }: Setup, server: ServerOptions
   const address = readKubeconfig(memberKubeconfig(server.dataDir), record.clusterName).server.replace('https://', '');
   const token = await askServer(server, (transport) => createToken(transport, { role: 'server', ttlMs: 24 * hourMs }));
   progress.line(
-    'Run this line as root on each other server, within 24 hours. For a machine that is a node only: ./trireme token\n',
+    'Run this line on each other server, within 24 hours. For a machine that is a node only: ./trireme token\n',
   );
-  process.stdout.write(withCommandName(`echo ${token} | ./trireme setup --join ${address} --token-file -\n`));
+  process.stdout.write(`${setupLine(token, address)}\n`);
 }
 
 function askServer<T>(server: ServerOptions, work: (transport: HttpTransport) => Promise<T>): Promise<T> {

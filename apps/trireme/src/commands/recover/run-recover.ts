@@ -4,6 +4,7 @@ import { withCommandName } from '@trireme/adapter-terminal';
 import { recoverFromLastMember } from '@trireme/backup';
 import { CodedError } from '@trireme/base';
 import { type ClusterChoice, findLocalCluster, serverOf } from '@trireme/local-cluster';
+import { setupLine } from '@trireme/service';
 import { createToken } from '../token/token-client.ts';
 
 const tokenLifeMs = 24 * 3_600_000;
@@ -27,8 +28,8 @@ export async function runRecover(
       'First start the server as before: ./trireme server. New servers join with the first line of ./trireme token.',
     );
   const token = await createToken(cluster, { role: 'server', ttlMs: tokenLifeMs });
-  print('The server runs again. Run this line as root on each new server, within 24 hours:');
-  print(`echo ${token} | ./trireme setup --join ${serverOf(cluster).replace('https://', '')} --token-file -`);
+  print('The server runs again. Run this line on each new server, within 24 hours:');
+  console.log(setupLine(token, serverOf(cluster).replace('https://', '')));
 }
 
 async function ask(): Promise<void> {

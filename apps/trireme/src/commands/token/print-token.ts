@@ -4,7 +4,7 @@ import { withCommandName } from '@trireme/adapter-terminal';
 import { bareHost, CodedError } from '@trireme/base';
 import { type Cluster, findClusterToChange, serverOf } from '@trireme/local-cluster';
 import type { JoinRole } from '@trireme/membership';
-import { currentRelease } from '@trireme/service';
+import { currentRelease, setupLine } from '@trireme/service';
 import type { TokenOptions } from './command-options.ts';
 import { createToken, listTokens } from './token-client.ts';
 
@@ -17,9 +17,8 @@ export async function printToken(options: TokenOptions): Promise<void> {
   const usesSetup = cluster.by === 'hand' && currentRelease() !== undefined;
   const line = async (role: JoinRole): Promise<string> => {
     const token = await createToken(cluster, { role, ttlMs: options.ttl });
-    return withCommandName(
-      `echo ${token} | ./trireme ${usesSetup ? 'setup' : role} --join ${address} --token-file -\n`,
-    );
+    if (usesSetup) return `${setupLine(token, address)}\n`;
+    return withCommandName(`echo ${token} | ./trireme ${role} --join ${address} --token-file -\n`);
   };
   process.stdout.write((await line('server')) + (await line('agent')));
   const notes = [

@@ -1,0 +1,22 @@
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { dirname } from 'node:path';
+import { withCommandName } from '@trireme/adapter-terminal';
+import { installationPaths } from './releases.ts';
+
+const calledAs = (): string => withCommandName('./trireme');
+
+/**
+ * Records how the user called the program in the directory `source`: `./trireme`, `trireme` or an npx command. An installed
+ * release is not recorded, because a new machine does not have its command yet.
+ */
+export function recordFirstCommand(source: string, root = '/'): void {
+  const { releases, firstCommand } = installationPaths(root);
+  if (dirname(source) !== releases) writeFileSync(firstCommand, `${calledAs()}\n`, { flush: true });
+}
+
+/** The line that joins a new machine. It calls the program as the user did on this machine, with sudo if the user needs it. */
+export function setupLine(token: string, address: string, root = '/'): string {
+  const { firstCommand } = installationPaths(root);
+  const command = existsSync(firstCommand) ? readFileSync(firstCommand, 'utf8').trim() : calledAs();
+  return `echo ${token} | ${process.env.SUDO_USER ? 'sudo ' : ''}${command} setup --join ${address} --token-file -`;
+}
