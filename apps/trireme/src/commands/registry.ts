@@ -19,6 +19,7 @@ import { registerLoad } from './load/command.ts';
 import { registerLogs } from './logs/command.ts';
 import { registerMember } from './member/command.ts';
 import { registerNode } from './node/command.ts';
+import { registerDiff, registerGet, registerHistory, registerUndelete } from './past/command.ts';
 import { registerProbe } from './probe/command.ts';
 import { registerProxy } from './proxy/command.ts';
 import { registerRecover } from './recover/command.ts';
@@ -45,6 +46,10 @@ export const commands: readonly ((program: Command) => void)[] = [
   registerDashboard,
   registerWhy,
   registerWhatIf,
+  registerHistory,
+  registerDiff,
+  registerGet,
+  registerUndelete,
   registerLogs,
   registerCheck,
   registerKubectl,

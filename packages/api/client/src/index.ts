@@ -24,7 +24,7 @@ export type { Informer, InformerFactory, InformerHandler, Lister } from './infor
 export { createInformerFactory, type InformerFactoryDeps } from './informer-factory.ts';
 export { createLeaderElector, type LeaderElector } from './leader-election.ts';
 export { createRequestMetrics } from './request-metrics.ts';
-export { objectPath } from './resource-path.ts';
+export { objectPath, resourcePath, withQuery } from './resource-path.ts';
 export { errorOfResponse } from './response-status.ts';
 export { createWorkQueue, type WorkQueue, type WorkQueueObserver, type WorkQueueOptions } from './work-queue.ts';
 export { createWorkQueueMetrics } from './work-queue-metrics.ts';

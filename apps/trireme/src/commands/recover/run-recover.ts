@@ -1,10 +1,10 @@
-import { createInterface } from 'node:readline/promises';
 import { createSystemTime } from '@trireme/adapter-system';
 import { withCommandName } from '@trireme/adapter-terminal';
 import { recoverFromLastMember } from '@trireme/backup';
 import { CodedError } from '@trireme/base';
 import { type ClusterChoice, findLocalCluster, serverOf } from '@trireme/local-cluster';
 import { setupLine } from '@trireme/service';
+import { confirm } from '../../terminal/confirm.ts';
 import { createToken } from '../token/token-client.ts';
 
 const tokenLifeMs = 24 * 3_600_000;
@@ -13,8 +13,10 @@ export async function runRecover(
   options: ClusterChoice & { readonly member?: number; readonly yes?: boolean },
 ): Promise<void> {
   const cluster = findLocalCluster(options);
-  const confirm = options.yes ? async () => undefined : ask;
-  const recovery = await recoverFromLastMember(createSystemTime(), cluster, options.member, { print, confirm });
+  const recovery = await recoverFromLastMember(createSystemTime(), cluster, options.member, {
+    print,
+    confirm: options.yes ? async () => undefined : ask,
+  });
   if (!recovery) return;
   if (cluster.by === 'up')
     return print(`Start it: ./trireme up --name ${cluster.clusterName}. The other members join again.`);
@@ -32,20 +34,10 @@ export async function runRecover(
   console.log(setupLine(token, serverOf(cluster).replace('https://', '')));
 }
 
+/** Ctrl-C is a no, so that a service that was stopped starts again. */
 async function ask(): Promise<void> {
-  const refusal = new CodedError(
-    'not-confirmed',
-    'recover: nothing was changed. To recover without a question, add --yes',
-  );
-  if (!process.stdin.isTTY) throw refusal;
-  const terminal = createInterface({ input: process.stdin, output: process.stderr });
-  try {
-    // Ctrl-C is a no, so that a service that was stopped starts again.
-    const answer = await terminal.question('Give up the other members for good? [y/N] ').catch(() => '');
-    if (!/^y(es)?$/i.test(answer.trim())) throw refusal;
-  } finally {
-    terminal.close();
-  }
+  if (await confirm('Give up the other members for good?')) return;
+  throw new CodedError('not-confirmed', 'recover: nothing was changed. To recover without a question, add --yes');
 }
 
 function print(text: string): void {

@@ -2,6 +2,8 @@ import type { ClusterChoice } from '@trireme/local-cluster';
 
 export interface WhyOptions extends ClusterChoice {
   readonly namespace?: string;
+  /** Milliseconds since the epoch. */
+  readonly at?: number;
   readonly watch?: boolean;
   readonly output: 'text' | 'json';
 }

@@ -1,5 +1,5 @@
 import { type Command, Option } from 'commander';
-import { examples, nonEmpty, withCluster } from '../options/index.ts';
+import { examples, moment, nonEmpty, withCluster } from '../options/index.ts';
 import type { WhyOptions } from './command-options.ts';
 
 export function registerWhy(program: Command): void {
@@ -11,10 +11,20 @@ export function registerWhy(program: Command): void {
       .argument('[name]', 'the name, after KIND')
       .option('-n, --namespace <name>', 'the namespace of the object (default: that of the context)', nonEmpty)
       .option('-w, --watch', 'print the answer again when it changes, until the object is gone')
+      .addOption(
+        new Option('--at <time>', 'explain a past moment, like 03:12, 10m or "yesterday 14:00"')
+          .argParser(moment)
+          .conflicts('watch'),
+      )
       .addOption(new Option('-o, --output <format>', 'the output format').choices(['text', 'json']).default('text'))
       .addHelpText(
         'after',
-        examples('why pod/web', 'why deploy web -n shop --watch', 'why ns/old --kubeconfig ~/.kube/config -o json'),
+        examples(
+          'why pod/web',
+          'why deploy/web --at 03:12',
+          'why deploy web -n shop --watch',
+          'why ns/old --kubeconfig ~/.kube/config -o json',
+        ),
       ),
   ).action(async (object: string, name: string | undefined, options: WhyOptions) => {
     const { runWhy } = await import('./run-why.ts');

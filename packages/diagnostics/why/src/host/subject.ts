@@ -10,7 +10,11 @@ export function parseSubject(text: string): { readonly kind: string; readonly na
 }
 
 /** Finds a resource by any of its names in kubectl: 'deploy', 'Deployment', 'deployments.apps', 'deployments.v1.apps'. */
-export function findResource(served: readonly DiscoveredResource[], kind: string): ResourceRef<ApiObject> {
+export function findResource(
+  served: readonly DiscoveredResource[],
+  kind: string,
+  action = 'explain',
+): ResourceRef<ApiObject> {
   const [name = '', ...rest] = kind.toLowerCase().split('.');
   const candidates = served.filter(({ ref }) =>
     ['', ref.group, `${ref.version}.${ref.group}`].includes(rest.join('.')),
@@ -21,6 +25,6 @@ export function findResource(served: readonly DiscoveredResource[], kind: string
   if (found) return found.ref;
   throw new CodedError(
     'unknown-kind',
-    `explain "${kind}": the cluster has no such kind. List its kinds with: kubectl api-resources`,
+    `${action} "${kind}": the cluster has no such kind. List its kinds with: kubectl api-resources`,
   );
 }

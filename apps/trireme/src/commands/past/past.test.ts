@@ -1,0 +1,97 @@
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { createCluster, type ServedCluster } from '@trireme/cluster/node';
+import { readHistoryStatus } from '@trireme/past/host';
+import { configmaps, secrets } from '@trireme/schema/resources';
+import { afterAll, beforeAll, expect, it, vi } from 'vitest';
+import { createProgram } from '../../program.ts';
+
+const directory = mkdtempSync(join(tmpdir(), 'past-'));
+const target = { namespace: 'kube-public', name: 'c' };
+let cluster: ServedCluster;
+let before: string;
+
+/** Returns a moment after all changes so far. */
+async function now(): Promise<string> {
+  const [{ newest }, nowMs] = [await readHistoryStatus(cluster.transport), Date.now()];
+  await cluster.waitFor('a later moment', () => Date.now() > nowMs + 1);
+  return newest;
+}
+
+beforeAll(async () => {
+  cluster = await createCluster({ https: true, nodes: 0 });
+  const config = JSON.parse(cluster.kubeconfig);
+  config.contexts[0].context.namespace = target.namespace;
+  writeFileSync(join(directory, 'config'), JSON.stringify(config));
+  const client = cluster.client.resource(configmaps);
+  await client.create({ apiVersion: 'v1', kind: 'ConfigMap', metadata: target, data: { color: 'red' } });
+  before = await now();
+  const body = { data: { color: 'blue\x1b[2J\x9b\u202e' } };
+  await client.patch(target, { type: 'merge', body }, { fieldManager: 'editor' });
+});
+afterAll(async () => {
+  await cluster.stop();
+  rmSync(directory, { recursive: true });
+});
+
+async function trireme(line: string): Promise<string> {
+  vi.stubEnv('KUBECONFIG', join(directory, 'config'));
+  const pieces: string[] = [];
+  vi.spyOn(console, 'log').mockImplementation((text) => pieces.push(`${text}\n`));
+  vi.spyOn(console, 'error').mockImplementation(() => undefined);
+  vi.spyOn(process.stdout, 'write').mockImplementation((text) => pieces.push(String(text)) > 0);
+  await createProgram()
+    .parseAsync(line.split(' '), { from: 'user' })
+    .finally(() => vi.restoreAllMocks());
+  const printed = pieces.join('');
+  expect(printed.replaceAll('\n', '')).not.toMatch(/[\p{Cc}\u202e]/u);
+  return printed;
+}
+
+it('shows who changed what', async () => {
+  expect(await trireme('history cm/c')).toMatch(
+    /configmap\/c created by .*\n\n.* updated by \S+ \(editor\)\n@@ data\n[\s\S]*- {3}color: red\n\+ {3}color: "blue/,
+  );
+  expect(await trireme('history --limit 1')).toMatch(
+    /^TIME .*\n.* configmap\/c .* data\.color: red → blue\\u001b.*\n$/,
+  );
+  expect(JSON.parse(await trireme('history cm c -o json')).items).toMatchObject([
+    { type: 'created' },
+    { type: 'updated' },
+  ]);
+  expect(await trireme(`diff cm --since ${before}`)).toMatch(/^configmap\/c updated by \S+ \(editor\)\n@@ data\n/m);
+  expect(JSON.parse(await trireme('diff cm/c --since 1h -o json')).items).toMatchObject([{ type: 'created' }]);
+});
+
+it('reads and explains a past moment', async () => {
+  expect(await trireme(`get cm/c --at ${before} -o yaml`)).toContain('color: red\n');
+  expect(await trireme('get cm/c -o yaml')).toContain('color: "blue');
+  expect(await trireme(`get cm,ns -A --at ${before}`)).toMatch(
+    /^NAMESPACE +NAME +DATA +AGE\n[\s\S]*kube-public +configmap\/c +1 /,
+  );
+  expect(await trireme(`why cm/c --at ${before} -o json --kubeconfig ${directory}/config`)).toContain('"Explanation"');
+  await expect(trireme('get cm --at 2d')).rejects.toThrow(/^get cm at \d+-.*history/);
+});
+
+it('brings a Secret back only with consent, never prints its values, and forgets it', async () => {
+  const client = cluster.client.resource(secrets);
+  await client.create({ apiVersion: 'v1', kind: 'Secret', metadata: target, data: { key: 'c2VjcmV0' } });
+  await expect(trireme('undelete secret/c')).rejects.toThrow('the history has no finished deletion');
+  await client.delete(target);
+  expect(await trireme('undelete secret/c --dry-run')).toContain('Will be created:\n  kube-public/secret/c\n');
+  await expect(trireme('undelete secret/c')).rejects.toThrow('add --yes');
+  await expect(client.get(target)).rejects.toThrow('not found');
+  expect(await trireme('undelete secret/c --yes -o json')).not.toContain('c2VjcmV0');
+  expect((await client.get(target)).data).toEqual({ key: 'c2VjcmV0' });
+  expect(await trireme('undelete secret/c')).toContain('There is nothing to create');
+
+  const existed = await now();
+  await client.delete(target);
+  await expect(trireme('history forget cm/c --yes')).rejects.toThrow('Write: secret/NAME');
+  await expect(trireme('history forget secret/c')).rejects.toThrow('add --yes');
+  expect(await trireme('history -n default forget secret/c --yes')).toContain('in namespace default');
+  expect(await trireme(`get secret/c --at ${existed} -o json`)).toContain('c2VjcmV0');
+  await trireme('history forget secret/c --yes');
+  await expect(trireme(`get secret/c --at ${existed} -o json`)).rejects.toThrow('not found');
+});

@@ -1,0 +1,84 @@
+import { CodedError, escapeControls } from '@trireme/base';
+import type { UndeletePlan } from '@trireme/past';
+import { performUndelete, prepareUndelete, readHistoryStatus, type StepResult } from '@trireme/past/host';
+import { confirm } from '../../terminal/confirm.ts';
+import type { ConfirmedOptions } from './command-options.ts';
+import { formatAuthor, formatMoment, printJson } from './format-past.ts';
+import { withConnection } from './with-connection.ts';
+
+/** Exits with 1 if an object of the plan did not return. */
+export function runUndelete(object: string, options: ConfirmedOptions): Promise<void> {
+  const action = `undelete ${object}`;
+  const isJson = options.output === 'json';
+  return withConnection(action, options, async (connection) => {
+    const { ref, name, namespace } = await connection.find(object);
+    if (!name)
+      throw new CodedError(
+        'bad-subject',
+        `${action}: name one object as KIND/NAME. List the deletions with: ./trireme history ${object}`,
+      );
+    await readHistoryStatus(connection.transport);
+    const plan = await prepareUndelete(connection, { ref, name, namespace });
+    // The objects of the steps hold the values of Secrets.
+    const shown = { ...plan, steps: plan.steps.map(({ label, notes }) => ({ label, notes })) };
+    const isFinal = options.dryRun || plan.steps.length === 0;
+    if (!isJson) console.log(formatPlan(plan));
+    else if (isFinal) printJson(shown);
+    else if (!options.yes) console.error(formatPlan(plan));
+    if (isFinal) return;
+    if (!options.yes && !(await confirm(`\nCreate ${counted(plan.steps.length)}?`)))
+      throw new CodedError('not-confirmed', `${action}: nothing was changed. To go on without a question, add --yes`);
+    const results = await performUndelete(connection, plan);
+    if (isJson) printJson({ ...shown, results });
+    else console.log(formatResults(results));
+    if (results.some(({ problem }) => problem)) process.exitCode = 1;
+  });
+}
+
+function formatPlan({ label, deleted, steps, leftOut, lost }: UndeletePlan): string {
+  const reasons = [...Map.groupBy(leftOut, ({ reason }) => reason)].map(([reason, all]) => {
+    const labels = all.slice(0, 3).map((each) => each.label);
+    return [
+      reason,
+      `${labels.join(', ')}${all.length > labels.length ? `, and ${all.length - labels.length} more` : ''}`,
+    ] as const;
+  });
+  return [
+    escapeControls(`${label} was deleted at ${formatMoment(deleted.time)} by ${formatAuthor(deleted.author)}.`),
+    ...section(
+      'Will be created',
+      steps.map((step) => [step.label, step.notes.join('; ')]),
+    ),
+    ...section('Left out', reasons),
+    ...section(
+      'Cannot return',
+      lost.map((each) => [each.label, each.reason]),
+    ),
+    ...(steps.length === 0 ? ['\nThere is nothing to create.'] : []),
+  ].join('\n');
+}
+
+function formatResults(results: readonly StepResult[]): string {
+  const failed = results.filter(({ problem }) => problem);
+  return [
+    `\nCreated ${counted(results.length - failed.length)}.`,
+    ...section(
+      'Differs from the plan',
+      results.filter(({ notes }) => notes.length > 0).map(({ label, notes }) => [label, notes.join('; ')]),
+    ),
+    ...section(
+      'Failed; the same command creates what is missing',
+      failed.map(({ label, problem = '' }) => [label, problem]),
+    ),
+  ].join('\n');
+}
+
+function section(title: string, rows: readonly (readonly [string, string])[]): readonly string[] {
+  const width = Math.max(...rows.map(([first, second]) => (second ? first.length : 0)));
+  const lines = rows.map(([first, second]) => escapeControls(`  ${first.padEnd(width)}  ${second}`).trimEnd());
+  return rows.length === 0 ? [] : [`\n${title}:`, ...lines];
+}
+
+function counted(count: number): string {
+  return count === 1 ? '1 object' : `${count} objects`;
+}
