@@ -12,7 +12,7 @@ import {
 import { requestJson } from '@trireme/membership/host';
 import type { HttpTransport } from '@trireme/ports';
 import { nodes, persistentvolumeclaims, persistentvolumes, pods } from '@trireme/schema/resources';
-import type { Node, PersistentVolume } from '@trireme/schema/types/core/v1';
+import type { Node, PersistentVolume, Pod } from '@trireme/schema/types/core/v1';
 import { backupPaths, type CopyList } from '@trireme/server';
 import { bindingAnnotations } from '@trireme/volume-rules';
 import { chooseSnapshot } from '../repository-backups.ts';
@@ -67,10 +67,12 @@ export async function restoreClaim(
     const { kept } = await command(transport, node, { claim, snapshotId: snapshot.id });
     // A pod may have started elsewhere during the download.
     const later = await readClaim(client, target);
-    if (next !== 'nothing' && planClaimRestore(later, nodeName).next !== next)
+    const plan = next === 'nothing' ? undefined : planClaimRestore(later, nodeName);
+    if (plan && plan.next !== next)
       throw new CodedError('cannot-restore', `restore ${claim}: it got another volume in the meantime. Repeat this`);
     if (next === 'provision') await annotate(bindingAnnotations.selectedNode, nodeName);
     if (next === 'move' && later.volume) await moveVolume(client, later.volume, node);
+    for (const pod of plan?.orphans ?? []) await deleteOrphan(client, pod);
     return { snapshot, nodeName, kept };
   } finally {
     if (next !== 'nothing') await annotate(restoreOnNodeAnnotation, null);
@@ -113,6 +115,16 @@ function command(
     path: `/api/v1/nodes/${name}/proxy${volumeCommandPath}`,
     body,
   });
+}
+
+/** No kubelet is there to end the pod, so it goes at once. The garbage collector may have been faster. */
+async function deleteOrphan(client: ApiClient, { metadata: { namespace, name, uid } }: Pod): Promise<void> {
+  await client
+    .resource(pods)
+    .delete({ namespace, name }, { gracePeriodSeconds: 0, uid })
+    .catch((error: unknown) => {
+      if (!isStatus(error, 'NotFound') && !isStatus(error, 'Conflict')) throw error;
+    });
 }
 
 /** The node of a volume cannot change, so the volume is created again. Its claim is Lost for a moment, and then binds again. */

@@ -57,6 +57,11 @@ describe('planClaimRestore', () => {
     expect(`${node.metadata.name} ${next}`).toBe(expected);
   });
 
+  it('deletes the pods of a removed node, and no others', () => {
+    const pods = [pod(undefined, 'Pending'), pod('b', 'Running'), pod('b', 'Succeeded')];
+    expect(planClaimRestore({ ...base, pods, nodes: [node('a')] }, undefined).orphans).toEqual([pods[1]]);
+  });
+
   it.each<[Partial<ClaimFacts>, string | undefined, string]>([
     [{ pods: [pod('b', 'Pending')] }, undefined, 'in use by the pod db-0'],
     [{ nodes: [node('a'), node('b', 'Unknown')] }, undefined, 'the node b is not Ready'],

@@ -21,6 +21,8 @@ export interface ClaimRestorePlan {
   readonly node: Node;
   /** What follows the copy: nothing, a volume for a claim that has none, or a new place for its volume. */
   readonly next: 'nothing' | 'provision' | 'move';
+  /** Pods of removed nodes, to delete: a new machine with such a node's name would get them, but not the volume. */
+  readonly orphans: readonly Pod[];
 }
 
 /** The node that has the claim's data. Undefined if it has no volume, or its node is gone. Throws for other storage. */
@@ -43,11 +45,12 @@ export function planClaimRestore(facts: ClaimFacts, wantedNode: string | undefin
   if (claim.spec.volumeName && !volume)
     throw refuse('its volume is gone. Delete the claim, create it again, and repeat this');
   const own = nodeOfClaim(facts);
-  // A pod without a node waits for this restore, and one of a removed node only for its deletion.
+  // A pod without a node waits for this restore.
   const names = new Set<string | undefined>(nodes.map(({ metadata }) => metadata.name));
-  const users = pods.filter(
-    (pod) => names.has(pod.spec.nodeName) && !isPodTerminal(pod) && claimNamesOf(pod).includes(claim.metadata.name),
+  const scheduled = pods.filter(
+    (pod) => pod.spec.nodeName && !isPodTerminal(pod) && claimNamesOf(pod).includes(claim.metadata.name),
   );
+  const users = scheduled.filter((pod) => names.has(pod.spec.nodeName));
   if (users.length > 0)
     throw refuse(
       `it is in use by ${users.map(({ metadata }) => `the pod ${metadata.name}`).join(' and ')}. Scale its workload to 0 first`,
@@ -55,7 +58,7 @@ export function planClaimRestore(facts: ClaimFacts, wantedNode: string | undefin
   const node = wantedNode ? nodes.find(({ metadata }) => metadata.name === wantedNode) : (own ?? nodes.find(isUsable));
   if (!node) throw refuse(wantedNode ? `there is no node ${wantedNode}` : 'no node is Ready and schedulable');
   if (!isReady(node)) throw refuse(`the node ${node.metadata.name} is not Ready. Choose another with --node`);
-  return { node, next: !volume ? 'provision' : node === own ? 'nothing' : 'move' };
+  return { node, next: !volume ? 'provision' : node === own ? 'nothing' : 'move', orphans: scheduled };
 }
 
 /** The same volume in the directory of another node, as an object to create. */
