@@ -29,6 +29,9 @@
  */
 export type { StateLevel } from '@trireme/ports';
 export {
+  createLogReader,
+  type LoggedCommand,
+  type LogReader,
   type OpenedSnapshot,
   type OpenSnapshotOptions,
   openSnapshot,

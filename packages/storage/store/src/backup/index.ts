@@ -8,6 +8,7 @@
  * const snapshot = await openSnapshot(await sourceOfFile(file));
  * const { hash, revision } = await snapshotStatus(snapshot);
  */
+export { createLogReader, type LoggedCommand, type LogReader } from './log-reader.ts';
 export { type OpenedSnapshot, type OpenSnapshotOptions, openSnapshot } from './open-snapshot.ts';
 export type { PointInTime } from './point-in-time.ts';
 export { type RecoverDeps, type RecoveryPlan, recoverMember } from './recover-member.ts';

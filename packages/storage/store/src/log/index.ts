@@ -6,6 +6,7 @@
  * await log.append({ hardState: { term: 1, vote: 1, commit: 0 }, entries: [] });
  */
 export { packEntry, unpackEntry } from './codec.ts';
+export { readCommittedEntries } from './committed-entries.ts';
 export { crc32c } from './crc32c.ts';
 export { hasLog, openLog } from './open-log.ts';
 export { LogDamagedError } from './read-log.ts';
