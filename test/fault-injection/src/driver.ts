@@ -4,6 +4,7 @@ import type { FaultName } from './faults/registry.ts';
 import type { Answer, Order } from './runner/main.ts';
 import type { Report } from './runner/report.ts';
 import { openTestbed } from './testbed/open-testbed.ts';
+import type { Site } from './testbed/site.ts';
 
 /** A cluster of real processes on this machine, for fault injection. */
 export interface Driver {
@@ -14,35 +15,49 @@ export interface Driver {
 
 const closeMs = 60_000;
 
-/** Creates namespaces and disks, and a process in the clients' namespace that starts the members and injects faults. */
-export async function openDriver(options: { readonly verbose?: boolean } = {}): Promise<Driver> {
+/** Namespaces and disks, and a process in the clients' namespace that starts the members and injects faults. */
+export interface Session {
+  readonly site: Site;
+  /** Rejects if the order fails. */
+  ask(order: Order): Promise<Answer>;
+  /** Removes everything. With `keepLogs` it keeps logs and histories and returns their directory. */
+  close(keepLogs: boolean): Promise<string | undefined>;
+}
+
+export async function openSession(): Promise<Session> {
   const testbed = await openTestbed();
   const { site } = testbed;
   const program = [process.execPath, join(import.meta.dirname, 'runner/main.ts')];
   const child = spawn('nsenter', [`--net=/run/netns/${site.clientNamespace}`, ...program], {
     stdio: ['ignore', 'inherit', 'inherit', 'ipc'],
   });
+  return {
+    site,
+    async ask(order) {
+      const answer = await exchange(child, order);
+      if (answer.type === 'failed') throw new Error(answer.reason);
+      return answer;
+    },
+    async close(keepLogs) {
+      const gone = new Promise<void>((resolve) => child.once('exit', () => resolve()));
+      if (child.exitCode === null && child.signalCode === null) {
+        const timer = setTimeout(() => child.kill('SIGKILL'), closeMs);
+        child.disconnect();
+        await gone;
+        clearTimeout(timer);
+      }
+      return testbed.close({ keepLogs });
+    },
+  };
+}
+
+export async function openDriver(options: { readonly verbose?: boolean } = {}): Promise<Driver> {
+  const { site, ask, close } = await openSession();
   let bad = false;
-  const ask = async (order: Order): Promise<Answer> => {
-    const answer = await exchange(child, order);
-    if (answer.type !== 'failed') return answer;
-    bad = true;
-    throw new Error(answer.reason);
-  };
-  const close = async (): Promise<string | undefined> => {
-    const gone = new Promise<void>((resolve) => child.once('exit', () => resolve()));
-    if (child.exitCode === null && child.signalCode === null) {
-      const timer = setTimeout(() => child.kill('SIGKILL'), closeMs);
-      child.disconnect();
-      await gone;
-      clearTimeout(timer);
-    }
-    return testbed.close({ keepLogs: bad });
-  };
   try {
     await ask({ type: 'open', site, verbose: options.verbose ?? false });
   } catch (error) {
-    throw new Error(`the cluster did not start; its logs are in ${await close()}`, { cause: error });
+    throw new Error(`the cluster did not start; its logs are in ${await close(true)}`, { cause: error });
   }
   return {
     async run(fault, { seconds = 0 } = {}) {
@@ -54,7 +69,7 @@ export async function openDriver(options: { readonly verbose?: boolean } = {}): 
       bad = before || answer.report.problems.length > 0;
       return answer.report;
     },
-    close,
+    close: () => close(bad),
   };
 }
 

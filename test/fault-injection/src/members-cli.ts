@@ -21,6 +21,7 @@ function help(): string {
 
 Usage: npm run faults -- --fault NAME [--fault NAME]... [--seconds N] [--quiet]
        npm run faults -- machines --help
+       npm run faults -- robustness --help
 
   --fault NAME   all for every one, in turn, on one cluster
   --seconds N    do each again and again for so long (default: once)

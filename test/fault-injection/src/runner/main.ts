@@ -1,5 +1,6 @@
 import { statSync } from 'node:fs';
 import type { FaultName } from '../faults/registry.ts';
+import { type History, recordHistory } from '../robustness/record-history.ts';
 import type { Site } from '../testbed/site.ts';
 import type { Report } from './report.ts';
 import { openRunner, type Runner } from './runner.ts';
@@ -8,10 +9,12 @@ import { openRunner, type Runner } from './runner.ts';
 export type Order =
   | { readonly type: 'open'; readonly site: Site; readonly verbose: boolean }
   | { readonly type: 'run'; readonly fault: FaultName; readonly seconds: number }
+  | { readonly type: 'record'; readonly site: Site; readonly faults: readonly FaultName[]; readonly verbose: boolean }
   | { readonly type: 'close' };
 export type Answer =
   | { readonly type: 'opened' | 'closed' }
   | { readonly type: 'report'; readonly report: Report }
+  | { readonly type: 'history'; readonly history: History }
   | { readonly type: 'failed'; readonly reason: string };
 
 let runner: Runner | undefined;
@@ -27,6 +30,9 @@ async function obey(order: Order): Promise<Answer> {
     case 'run':
       if (!runner) throw new Error('the runner is not open');
       return { type: 'report', report: await runner.run(order.fault, { seconds: order.seconds }) };
+    case 'record':
+      requireNamespace(order.site.clientNamespace);
+      return { type: 'history', history: await recordHistory(order.site, order.faults, order.verbose) };
     case 'close':
       await runner?.close();
       return { type: 'closed' };
