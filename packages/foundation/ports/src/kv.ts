@@ -172,7 +172,7 @@ export type WatchResponse =
  */
 export interface WatchStream extends AsyncIterable<WatchResponse> {
   cancel(): void;
-  /** Requests a `progress` response after all events up to now. */
+  /** Requests a `progress` response after all events up to now. It waits until the store has reached `startRevision - 1`. */
   requestProgress(): void;
 }
 

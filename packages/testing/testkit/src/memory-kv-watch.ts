@@ -43,7 +43,7 @@ export function createMemoryWatch(space: MemorySpace, request: WatchRequest, onE
     }
     const response = readHistory();
     if (response) return response;
-    if (!progressWanted) return undefined;
+    if (!progressWanted || space.revision < next - 1) return undefined;
     progressWanted = false;
     return { type: 'progress', revision: space.revision };
   };

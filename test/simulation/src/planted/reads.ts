@@ -119,8 +119,8 @@ export const readBugs: readonly PlantedBug[] = [
     edits: [
       {
         file: 'mvcc/watch.ts',
-        find: 'if (!this.#progressWanted || !this.#synced) return undefined;',
-        replace: 'if (!this.#progressWanted) return undefined;',
+        find: 'if (!this.#progressWanted || !this.#synced || this.isAhead) return undefined;',
+        replace: 'if (!this.#progressWanted || this.isAhead) return undefined;',
       },
       {
         file: 'mvcc/watch.ts',

@@ -118,6 +118,34 @@ describe('the watches of one stream', () => {
     expect(told()).toEqual(['#0@3 0:a', '#-1@3']);
   });
 
+  it('answer a progress request with no older revision than an event that was sent', async () => {
+    await create();
+    await create({ key: utf8('b'), startRevision: 4 });
+    told();
+    await session.take({ progressRequest: {} });
+    await put('a');
+    await put('x');
+    await settle();
+    expect(told()).toEqual(['#0@2 0:a', '#-1@3']);
+  });
+
+  it('answer a progress request after the events of a watch that was created meanwhile', async () => {
+    await put('b');
+    await create();
+    const [slow, slower] = [createDeferred<void>(), createDeferred<void>()];
+    take = () => slow.promise;
+    await put('a');
+    await session.take({ progressRequest: {} });
+    take = () => slower.promise;
+    await create({ key: utf8('b'), startRevision: 2 });
+    told();
+    slow.resolve();
+    await settle();
+    slower.resolve();
+    await settle();
+    expect(told()).toEqual(['#1@3 0:b', '#-1@3']);
+  });
+
   it('do not wait for the progress of an ended watch', async () => {
     await create();
     await create({ key: utf8('b') });

@@ -1,4 +1,4 @@
-import { type Kv, StoreAuthError, type WatchResponse, type WatchStream } from '@trireme/ports';
+import { type Kv, type Revision, StoreAuthError, type WatchResponse, type WatchStream } from '@trireme/ports';
 import {
   fragmentsOf,
   headerToMessage,
@@ -21,6 +21,10 @@ interface Watching {
   readonly id: number;
   readonly stream: WatchStream;
   readonly fragment: boolean;
+  /** The revision of the last events or progress that the client was sent. */
+  sent: Revision;
+  /** The last progress that the store reported; 0 before the first. */
+  reported: Revision;
 }
 
 /** The watches of one stream. */
@@ -48,7 +52,10 @@ export function createWatchSession(
     ask: (watching) => watching.stream.requestProgress(),
     answer: async (revision) => {
       const header = await headerOf(kv);
-      await send({ header: headerToMessage({ ...header, revision }), watchId: noWatch });
+      // The client applies the answer to each watch. During the round, one may have moved on or have been created.
+      const open = [...watches.values()];
+      if (open.some(({ sent, reported }) => sent > revision || reported < revision)) progress.start(open);
+      else await send({ header: headerToMessage({ ...header, revision }), watchId: noWatch });
     },
   });
 
@@ -68,7 +75,11 @@ export function createWatchSession(
   const pump = async (watching: Watching): Promise<void> => {
     for await (const response of watching.stream) {
       if (watches.get(watching.id) !== watching) return;
-      if (response.type === 'progress' && (await progress.heard(watching, response.revision))) continue;
+      if (response.type === 'progress') {
+        watching.reported = response.revision;
+        if (await progress.heard(watching, response.revision)) continue;
+      }
+      if (response.type === 'progress' || response.type === 'events') watching.sent = response.revision;
       await tell(watching, response);
     }
     await drop(watching);
@@ -81,7 +92,7 @@ export function createWatchSession(
     if (wanted !== 0 && watches.has(wanted)) return refuse(kv, send, watchRefusals.duplicateId);
     while (wanted === 0 && watches.has(nextId)) nextId += 1;
     const id = wanted === 0 ? nextId++ : wanted;
-    const watching = { id, stream: kv.watch(request), fragment: message.fragment ?? false };
+    const watching = { id, stream: kv.watch(request), fragment: message.fragment ?? false, sent: 0, reported: 0 };
     watches.set(id, watching);
     pump(watching)
       .catch((error: unknown) => {

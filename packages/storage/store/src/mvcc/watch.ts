@@ -66,6 +66,11 @@ class HubWatcher implements Watcher {
     return this.#created && !this.#synced && this.#buffer.length === 0;
   }
 
+  /** The watcher starts beyond the next revision, as when it resumes at a member that lags. */
+  get isAhead(): boolean {
+    return this.#next > this.#space().revision + 1;
+  }
+
   poll(): WatchResponse | undefined {
     if (this.#ended) return undefined;
     if (!this.#created) {
@@ -74,7 +79,8 @@ class HubWatcher implements Watcher {
     }
     const response = this.#takeBuffer() ?? this.#readHistory();
     if (response) return response;
-    if (!this.#progressWanted || !this.#synced) return undefined;
+    // A client resumes after the last progress, so an older revision would make it receive events twice.
+    if (!this.#progressWanted || !this.#synced || this.isAhead) return undefined;
     this.#progressWanted = false;
     return { type: 'progress', revision: this.#space().revision };
   }
@@ -211,8 +217,11 @@ export function createWatchHub(space: () => KeySpace): WatchHub {
   const byKey = new Map<string, Set<HubWatcher>>();
   const ranges = new IntervalIndex<HubWatcher>();
   const all = new Set<HubWatcher>();
+  /** Woken when the key space reaches them, even without an event: they may wait to report progress. */
+  const ahead = new Set<HubWatcher>();
   const drop = (watcher: HubWatcher): void => {
     all.delete(watcher);
+    ahead.delete(watcher);
     if (!isOfOneKey(watcher)) {
       ranges.remove(watcher.range, watcher);
       return;
@@ -227,6 +236,7 @@ export function createWatchHub(space: () => KeySpace): WatchHub {
     watch(request, wake) {
       const watcher = new HubWatcher(space, request, wake, drop);
       all.add(watcher);
+      if (watcher.isAhead) ahead.add(watcher);
       if (!isOfOneKey(watcher)) ranges.add(watcher.range, watcher);
       else {
         const sameKey = byKey.get(watcher.range.from);
@@ -248,10 +258,12 @@ export function createWatchHub(space: () => KeySpace): WatchHub {
         byKey.get(text)?.forEach(offer);
         ranges.visit(text, offer);
       });
+      for (const watcher of ahead) if (!watcher.isAhead && ahead.delete(watcher)) told.add(watcher);
       for (const watcher of told) watcher.wake();
     },
     resync(told) {
       for (const watcher of [...all]) watcher.resync(told);
+      for (const watcher of all) if (watcher.isAhead) ahead.add(watcher);
     },
     wakeAll() {
       for (const watcher of [...all]) watcher.wake();
