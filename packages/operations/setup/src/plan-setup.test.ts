@@ -55,8 +55,8 @@ it.each([
   ['/var/lib/trireme/server', ['log', 'other'], ['log', 'other']],
   [
     '/data',
-    ['member.json', 'log', 'photos', 'before-join-2026-01-01'],
-    ['member.json', 'log', 'before-join-2026-01-01'],
+    ['member.json', 'log', 'photos', 'upgrade', 'before-join-2026-01-01'],
+    ['member.json', 'log', 'upgrade', 'before-join-2026-01-01'],
   ],
   ['/var', ['log', 'backups', 'run'], []],
 ])('uninstall deletes from %s with %j only %j', (directory, names, own) => {

@@ -1,8 +1,8 @@
-import { messageOf } from '@trireme/base';
+import { CodedError, hasCode, invariant, messageOf } from '@trireme/base';
 import { type EndpointsAnswer, endpointsPath, type ListedMember, membersPath, nodesPath } from '@trireme/membership';
 import { requestJson } from '@trireme/membership/host';
 import { readMemberRecord } from '@trireme/membership/node';
-import type { HttpTransport } from '@trireme/ports';
+import { type HttpTransport, sleep, type Time } from '@trireme/ports';
 import type { ServerOptions } from '@trireme/server';
 import { memberTransport, using } from '../readiness.ts';
 
@@ -20,6 +20,8 @@ export interface Departure {
 }
 
 const answerMs = 15_000;
+/** A new leader refuses to remove a member until it has heard from the others. */
+const retryForMs = 30_000;
 
 /** `known`: the URLs of members that this machine's node knows, in case its own member does not run. */
 export async function readStanding(server: ServerOptions, known: readonly string[]): Promise<Standing> {
@@ -38,23 +40,27 @@ export async function readStanding(server: ServerOptions, known: readonly string
   }
 }
 
-/** Removes the nodes and the member from the cluster. The member must still run, because the majority may need its vote. */
+/**
+ * Removes the nodes and the member from the cluster. The member must still run, because the majority may need its vote.
+ * Throws 'cannot-leave' if a working cluster does not let the member go: it could lose its majority when this server stops.
+ */
 export async function leaveCluster(
+  time: Time,
   server: ServerOptions,
   standing: Standing,
   nodes: readonly string[],
 ): Promise<Departure> {
   const nodeLines = nodes.map((name) => `./trireme node remove ${name}`);
-  const stays = (why: string, lines: readonly string[], node = false): Departure => ({
-    hasLeft: { member: false, node },
+  const stays = (why: string, lines: readonly string[]): Departure => ({
+    hasLeft: { member: false, node: false },
     notes:
       lines.length > 0
         ? [`This machine is still listed in its cluster: ${why}. Run on a server:\n  ${lines.join('\n  ')}`]
         : [],
   });
   if (!('id' in standing)) return stays('a node cannot remove itself', standing.type === 'no-member' ? nodeLines : []);
-  const memberLine = `./trireme member remove ${standing.id}`;
   if (standing.type === 'unknown') {
+    const memberLine = `./trireme member remove ${standing.id}`;
     const { hasLeft, notes } = stays(`the cluster does not answer (${standing.why})`, [...nodeLines, memberLine]);
     return {
       hasLeft,
@@ -63,17 +69,8 @@ export async function leaveCluster(
   }
   // A member cannot remove itself.
   const transport = memberTransport(server, (own) => standing.others.filter((url) => url !== own));
-  let isNodeGone = false;
-  try {
-    if (!transport) throw new Error('its kubeconfig is missing');
-    await using(transport, async () => {
-      for (const name of nodes) await remove(transport, `node ${name}`, `${nodesPath}/${name}`);
-      isNodeGone = true;
-      await remove(transport, 'this member', `${membersPath}/${standing.id}`);
-    });
-  } catch (error) {
-    return stays(messageOf(error), [...(isNodeGone ? [] : nodeLines), memberLine], isNodeGone);
-  }
+  invariant(transport, 'the standing was read with this kubeconfig');
+  await using(transport, () => removeMachine(time, transport, standing.id, nodes));
   const risk = standing.left < 3 ? ' It stops if one more fails.' : '';
   return {
     hasLeft: { member: true, node: true },
@@ -81,10 +78,29 @@ export async function leaveCluster(
   };
 }
 
-async function remove(transport: HttpTransport, what: string, path: string): Promise<void> {
-  await ask(transport, `remove ${what}`, 'DELETE', path).catch((error: unknown) => {
-    if (!/there is no (node|member) /.test(messageOf(error))) throw error;
-  });
+/** Throws 'cannot-leave'. */
+export async function removeMachine(
+  time: Time,
+  transport: HttpTransport,
+  memberId: string,
+  nodes: readonly string[],
+): Promise<void> {
+  const deadlineMs = time.monotonic() + retryForMs;
+  const remove = async (what: string, path: string): Promise<void> => {
+    for (; ; await sleep(time, 1000)) {
+      try {
+        return await ask(transport, `remove ${what}`, 'DELETE', path);
+      } catch (cause) {
+        if (/there is no (node|member) /.test(messageOf(cause))) return;
+        if (!hasCode(cause, 'refused') && time.monotonic() < deadlineMs) continue;
+        const next =
+          'The agent is stopped, but the server still runs, because the cluster may need its vote. Start or remove the members that ./trireme status shows as down, then run uninstall again';
+        throw new CodedError('cannot-leave', `${messageOf(cause)}\n${next}`, { cause });
+      }
+    }
+  };
+  for (const name of nodes) await remove(`node ${name}`, `${nodesPath}/${name}`);
+  await remove('this member', `${membersPath}/${memberId}`);
 }
 
 function ask<Answer>(transport: HttpTransport, what: string, method: 'GET' | 'DELETE', path: string): Promise<Answer> {

@@ -105,6 +105,7 @@ async function takeDown(
     await attempt(endChildren(time, 'agent', agent.dataDir));
   });
   const departure = await leaveCluster(
+    time,
     server,
     standing,
     nodes.map(({ paths }) => paths.node),
