@@ -1,7 +1,7 @@
 import { X509Certificate } from 'node:crypto';
 import { certificateServes } from '@trireme/adapter-credentials';
 import { createHttpsTransport } from '@trireme/adapter-http';
-import { messageOf } from '@trireme/base';
+import { backoffMs, messageOf } from '@trireme/base';
 import { type AgentJoinAnswer, renewPath } from '@trireme/membership';
 import { requestJson } from '@trireme/membership/host';
 import { type CancelSignal, type HttpTransport, type Logger, sleep, type Time } from '@trireme/ports';
@@ -11,8 +11,8 @@ import { createNodeKeys, joinRequest } from './node-keys.ts';
 
 const everyMs = 5000;
 const retryMs = 60_000;
-/** After a renewal whose certificates the node's clock takes for invalid. Another one would not help. */
-const wrongClockMs = 600_000;
+/** After renewals whose certificates are not valid yet. If the wrong clock is a server's, it may be right at the next one. */
+const wrongClock = { initialMs: everyMs, maxMs: 120_000 };
 
 /** Gets new certificates for a node with its present certificate. It needs no token. */
 export async function renewIdentity(
@@ -51,6 +51,7 @@ export async function keepRenewed(
     const { kubeletServing, trustId: own } = held.current();
     return (trustId() ?? own) !== own || !certificateServes(kubeletServing, { ips: [address] }, time.now());
   };
+  let earlyRenewals = 0;
   while (!signal.aborted) {
     let pauseMs = everyMs;
     try {
@@ -60,7 +61,8 @@ export async function keepRenewed(
         const { endpoints: _, ...renewed } = await renewIdentity(transport, held.current(), address);
         held.change(renewed);
         logger.log('info', 'renewed the certificates of this node', { node });
-        if (warnOfClock({ time, logger }, held.current())) pauseMs = wrongClockMs;
+        earlyRenewals = warnOfClock({ time, logger }, held.current()) ? earlyRenewals + 1 : 0;
+        pauseMs = backoffMs(earlyRenewals, wrongClock);
       }
     } catch (error) {
       logger.log('warn', 'cannot renew the certificates of this node, retrying', { node, error: messageOf(error) });
