@@ -19,6 +19,14 @@ it('ignores input that the program does not read', async () => {
 it('kills a program that exceeds its time', async () => {
   expect(await runCommand(node, ['-e', 'setInterval(() => undefined, 1000)'], { timeoutMs: 50 })).toMatchObject({
     code: 137,
+    stderr: 'killed after its time limit of 0.05 s',
+  });
+});
+
+it('does not blame the time limit for another signal', async () => {
+  expect(await runCommand(node, ['-e', 'process.kill(process.pid, "SIGKILL")'])).toMatchObject({
+    code: 137,
+    stderr: '',
   });
 });
 

@@ -10,7 +10,7 @@ export interface CommandResult {
 
 export interface CommandOptions {
   readonly stdin?: string | undefined;
-  /** The program is killed after this time. Default 30 s; 0 for no limit. */
+  /** The program is killed after this time, and `stderr` says so. Default 30 s; 0 for no limit. */
   readonly timeoutMs?: number | undefined;
 }
 
@@ -38,7 +38,10 @@ export function runCommand(
     child.stdout.on('data', (chunk: Buffer) => out.push(chunk));
     child.stderr.on('data', (chunk: Buffer) => err.push(chunk));
     child.on('error', (error) => resolve({ code: 127, stdout: '', stderr: error.message }));
-    child.on('close', (code) => resolve({ code: code ?? 137, stdout: textOf(out), stderr: textOf(err).trim() }));
+    child.on('close', (code) => {
+      const limit = code === null && child.killed ? `killed after its time limit of ${timeoutMs / 1000} s` : '';
+      resolve({ code: code ?? 137, stdout: textOf(out), stderr: `${textOf(err).trim()}\n${limit}`.trim() });
+    });
     // A program can end before it has read its input. Its code and stderr say why.
     child.stdin.on('error', () => undefined);
     child.stdin.end(stdin);
