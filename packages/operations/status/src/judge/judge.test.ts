@@ -72,6 +72,12 @@ it.each<[string, ClusterFacts, string, RegExp?]>([
     /no majority.*Start s2, s3.*recover/,
   ],
   ['members that cannot reach each other', all({ hasMajority: false }), 'failed', /peer port/],
+  [
+    'an overloaded member',
+    cluster([{ hasMajority: false, health: null, problem: 'no answer within 5s' }]),
+    'failed',
+    /^It is unknown whether the cluster has a majority: s1 .*no answer within 5s/,
+  ],
   ['two leaders', third({ leader: true }), 'failed', /Several members lead: s1, s3/],
   ['no answer', all(silent, { nodesProblem: 'refused' }), 'failed', /No member answers \(refused\)/],
   ['a user who is no administrator', all(silent), 'failed', /administrator's certificate/],

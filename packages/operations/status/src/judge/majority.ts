@@ -51,6 +51,11 @@ function checkSilence({ members, nodesProblem }: ClusterFacts): readonly Finding
 
 function noMajority({ members }: ClusterFacts, answering: readonly MemberStatus[]): readonly Finding[] {
   const silent = members.filter((member) => !answering.includes(member));
+  // Metrics need no majority. If they fail too, the failed read says nothing about it.
+  if (silent.length === 0 && answering.every(({ problem }) => problem !== undefined))
+    return error(
+      `It is unknown whether the cluster has a majority: ${namesOf(answering)} answered only in part (${answering[0]?.problem}). Check the load of the servers, and try again.`,
+    );
   const start = 'The cluster has no majority and accepts no changes.';
   return silent.length === 0
     ? error(`${start} Check that all members run and reach each other's peer port, and see: ./trireme logs server`)
