@@ -14,6 +14,6 @@ export async function removeNode(name: string, choice: ClusterChoice): Promise<v
     }));
   const rest = isLocal
     ? ''
-    : 'Its agent ends now. Containers on that machine run until its next boot; its data is in the directory of the agent.\n';
+    : 'If that machine still runs, its agent ends now. Its containers run until its next boot, and its data stays in the directory of the agent.\n';
   process.stdout.write(withCommandName(`Removed node ${name}.\n${rest}`));
 }
