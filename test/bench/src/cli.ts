@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { messageOf } from '@trireme/base';
-import { benchApi } from './api/bench-api.ts';
+import { benchApi, benchHistory } from './api/bench-api.ts';
 import { type ApiBenchOptions, apiWorkloads, fullApiSize, quickApiSize } from './api/options.ts';
 import { benchControllers, controllerWorkloads } from './controllers/bench-controllers.ts';
 import { fullNetworkSize, type NetworkBenchOptions, networkWorkloads, quickNetworkSize } from './network/options.ts';
@@ -21,6 +21,7 @@ const usage = `Measures Trireme beside its alternatives, in one run on one machi
 
 Usage: npm run bench -- store [options]
        npm run bench -- api [options]
+       npm run bench -- history [options]
        npm run bench -- scheduler [--quick] [--only WORKLOAD,...] [--pods N] [--peer DIRECTORY] [--json FILE] [--profile PATH]
        npm run bench -- controllers [--quick] [--only WORKLOAD,...] [--json FILE] [--profile PATH]
        npm run bench -- pods [--rounds N] [--json FILE]
@@ -31,6 +32,7 @@ Usage: npm run bench -- store [options]
 
   store       our three members beside a three-member etcd
   api         our three members beside three kube-apiservers on etcd
+  history     writes to our three members, beside three that keep no history
   scheduler   our scheduler beside kube-scheduler, with 5,000 nodes on the same API server
   controllers large Deployments, the deletion of a full namespace, a thousand simulated nodes
   pods        the start of a pod in a cluster of ours, beside containerd alone (needs what ./trireme up needs for containers)
@@ -93,6 +95,8 @@ const benchmarks: Readonly<Record<string, () => Promise<Report | undefined>>> = 
   http1: async () => (await import('./http1/bench-http1.ts')).benchHttp1(networkOptions(), say),
   store: () => benchStore(storeOptions(), say),
   api: () => benchApi(apiOptions(), say),
+  history: () =>
+    benchHistory(apiOptions({ only: ['create', 'merge-patch', 'delete', 'memory'], clients: [30], objects: 0 }), say),
   scheduler: () =>
     benchScheduler({ ...runOptions(schedulerWorkloads), scale, pods: number('pods'), peer: values.peer }, say),
   controllers: () => benchControllers({ ...runOptions(controllerWorkloads), scale }, say),
@@ -161,8 +165,8 @@ function storeOptions(): StoreBenchOptions {
   return { ...size, ...commonOptions(size, storeWorkloads), keys: number('keys') ?? size.keys, etcd: values.etcd };
 }
 
-function apiOptions(): ApiBenchOptions {
-  const size = values.quick ? quickApiSize : fullApiSize;
+function apiOptions(defaults: Partial<ApiBenchOptions> = {}): ApiBenchOptions {
+  const size = { ...(values.quick ? quickApiSize : fullApiSize), ...defaults };
   return { ...size, ...commonOptions(size, apiWorkloads), pods: number('pods') ?? size.pods, peer: values.peer };
 }
 

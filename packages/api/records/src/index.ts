@@ -8,8 +8,6 @@
  */
 export {
   type Activity,
-  type ActivityBucket,
-  type ActivityQuery,
   type Author,
   activityPath,
   atHeader,
@@ -18,7 +16,6 @@ export {
   type ChangeQuery,
   changesPath,
   forgetSecretPath,
-  type HistoryGap,
   type HistoryStatus,
   historyPath,
   type Moment,

@@ -18,7 +18,6 @@ export { createHistory, type History } from './history.ts';
 export { isRecorded } from './keys.ts';
 export type { SegmentInfo } from './ports.ts';
 export {
-  type Codec,
   defaultHistoryLimits,
   type HistoryCipher,
   type HistoryFiles,

@@ -1,4 +1,4 @@
-import { firstAddress, parseAddress } from '@trireme/adapter-machine';
+import { firstAddress, httpsUrl, parseAddress } from '@trireme/adapter-machine';
 import { isIpv6 } from '@trireme/base';
 import type { ServerOptions } from './server-options.ts';
 
@@ -32,4 +32,10 @@ export function memberAddresses(
 /** True for the hosts that stand for all addresses of the machine. '::' includes those of IPv4. */
 export function isWildcard(host: string): boolean {
   return host === '0.0.0.0' || host === '::';
+}
+
+/** The URL that reaches this very member. The members of `up` share the advertised address. */
+export function ownUrlOf({ listen, advertise }: MemberAddresses): string {
+  const advertised = listen.find(({ host }) => isWildcard(host) || host === advertise.host);
+  return httpsUrl(advertised ? { ...advertise, port: advertised.port } : (listen[0] ?? advertise));
 }

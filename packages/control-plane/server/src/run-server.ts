@@ -39,7 +39,7 @@ import { followEncryptionFile } from './member/encryption-file.ts';
 import { keepKubeconfig } from './member/keep-kubeconfig.ts';
 import { keepVirtualAddress } from './member/keep-virtual-address.ts';
 import { readAdmissionControl } from './member/read-admission-control.ts';
-import { type Address, type MemberAddresses, memberAddresses } from './member-addresses.ts';
+import { type Address, type MemberAddresses, memberAddresses, ownUrlOf } from './member-addresses.ts';
 import { serveApi } from './serve-api.ts';
 import type { ServerOptions } from './server-options.ts';
 import { type DiskMember, startMember } from './start-member.ts';
@@ -193,7 +193,15 @@ async function startFromDirectory(
   const flowControl = readFlowControl(options);
   const encryptionFile = options.encryptionProviderConfig;
   const api = { runtimeConfig, admissionControl, audit, flowControl, encryptionFile, access: accessOf(options) };
-  const directory = { dataDirectory, store, retentionMs, advertise, ...api };
+  const directory = {
+    dataDirectory,
+    store,
+    retentionMs,
+    advertise,
+    ownUrl: ownUrlOf(memberAddresses(flags)),
+    history: flags,
+    ...api,
+  };
   const member = await startMember(world, identity, directory);
   clearNextStart(dataDirectory);
   return { identity, member, peerUrl };

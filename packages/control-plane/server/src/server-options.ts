@@ -6,6 +6,7 @@ import type { BackupOptions } from './backup/backup-options.ts';
 import type { ControlLoopOptions } from './controllers/control-loop-options.ts';
 import type { FlowControlFlags } from './flow-control.ts';
 import type { EncryptionFlags } from './member/encryption-file.ts';
+import type { HistoryFlags } from './member/history-files.ts';
 import type { AdmissionOptions } from './member/read-admission-control.ts';
 
 /** As kube-apiserver's flags. */
@@ -29,6 +30,7 @@ export interface ServerOptions
     EncryptionFlags,
     EtcdOptions,
     FlowControlFlags,
+    HistoryFlags,
     TokenSource {
   readonly dataDir: string;
   readonly name?: string;

@@ -3,6 +3,7 @@ import { addProcessMetrics, askWorker, type World } from '@trireme/adapter-machi
 import { thisProgram, thisVersion } from '@trireme/adapter-supervisor';
 import { systemCiphers, verifySignature } from '@trireme/adapter-system';
 import type { AdmissionControl, FlowControlOptions, NodeDialer } from '@trireme/apiserver';
+import { messageOf } from '@trireme/base';
 import { createMetrics, type Metrics } from '@trireme/base/metrics';
 import { type RunningMember, startMember as startAnyMember, subjects } from '@trireme/member';
 import { caBundle } from '@trireme/membership';
@@ -23,6 +24,7 @@ import { openAudit } from './audit/open-audit.ts';
 import type { Identity } from './identify.ts';
 import { connectKeyService } from './member/connect-key-service.ts';
 import { readEncryptionFile } from './member/encryption-file.ts';
+import { type HistoryFlags, openHistoryFiles } from './member/history-files.ts';
 import { createNodeDialer } from './member/node-dialer.ts';
 import type { Address } from './member-addresses.ts';
 import { checkObjectsCommand } from './server-options.ts';
@@ -35,6 +37,9 @@ export interface MemberDirectoryOptions {
   readonly retentionMs: number;
   /** Where other machines reach this member's API. */
   readonly advertise: Address;
+  /** Where other members reach this very member. */
+  readonly ownUrl: string;
+  readonly history: HistoryFlags;
   readonly runtimeConfig?: string | undefined;
   readonly admissionControl: AdmissionControl;
   readonly flowControl: Partial<FlowControlOptions>;
@@ -104,6 +109,10 @@ export async function startMember(
       describe: describeFromBuild(),
       metrics,
       audit,
+      history: await openHistoryFiles(dataDirectory, options.history, upgradeTls).catch((error) => {
+        world.logger.log('error', 'this member keeps no history until its next start', { error: messageOf(error) });
+        return undefined;
+      }),
     },
     {
       id,
@@ -117,7 +126,7 @@ export async function startMember(
       admissionControl,
       flowControl,
       access: memberAccess(world, record.name, metrics, options.access),
-      advertise: { ip: advertise.host, port: advertise.port, name: record.name },
+      advertise: { ip: advertise.host, port: advertise.port, name: record.name, ownUrl: options.ownUrl },
     },
   );
   store.observe(member.store);

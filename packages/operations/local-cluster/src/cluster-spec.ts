@@ -31,6 +31,10 @@ export interface ClusterSpec extends ControlLoopOptions, ContainerOptions {
   readonly clusterDomain: string;
   /** How far back backups can go past the last compaction. Absent: not past it. */
   readonly historyRetentionMs?: number;
+  /** In milliseconds. */
+  readonly historyMaxAge?: number;
+  /** In bytes. */
+  readonly historyMaxSize?: number;
   /** The versions of the built-in API. Absent: the stable ones. */
   readonly runtimeConfig?: string;
   /** Absent: the default admission plugins. */

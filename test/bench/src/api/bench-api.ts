@@ -5,7 +5,7 @@ import { rssMb } from '../load/process-sample.ts';
 import { describeEnvironment } from '../report/environment.ts';
 import { type Figure, type Report, type Row, spreadOf } from '../report/report.ts';
 import { alternate, endpointsOf } from '../run/alternate.ts';
-import type { Running, Sides } from '../run/contender.ts';
+import type { Contender, Running, Sides } from '../run/contender.ts';
 import { wantedKubernetes } from '../run/kubernetes-program.ts';
 import { openWorkshop } from '../run/processes.ts';
 import { profileFlags } from '../run/profile.ts';
@@ -14,7 +14,7 @@ import type { ApiCluster } from './api-cluster.ts';
 import { judgeApi } from './demands.ts';
 import { findPeer, type PeerPrograms } from './find-peer.ts';
 import type { ApiBenchOptions } from './options.ts';
-import { startOurMembers } from './our-members.ts';
+import { apiAlone, startOurMembers } from './our-members.ts';
 import { startPeerMembers } from './peer-members.ts';
 
 type ApiSides = Sides<ApiCluster>;
@@ -34,7 +34,11 @@ export async function benchApi(options: ApiBenchOptions, say: (line: string) => 
   try {
     const environment = describeEnvironment(workshop.directory);
     await warnOfSurroundings(session, peer);
-    const { rows, figures } = await measureAll(session, peer, options);
+    const { rows, figures } = await measureAll(
+      session,
+      peer && { ...peer, start: () => startPeerMembers(workshop, peer) },
+      options,
+    );
     return {
       benchmark: 'api',
       date: new Date().toISOString(),
@@ -52,13 +56,47 @@ export async function benchApi(options: ApiBenchOptions, say: (line: string) => 
   }
 }
 
+/** Measures what the history costs: three of our members beside three that keep none. */
+export async function benchHistory(options: ApiBenchOptions, say: (line: string) => void): Promise<Report> {
+  const workshop = await openWorkshop(options.directory);
+  const session = createSession(workshop, say);
+  const plan = { ...apiAlone, name: 'without-history', flags: [...apiAlone.flags, '--history-max-size', '0'] };
+  const peer = { title: 'without history', start: () => startOurMembers(workshop, [], plan) };
+  try {
+    await warnOfMachine(session);
+    const { rows, figures } = await measureAll(session, peer, options);
+    const demands = rows.map(({ work, ours, peer: without }) => {
+      const more = ours && without ? ours.cpuUsPerOp / without.cpuUsPerOp - 1 : Number.NaN;
+      return { text: `${work} takes at most 5 % more CPU`, met: more <= 0.05, seen: `${(100 * more).toFixed(1)} %` };
+    });
+    return {
+      benchmark: 'history',
+      date: new Date().toISOString(),
+      contenders: { ours: 'trireme', peer: peer.title },
+      environment: describeEnvironment(workshop.directory),
+      method: methodOf(options),
+      rows,
+      figures,
+      demands,
+      warnings: session.warnings,
+      failed: session.failed,
+    };
+  } finally {
+    await workshop.close();
+  }
+}
+
 async function warnOfSurroundings(session: Session, peer: PeerPrograms | undefined): Promise<void> {
   if (peer && !peer.title.includes(wantedKubernetes))
     session.warnings.push(`the demands are against kube-apiserver ${wantedKubernetes}, and this is ${peer.title}`);
   await warnOfMachine(session);
 }
 
-async function measureAll(session: Session, peer: PeerPrograms | undefined, options: ApiBenchOptions) {
+async function measureAll(
+  session: Session,
+  peer: Omit<Contender<ApiCluster>, 'role'> | undefined,
+  options: ApiBenchOptions,
+) {
   const { workshop, say } = session;
   const wanted = (work: string): boolean => options.only.some((each) => each === work);
   const rows: Row[] = [];
@@ -70,9 +108,7 @@ async function measureAll(session: Session, peer: PeerPrograms | undefined, opti
   };
   const profile = options.profile === undefined ? [] : profileFlags(options.profile);
   const ours = await begin('ours', 'trireme', () => startOurMembers(workshop, profile));
-  const sides: ApiSides = peer
-    ? [ours, await begin('peer', peer.title, () => startPeerMembers(workshop, peer))]
-    : [ours];
+  const sides: ApiSides = peer ? [ours, await begin('peer', peer.title, peer.start)] : [ours];
   for (const side of sides) if (side) await createNamespaces(side);
   if (wanted('start')) figures.push(await measureStart(sides));
   if (wanted('memory')) figures.push(await memoryNow(sides, 'idle'));

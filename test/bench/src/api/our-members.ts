@@ -12,14 +12,16 @@ export interface MemberPlan {
   /** Further flags of `trireme server`. */
   readonly flags: readonly string[];
   readonly env?: Command['env'];
+  /** The directory of the members in the workshop. Default 'ours'. */
+  readonly name?: string;
 }
 
 /** The peer has no scheduler and no controllers either, and they would change the pods that are measured. */
 export const apiAlone: MemberPlan = { count: 3, flags: ['--disable-scheduler', '--disable-controller-manager'] };
 
 /** The data directory of the member at this position, from 0. */
-export const memberDirectory = ({ directory }: Workshop, index: number): string =>
-  join(directory, 'ours', `m${index + 1}`);
+export const memberDirectory = ({ directory }: Workshop, index: number, name = 'ours'): string =>
+  join(directory, name, `m${index + 1}`);
 
 /** Members of the product with default settings. */
 export async function startOurMembers(
@@ -28,10 +30,10 @@ export async function startOurMembers(
   members = apiAlone,
 ): Promise<ApiCluster> {
   const program = bundleTrireme(nodeFlags);
-  const directory = join(workshop.directory, 'ours');
+  const directory = join(workshop.directory, members.name ?? 'ours');
   await mkdir(directory, { recursive: true });
   const ports = await freePorts(6);
-  const dataOf = (index: number): string => memberDirectory(workshop, index);
+  const dataOf = (index: number): string => memberDirectory(workshop, index, members.name);
   const plan = (index: number, token?: string): ApiMember => {
     const name = `m${index + 1}`;
     const flags = [

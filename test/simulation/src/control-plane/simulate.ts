@@ -12,6 +12,7 @@ import { checkAvailability } from './checks/availability.ts';
 import { checkBudgets } from './checks/budgets.ts';
 import { checkDeadlines, checkJobs } from './checks/jobs.ts';
 import { checkOrphans } from './checks/orphans.ts';
+import { rememberLists } from './checks/past-lists.ts';
 import { checkBindings, checkConvergence, checkOrdinals } from './checks/pods.ts';
 import { checkRetention } from './checks/retention.ts';
 import { checkSurge } from './checks/surge.ts';
@@ -51,12 +52,14 @@ export async function simulate(seed: number, options: SimulateOptions & Aim = {}
   const hardest = workload === 'failover' ? nodeFaults : viewFaults;
   const { faults = random.pick([faultNames, members > 1 ? memberFaults : hardest]) } = options;
   let failovers = 0;
-  const scenario = (simulation: Simulation): Promise<void> => {
+  const scenario = async (simulation: Simulation): Promise<void> => {
     for (const check of checks) check(simulation);
     simulation.eachChange('failovers', events, ({ type, object }) => {
       if (type === 'created' && object.reason === 'Failover') failovers += 1;
     });
-    return workloads[workload](simulation);
+    const checkPastLists = rememberLists(simulation);
+    await workloads[workload](simulation);
+    await checkPastLists();
   };
   trace?.(`seed ${seed}: the workload is ${workload}`);
   const report = await simulateSeed(seed, { scenario, faults, trace, settleMs, cluster: { images, members } });

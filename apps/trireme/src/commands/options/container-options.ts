@@ -1,5 +1,5 @@
-import { quantityAsNumber, tryParseQuantity } from '@trireme/api-machinery';
 import { type Command, InvalidArgumentError, Option } from 'commander';
+import { recordSize } from './numbers.ts';
 import { trueOrFalse } from './true-or-false.ts';
 
 /** For every command that runs nodes. */
@@ -22,13 +22,6 @@ export function withContainers(command: Command): Command {
       'the disk space of a node for the logs of deleted pods and earlier restarts; 0: keep none (default: 256Mi)',
       recordSize,
     );
-}
-
-function recordSize(text: string): number {
-  const quantity = tryParseQuantity(text);
-  const bytes = quantity ? quantityAsNumber(quantity) : -1;
-  if (bytes === 0 || (bytes >= 2 ** 20 && bytes <= 2 ** 50)) return Math.round(bytes);
-  throw new InvalidArgumentError('Give a size of at least 1Mi, like 500Mi or 2Gi, or 0.');
 }
 
 function pids(text: string): number {

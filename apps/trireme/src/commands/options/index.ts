@@ -17,6 +17,7 @@ export {
 export { withContainers } from './container-options.ts';
 export { withControlLoops, withControlPlane } from './control-loop-options.ts';
 export { enablePriorityAndFairness, maxMutatingRequestsInflight, maxRequestsInflight } from './flow-control-options.ts';
+export { historyMaxAge, historyMaxSize } from './history-options.ts';
 export { moment } from './moment.ts';
 export { clusterName, domain, machineName } from './names.ts';
 export { duration, integerIn, timeout } from './numbers.ts';

@@ -1,3 +1,4 @@
+import { quantityAsNumber, tryParseQuantity } from '@trireme/api-machinery';
 import { parseDurationMs } from '@trireme/base';
 import { InvalidArgumentError } from 'commander';
 
@@ -25,4 +26,12 @@ export function timeout(text: string): number {
   const ms = duration(text);
   if (ms <= longestTimerMs) return ms;
   throw new InvalidArgumentError('Give at most 576h (24 days).');
+}
+
+/** Parses the disk space for records, such as '500Mi'. Returns bytes. */
+export function recordSize(text: string): number {
+  const quantity = tryParseQuantity(text);
+  const bytes = quantity ? quantityAsNumber(quantity) : -1;
+  if (bytes === 0 || (bytes >= 2 ** 20 && bytes <= 2 ** 50)) return Math.round(bytes);
+  throw new InvalidArgumentError('Give a size of at least 1Mi, like 500Mi or 2Gi, or 0.');
 }

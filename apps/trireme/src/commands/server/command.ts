@@ -12,6 +12,8 @@ import {
   domain,
   enablePriorityAndFairness,
   examples,
+  historyMaxAge,
+  historyMaxSize,
   historyRetention,
   hostName,
   joinTimeout,
@@ -101,6 +103,8 @@ export function registerServer(program: Command): void {
       )
       .option('--cluster-domain <domain>', 'the DNS domain, for a new cluster', domain, 'cluster.local')
       .addOption(egressOption('on, for a new cluster'))
+      .addOption(historyMaxAge())
+      .addOption(historyMaxSize())
       .addOption(historyRetention("the backups of this member's store"))
       .addOption(cloudProviderOption())
       .addOption(runtimeConfig())

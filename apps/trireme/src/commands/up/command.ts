@@ -4,6 +4,8 @@ import { egressOption } from '../options/egress.ts';
 import {
   clusterPodRange,
   examples,
+  historyMaxAge,
+  historyMaxSize,
   historyRetention,
   integerIn,
   runtimeConfig,
@@ -44,6 +46,8 @@ export function registerUp(program: Command): void {
             'the address range of services, or one of each IP family, for a new cluster (default: a free range)',
             serviceRange,
           )
+          .addOption(historyMaxAge())
+          .addOption(historyMaxSize())
           .addOption(historyRetention("backups of the cluster's store"))
           .addOption(runtimeConfig())
           .addOption(egressOption())

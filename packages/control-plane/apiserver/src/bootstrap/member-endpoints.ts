@@ -10,8 +10,8 @@ export interface MemberAddress {
   readonly port: number;
   /** Distinguishes members that share an address, such as those on one machine. */
   readonly name?: string | undefined;
-  /** Reaches this very member, if members share `port`. */
-  readonly ownPort?: number | undefined;
+  /** Reaches this very member, if members share their address. */
+  readonly ownUrl?: string | undefined;
 }
 
 const prefix = '/registry/masterleases/';

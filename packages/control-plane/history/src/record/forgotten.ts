@@ -1,7 +1,7 @@
 import { fromUtf8, utf8 } from '@trireme/base';
-import { type KeyValue, type Kv, prefixEnd } from '@trireme/ports';
+import { type KeyValue, type Kv, type Op, prefixEnd } from '@trireme/ports';
 import type { Row } from '../files/block.ts';
-import { forgottenPrefix, type Place } from '../keys.ts';
+import { forgottenPrefix, keyOf, type Place } from '../keys.ts';
 
 /** An order outlives the history by this time, for members that were down. */
 const graceSeconds = 90 * 86_400;
@@ -14,14 +14,20 @@ export class Forgotten {
   version = '';
   readonly #orders = new Map<string, { readonly era: number; readonly revision: number }>();
   #newestRevision = 0;
+  /** For each era, the revision of the last order for an object that still existed. */
+  readonly #existed = new Map<number, number>();
 
-  /** Returns the revision of the order. */
-  static async order(kv: Kv, { resource, path }: Place, era: number, maxAgeMs: number): Promise<number> {
+  static async order(kv: Kv, { resource, path }: Place, era: number, maxAgeMs: number): Promise<void> {
     const { id: lease } = await kv.leaseGrant({
       ttlSeconds: Math.min(maxTtlSeconds, Math.ceil(maxAgeMs / 1000) + graceSeconds),
     });
-    const request = { key: utf8(`${forgottenPrefix}${resource}/${path}`), value: utf8(String(era)), lease };
-    return (await kv.txn({ success: [{ type: 'put', request }] })).header.revision;
+    const key = utf8(`${forgottenPrefix}${resource}/${path}`);
+    const put = (state: string): Op[] => [{ type: 'put', request: { key, value: utf8(`${era} ${state}`), lease } }];
+    await kv.txn({
+      compare: [{ key: utf8(keyOf({ resource, path })), target: 'version', result: 'greater', value: 0 }],
+      success: put('exists'),
+      failure: put('deleted'),
+    });
   }
 
   async load(kv: Kv): Promise<void> {
@@ -32,10 +38,12 @@ export class Forgotten {
 
   add({ key, value, modRevision: revision }: KeyValue): void {
     const id = fromUtf8(key).slice(forgottenPrefix.length);
-    const era = Number(fromUtf8(value));
+    const [eraText, state] = fromUtf8(value).split(' ');
+    const era = Number(eraText);
     const known = this.#orders.get(id);
     if (known && (known.era - era || known.revision - revision) >= 0) return;
     this.#orders.set(id, { era, revision });
+    if (state === 'exists') this.#existed.set(era, Math.max(revision, this.#existed.get(era) ?? 0));
     this.resources.add(id.split('/', 2).join('/'));
     this.#newestRevision = Math.max(this.#newestRevision, revision);
     this.version = `${this.#orders.size}-${this.#newestRevision}`;
@@ -48,8 +56,8 @@ export class Forgotten {
     return start.fromRevision < order.revision && revision <= order.revision;
   }
 
-  /** True if an order is newer than the start of this segment. */
-  concerns({ era, fromRevision }: { readonly era: number; readonly fromRevision: number }): boolean {
-    return [...this.#orders.values()].some((order) => (order.era - era || order.revision - fromRevision) > 0);
+  /** A snapshot at this revision or later is needed, for the present versions of forgotten objects that still exist. */
+  snapshotRevision(era: number): number {
+    return this.#existed.get(era) ?? 0;
   }
 }

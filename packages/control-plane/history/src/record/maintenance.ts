@@ -8,7 +8,7 @@ import { keyOf } from '../keys.ts';
 import type { HistoryDeps, HistoryLimits, HistoryPeer, SegmentInfo } from '../ports.ts';
 import type { Forgotten } from './forgotten.ts';
 import type { Recorder } from './recorder.ts';
-import { clockPatienceMs } from './segment-writer.ts';
+import { clockPatienceMs, clockToleranceMs } from './steady-clock.ts';
 
 export interface MaintenanceDeps extends HistoryDeps {
   readonly archive: Archive;
@@ -19,13 +19,16 @@ export interface MaintenanceDeps extends HistoryDeps {
 }
 
 /** Names the orders to forget and the encryption keys that all segments follow. */
-const appliedFile = 'applied.json';
+const appliedFile = 'applied';
+/** After a change of keys, the last values under the old ones need this long to reach the disk. */
+const settleMs = 5000;
 
 /** The work on existing segments: removes expired ones, forgets objects, follows rotations of keys, and fills gaps. */
 export class Maintenance {
   readonly #deps: MaintenanceDeps;
   readonly #limits: HistoryLimits;
   #applied: string | undefined;
+  #keys = { text: '', sinceMs: 0 };
   /** The wall clock minus the monotonic one, and since when it has had that value. */
   #clock = { offsetMs: Number.NaN, sinceMs: 0 };
 
@@ -38,7 +41,7 @@ export class Maintenance {
   async removeExpired(): Promise<void> {
     const { time, archive, recorder } = this.#deps;
     const offsetMs = time.now() - time.monotonic();
-    const isSteady = Math.abs(offsetMs - this.#clock.offsetMs) < 60_000;
+    const isSteady = Math.abs(offsetMs - this.#clock.offsetMs) < clockToleranceMs;
     this.#clock = { offsetMs, sinceMs: isSteady ? this.#clock.sinceMs : time.monotonic() };
     if (time.monotonic() - this.#clock.sinceMs >= clockPatienceMs)
       await recorder.writing.run(() => archive.removeExpired());
@@ -46,18 +49,22 @@ export class Maintenance {
 
   /** Removes forgotten objects from the files, and encrypts values with the present keys. */
   async rewriteOutdated(signal: AbortSignal): Promise<void> {
-    const { disk, archive, forgotten, cipher, recorder } = this.#deps;
+    const { disk, archive, forgotten, cipher, recorder, time } = this.#deps;
     const resources = [...new Set(archive.segments.flatMap((segment) => [...segment.resources]))].sort();
-    const keys = resources.map((resource) => [resource, cipher?.keyOf(resource)]).filter(([, key]) => key);
-    const wanted = JSON.stringify({ forgotten: forgotten.version, keys });
-    this.#applied ??= await disk.readFile(appliedFile).then(fromUtf8, () => '');
-    if (wanted === this.#applied) return;
-    const last = archive.segments.at(-1);
-    // The new snapshot has the present version of a forgotten object that still exists.
-    if (last && forgotten.concerns(last.info)) {
+    const keys = JSON.stringify(
+      resources.map((resource) => [resource, cipher?.keyOf(resource)]).filter(([, key]) => key),
+    );
+    if (keys !== this.#keys.text) this.#keys = { text: keys, sinceMs: time.monotonic() };
+    const areKeysSettled = time.monotonic() - this.#keys.sinceMs >= settleMs;
+    const last = archive.segments.at(-1)?.info;
+    if (last && last.fromRevision < forgotten.snapshotRevision(last.era)) {
       await recorder.whenCurrent();
-      await recorder.writer?.cut();
-    } else await recorder.writer?.flush();
+      await recorder.writer?.cut(forgotten.snapshotRevision(last.era));
+    }
+    this.#applied ??= await disk.readFile(appliedFile).then(fromUtf8, () => '');
+    const wanted = `${forgotten.version}\n${areKeysSettled ? keys : (this.#applied.split('\n')[1] ?? '')}\n`;
+    if (wanted === this.#applied) return;
+    await recorder.writer?.flush();
     for (const { info } of archive.segments.toReversed()) {
       signal.throwIfAborted();
       await recorder.writing.run(() => this.#rewrite(info));

@@ -19,7 +19,7 @@ interface Batch {
 /** A member adds at most one write to the store in this time. */
 const publishEveryMs = 1000;
 const gatherMs = 20;
-/** About 100 kB. More notes wait only while the store takes no writes. */
+/** About 100 kB. */
 const maxNotes = 10_000;
 
 /** Publishes notes in batches through the store, so that every member's watch gets them, also after a restart. */
@@ -39,14 +39,17 @@ export class NotePublisher {
   add(note: Note): void {
     if (this.#isStopped) return;
     if (this.#waiting.push(note) >= maxNotes) return void this.#publish();
-    if (this.#timer) return;
-    const delayMs = Math.max(gatherMs, this.#publishedMs + publishEveryMs - this.#time.monotonic());
-    this.#timer = this.#time.after(delayMs, () => void this.#publish());
+    if (!this.#timer) this.#schedule();
   }
 
   stop(): Promise<void> {
     this.#isStopped = true;
     return this.#publish();
+  }
+
+  #schedule(): void {
+    const delayMs = Math.max(gatherMs, this.#publishedMs + publishEveryMs - this.#time.monotonic());
+    this.#timer = this.#time.after(delayMs, () => void this.#publish());
   }
 
   async #publish(): Promise<void> {
@@ -57,8 +60,14 @@ export class NotePublisher {
     if (notes.length === 0) return;
     this.#publishedMs = this.#time.monotonic();
     const request = { key: utf8(notesKey), value: encodeNotes(notes) };
-    // Recorders do not wait for a second attempt. Without notes, the changes have no author.
-    await this.#kv.txn({ success: [{ type: 'put', request }] }).catch(() => undefined);
+    try {
+      await this.#kv.txn({ success: [{ type: 'put', request }] });
+    } catch {
+      // Without their notes, the changes have no author.
+      if (this.#isStopped || notes.length + this.#waiting.length >= maxNotes) return;
+      this.#waiting = [...notes, ...this.#waiting];
+      if (!this.#timer) this.#schedule();
+    }
   }
 }
 

@@ -2,6 +2,7 @@ import type { Bytes } from '@trireme/base';
 import type { ChangeFacts, Row, RowInMemory } from '../files/block.ts';
 import type { Place } from '../keys.ts';
 import type { Note } from './notes.ts';
+import { clockToleranceMs } from './steady-clock.ts';
 
 export interface Observed extends Place {
   readonly revision: number;
@@ -69,7 +70,9 @@ export class PendingRows {
     for (let i = Math.min(this.length, count + 1) - 1; i >= 0; i--) {
       const { revision, seenMs } = this.#changes[i] as Observed;
       const notedMs = this.#notes.get(revision)?.timeMs;
-      nextMs = notedMs !== undefined && notedMs <= seenMs + maxSkewMs ? notedMs : Math.min(seenMs, nextMs);
+      const isRight =
+        notedMs !== undefined && notedMs <= seenMs + maxSkewMs && notedMs >= this.floorMs - clockToleranceMs;
+      nextMs = isRight ? notedMs : Math.min(seenMs, nextMs);
       if (i < count) times[i] = nextMs;
     }
     let timeMs = this.floorMs;

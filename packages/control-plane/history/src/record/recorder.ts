@@ -19,6 +19,8 @@ export interface RecorderDeps extends HistoryDeps {
 
 const watched = { key: utf8(registryPrefix), rangeEnd: prefixEnd(utf8(ownPrefix)) };
 const retry = { initialMs: 200, maxMs: 60_000 };
+/** The store has no leader, or is busy. Reads wait for that. */
+const passingCodes = ['unavailable', 'too-many-requests', 'stopped'];
 const catchUpLimitMs = 10_000;
 const openBrace = 123;
 
@@ -39,6 +41,8 @@ export class Recorder {
   /** The writer that begins, which already takes notes. */
   #starting: SegmentWriter | undefined;
   #isCompacted = false;
+  /** The last problem in the log. */
+  #logged = '';
 
   constructor(deps: RecorderDeps, limits: HistoryLimits) {
     this.#deps = deps;
@@ -50,20 +54,23 @@ export class Recorder {
     signal.addEventListener('abort', () => this.#stream?.cancel());
     let delayMs = retry.initialMs;
     while (!signal.aborted) {
-      const startedMs = time.monotonic();
       try {
         await this.#record(signal);
+        this.#logged = '';
+        delayMs = retry.initialMs;
       } catch (error) {
         if (signal.aborted) return;
-        if (this.problem !== messageOf(error))
-          logger.log('warn', 'the history does not record, retrying', { error: messageOf(error) });
-        this.problem = messageOf(error);
-        this.#wake();
-        if (hasCode(error, 'unavailable')) delayMs = retry.initialMs;
+        const problem = messageOf(error);
+        if (passingCodes.some((code) => hasCode(error, code))) delayMs = retry.initialMs;
+        else {
+          if (problem !== this.#logged) logger.log('warn', 'the history does not record, retrying', { error: problem });
+          delayMs = problem === this.#logged ? Math.min(retry.maxMs, 2 * delayMs) : retry.initialMs;
+          this.#logged = problem;
+          this.problem = problem;
+          this.#wake();
+        }
       }
-      if (time.monotonic() - startedMs > 2 * retry.maxMs) delayMs = retry.initialMs;
       await sleep(time, delayMs, signal);
-      delayMs = Math.min(retry.maxMs, 2 * delayMs);
     }
   }
 
@@ -173,7 +180,7 @@ export class Recorder {
   #takeChange(
     { resource, path }: Place,
     { type: operation, kv, prevKv }: KvEvent,
-    { pending }: SegmentWriter,
+    { pending, now }: SegmentWriter,
     plain: Map<Bytes, Bytes | undefined> | undefined,
   ): void {
     const { time } = this.#deps;
@@ -190,7 +197,7 @@ export class Recorder {
       type: isDeleted ? 'deleted' : !isChange ? 'present' : kv.version === 1 ? 'created' : 'updated',
       facts: isChange ? described : noFacts,
       value: isDeleted ? emptyBytes : kv.value,
-      seenMs: time.now(),
+      seenMs: now(),
       seenMonotonicMs: time.monotonic(),
     });
   }

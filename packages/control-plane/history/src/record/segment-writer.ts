@@ -5,11 +5,14 @@ import type { Archive } from '../files/archive.ts';
 import { encodeBlock } from '../files/block.ts';
 import type { Segment } from '../files/segment.ts';
 import type { HistoryDeps, HistoryLimits, SegmentStart } from '../ports.ts';
+import type { Forgotten } from './forgotten.ts';
 import { PendingRows } from './pending-rows.ts';
+import { clockToleranceMs, createSteadyClock } from './steady-clock.ts';
 import { blockBytesOf, writeSnapshot } from './write-snapshot.ts';
 
 export interface SegmentWriterDeps extends HistoryDeps {
   readonly archive: Archive;
+  readonly forgotten: Forgotten;
   readonly writing: Semaphore;
   readonly signal: AbortSignal;
   /** The writer takes nothing more, and `end` throws the cause. */
@@ -21,8 +24,6 @@ const writeEveryMs = 60_000;
 const syncEveryMs = 10_000;
 /** With more blocks than this in memory, changes no longer wait for notes, and the watch waits for the disk. */
 const maxPendingBlocks = 16;
-/** A clock that is behind the history for this long is taken to be right. Until then, changes keep the last time. */
-export const clockPatienceMs = 600_000;
 
 /** Writes the changes of one run of the watch into the last segment, and begins a new segment when that is due. */
 export class SegmentWriter {
@@ -30,13 +31,14 @@ export class SegmentWriter {
   era = 0;
   /** All changes up to this revision are pending or written. */
   revision = 0;
+  /** The time for changes. */
+  now: () => number;
   readonly #deps: SegmentWriterDeps;
   readonly #limits: HistoryLimits;
   readonly #blockBytes: number;
   /** When the store last answered. */
   #heardMs = 0;
   #syncedMs = 0;
-  #clockWasRightMs = 0;
   #writeAtBytes: number;
   #timer: Timer | undefined;
   #running: Promise<void> | undefined;
@@ -45,6 +47,7 @@ export class SegmentWriter {
   constructor(deps: SegmentWriterDeps, limits: HistoryLimits) {
     this.#deps = deps;
     this.#limits = limits;
+    this.now = createSteadyClock(deps.time, 0);
     this.#blockBytes = blockBytesOf(limits);
     this.#writeAtBytes = this.#blockBytes;
   }
@@ -54,14 +57,16 @@ export class SegmentWriter {
     const { archive, time, writing } = this.#deps;
     return writing.run(async () => {
       const last = archive.segments.at(-1);
-      if (!mayContinue || last?.info.era !== now.era || !last.openBlocks)
+      // A segment gets this large only if the limit was lowered, or if no new one could begin.
+      const isTooLarge = last !== undefined && last.info.bytes > 0.6 * this.#limits.maxBytes;
+      if (!mayContinue || isTooLarge || last?.info.era !== now.era || !last.openBlocks)
         await this.#beginSegment({ era: now.era, fromRevision: now.revision, sinceMs: Math.floor(time.now()) });
       else await archive.makeRoom(0);
       const { info, openBlocks = [] } = this.#segment;
       this.era = info.era;
       this.revision = info.toRevision;
       this.#heardMs = info.untilMs;
-      this.#clockWasRightMs = time.monotonic();
+      this.now = createSteadyClock(time, info.untilMs);
       this.pending.reset(
         info.toRevision,
         openBlocks.reduce((ms, { lastMs }) => Math.max(ms, lastMs), info.sinceMs),
@@ -73,7 +78,7 @@ export class SegmentWriter {
   /** Notes that all changes up to `revision` were added. Returns a promise if the caller must wait for the disk. */
   advance(revision: number): Promise<void> | undefined {
     this.revision = Math.max(this.revision, revision);
-    this.#heardMs = this.#deps.time.now();
+    this.#heardMs = this.now();
     if (this.pending.bytes < this.#writeAtBytes) return undefined;
     this.#running ??= this.#guarded(() => this.#write('full blocks')).finally(() => {
       this.#running = undefined;
@@ -86,19 +91,21 @@ export class SegmentWriter {
     return this.#guarded(() => this.#write('ready'));
   }
 
-  /** Writes all changes, and begins a new segment. */
-  cut(): Promise<void> {
+  /** As `flush`, and then begins a new segment, if the written changes reach `revision`. */
+  cut(revision = 0): Promise<void> {
     return this.#guarded(async () => {
-      await this.#write('all');
-      await this.#continueInNewSegment();
+      await this.#write('ready');
+      const { fromRevision, toRevision } = this.#segment.info;
+      if (toRevision >= revision && (revision === 0 || fromRevision < revision)) await this.#continueInNewSegment();
     });
   }
 
+  /** Changes that wait for a note are left to the next writer, which reads them from the store again. */
   async end(): Promise<void> {
     const hasBegun = this.#timer !== undefined;
     this.#timer?.cancel();
     this.#timer = undefined;
-    if (hasBegun) await this.#guarded(() => this.#write('all'));
+    if (hasBegun) await this.#guarded(() => this.#write('ready'));
     const failure = this.#failure;
     this.#failure ??= { cause: undefined };
     if (failure) throw failure.cause;
@@ -135,11 +142,11 @@ export class SegmentWriter {
     });
   }
 
-  async #write(which: 'full blocks' | 'ready' | 'all'): Promise<void> {
+  async #write(which: 'full blocks' | 'ready'): Promise<void> {
     const { time, signal } = this.#deps;
     let left = this.pending.length;
     do {
-      const waitsForNotes = which !== 'all' && !this.#isOverfull;
+      const waitsForNotes = !this.#isOverfull;
       const count = this.pending.countReady(
         waitsForNotes ? time.monotonic() : Number.POSITIVE_INFINITY,
         this.#blockBytes,
@@ -156,7 +163,7 @@ export class SegmentWriter {
   }
 
   async #writeBlock(count: number): Promise<void> {
-    const { codec, archive } = this.#deps;
+    const { codec, archive, forgotten } = this.#deps;
     const rows = this.pending.rows(count);
     const last = rows.at(-1);
     const lastMs = last?.timeMs ?? this.pending.floorMs;
@@ -164,7 +171,9 @@ export class SegmentWriter {
     const toRevision = isAll || !last ? this.revision : last.revision;
     if (toRevision === this.#segment.info.toRevision) return;
     const untilMs = isAll ? Math.max(lastMs, Math.floor(this.#heardMs)) : lastMs;
-    const encoded = encodeBlock(codec, { isSnapshot: false, toRevision, untilMs }, rows);
+    const { info } = this.#segment;
+    const kept = forgotten.version === '' ? rows : rows.filter((row) => !forgotten.has(info, row));
+    const encoded = encodeBlock(codec, { isSnapshot: false, toRevision, untilMs }, kept);
     const publish = await this.#segment.append(encoded, (bytes) => archive.makeRoom(bytes));
     // In one step, so that readers see each row once.
     publish();
@@ -174,7 +183,6 @@ export class SegmentWriter {
 
   /** A segment is the unit of removal, and a read goes through its rows. But each new one costs a snapshot. */
   #isSegmentFull(): boolean {
-    const { time } = this.#deps;
     const { maxBytes, maxAgeMs } = this.#limits;
     const { info, openBlocks = [] } = this.#segment;
     const snapshot = { bytes: 0, rows: 0 };
@@ -186,7 +194,6 @@ export class SegmentWriter {
         snapshot.bytes += parts.reduce((sum, part) => sum + part.indexBytes + part.valueBytes, 0);
       }
     }
-    if (time.now() + writeEveryMs >= this.pending.floorMs) this.#clockWasRightMs = time.monotonic();
     return (
       this.#hasClockGoneBack ||
       info.bytes - snapshot.bytes >= Math.max(maxBytes / 32, Math.min(4 * snapshot.bytes, maxBytes / 8)) ||
@@ -196,17 +203,14 @@ export class SegmentWriter {
   }
 
   get #hasClockGoneBack(): boolean {
-    const { time } = this.#deps;
-    return time.now() < this.pending.floorMs && time.monotonic() - this.#clockWasRightMs > clockPatienceMs;
+    return this.now() < this.pending.floorMs - clockToleranceMs;
   }
 
   async #continueInNewSegment(): Promise<void> {
     const { era, fromRevision, toRevision, untilMs } = this.#segment.info;
     if (toRevision === fromRevision) return;
     // The note of the next change may have a slightly earlier time than the last answer of the store.
-    const sinceMs = this.#hasClockGoneBack
-      ? Math.floor(this.#deps.time.now())
-      : Math.max(this.pending.floorMs, untilMs - 1000);
+    const sinceMs = this.#hasClockGoneBack ? Math.floor(this.now()) : Math.max(this.pending.floorMs, untilMs - 1000);
     await this.#beginSegment({ era, fromRevision: toRevision, sinceMs });
   }
 

@@ -5,6 +5,7 @@ import { encodeBlock, noFacts, type RowInMemory } from '../files/block.ts';
 import { Segment } from '../files/segment.ts';
 import { placeOf, registryPrefix } from '../keys.ts';
 import type { HistoryDeps, HistoryLimits, SegmentStart } from '../ports.ts';
+import type { Forgotten } from './forgotten.ts';
 
 const pageSize = 250;
 
@@ -13,12 +14,12 @@ export const blockBytesOf = ({ maxBytes }: HistoryLimits): number => Math.min(2 
 
 /** Writes a new segment with all objects at the revision of `start`. */
 export async function writeSnapshot(
-  deps: HistoryDeps & { readonly archive: Archive; readonly signal: AbortSignal },
+  deps: HistoryDeps & { readonly archive: Archive; readonly forgotten: Forgotten; readonly signal: AbortSignal },
   limits: HistoryLimits,
   start: SegmentStart,
   file: DiskFile,
 ): Promise<Segment> {
-  const { kv, codec, archive, signal } = deps;
+  const { kv, codec, cipher, archive, forgotten, signal } = deps;
   const segment = await Segment.create(codec, file, start);
   let rows: RowInMemory[] = [];
   let bytes = 0;
@@ -37,11 +38,13 @@ export async function writeSnapshot(
       { key, rangeEnd, limit: pageSize, revision: start.fromRevision, withoutCount: true },
       { signal },
     );
-    for (const { key: found, value, modRevision: revision } of page.kvs) {
+    for (const { key: found, value: stored, modRevision: revision } of page.kvs) {
       const place = placeOf(fromUtf8(found));
       if (!place) continue;
       const { resource, path } = place;
-      rows.push({
+      // The store may still have a value under a key that is about to be dropped.
+      const value = cipher?.keyOf(resource) ? await cipher.encryptAgain(fromUtf8(found), stored) : stored;
+      const row: RowInMemory = {
         resource,
         path,
         revision,
@@ -51,7 +54,8 @@ export async function writeSnapshot(
         user: '',
         manager: '',
         value,
-      });
+      };
+      if (!forgotten.has(start, row)) rows.push(row);
       bytes += value.length;
       if (bytes >= blockBytesOf(limits)) await write(true);
     }

@@ -34,7 +34,7 @@ const outputs = ['auditLogPath', 'backupDir'];
 const leftOut: ReadonlySet<string> = new Set([...ofMachine, ...ofStart, ...ofCluster, ...outputs]);
 
 /** Options whose number is a time in milliseconds. */
-const durationName = /(Retention|Interval|MaxWait|Backoff)$/;
+const durationName = /(Retention|historyMaxAge|Interval|MaxWait|Backoff)$/;
 /** The fields by which Kubernetes' configuration files and kubeconfigs name other files. */
 const fileField = /^(path|kubeconfig|certificate-authority|client-certificate|client-key|.+File)$/;
 

@@ -83,6 +83,8 @@ function serverSpec(
     ['--service-cidr', spec.serviceCidr],
     ['--cluster-domain', spec.clusterDomain],
     spec.historyRetentionMs ? ['--history-retention', `${spec.historyRetentionMs}ms`] : [],
+    spec.historyMaxAge === undefined ? [] : ['--history-max-age', `${spec.historyMaxAge}ms`],
+    spec.historyMaxSize === undefined ? [] : ['--history-max-size', String(spec.historyMaxSize)],
     spec.runtimeConfig ? ['--runtime-config', spec.runtimeConfig] : [],
     admissionFlags(spec.admission ?? {}),
     accessFlags(spec.access ?? {}),

@@ -29,6 +29,10 @@ export interface UpOptions
   readonly serviceCidr?: string;
   /** In milliseconds. Absent: the cluster's own setting. */
   readonly historyRetention?: number;
+  /** In milliseconds. */
+  readonly historyMaxAge?: number;
+  /** In bytes. */
+  readonly historyMaxSize?: number;
   /** Absent: the cluster's own setting. For a new cluster: the stable versions of the built-in API. */
   readonly runtimeConfig?: string;
   /** Absent: the cluster's own setting. For a new cluster it is 'on'. */

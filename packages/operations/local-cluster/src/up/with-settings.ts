@@ -32,6 +32,8 @@ export function withSettings(spec: ClusterSpec, options: UpOptions): ClusterSpec
     ...present,
     ...given({
       historyRetentionMs: historyRetention,
+      historyMaxAge: options.historyMaxAge,
+      historyMaxSize: options.historyMaxSize,
       runtimeConfig,
       egress,
       disableScheduler,
