@@ -3,7 +3,7 @@ import { createCa, issue } from '@trireme/pki';
 import { type HttpTransport, silentLogger, type Time } from '@trireme/ports';
 import { expect, it } from 'vitest';
 import type { NodeIdentity } from './node-identity.ts';
-import { createNodeKeys } from './node-keys.ts';
+import { createNodeKey, createNodeKeys } from './node-keys.ts';
 import { keepRenewed } from './renew-identity.ts';
 
 it("a node renews soon again while a server's clock is ahead, and stops when its certificates are valid", async () => {
@@ -20,7 +20,8 @@ it("a node renews soon again while a server's clock is ahead, and stops when its
     });
     return { kubeletClient: certificatePem, kubeletServing: certificatePem };
   };
-  const identity = { nodeName: 'n1', keys: await createNodeKeys(), ...(await certificates(400)) } as NodeIdentity;
+  const keys = await createNodeKeys(await createNodeKey());
+  const identity = { nodeName: 'n1', keys, ...(await certificates(400)) } as NodeIdentity;
   const answers = [await certificates(400), await certificates(400), await certificates(400), await certificates(0)];
   const transport = {
     request: async () => ({ status: 200, headers: {}, body: utf8(JSON.stringify(answers.shift())) }),
