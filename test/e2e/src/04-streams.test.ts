@@ -1,6 +1,9 @@
 import { run } from '@trireme/programs';
-import { beforeAll, describe, expect, it } from 'vitest';
-import { applyHello, kubectl, mustKubectl, startKubectl } from './run.ts';
+import type { LogLine, Usage } from '@trireme/records';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { shell, workload } from './manifests.ts';
+import { applyHello, clusterName, kubectl, mustKubectl, startKubectl, startTrireme, trireme } from './run.ts';
+import { inNamespace } from './space.ts';
 
 describe.skipIf(process.env.E2E_SKIP)('streams', () => {
   beforeAll(async () => {
@@ -57,5 +60,72 @@ describe.skipIf(process.env.E2E_SKIP)('streams', () => {
     } finally {
       await forward.stop('SIGINT');
     }
+  });
+});
+
+describe.skipIf(process.env.E2E_SKIP)('usage and logs of a workload', () => {
+  const space = inNamespace('records');
+  const place = ['-n', space.namespace, '--name', clusterName];
+  const output = async (...args: readonly string[]): Promise<string> => {
+    const { code, stdout, stderr } = await trireme([...args, ...place]);
+    expect(code, stderr).toBe(0);
+    return stdout;
+  };
+  const lines = async (...args: readonly string[]): Promise<readonly LogLine[]> =>
+    (await output('logs', ...args, '-o', 'json'))
+      .split('\n')
+      .flatMap((line) => (line ? (JSON.parse(line) as LogLine) : []));
+
+  beforeAll(async () => {
+    await mustKubectl(['create', 'namespace', space.namespace]);
+    await space.until('create', 'serviceaccount/default');
+    // The second line is longer than the runtime's lines, and the third one would set the title of a terminal.
+    const script = String.raw`echo start $HOSTNAME; printf '%020000d long\n' 1; printf '\033]0;title\007\033[31mred\n' >&2
+      while true; do echo tick; sleep 0.5; done`;
+    await space.apply(workload('DaemonSet', 'web', { containers: [shell(script)] }));
+    await space.kubectl('rollout status ds/web --timeout=140s');
+  });
+  afterAll(() => mustKubectl(['delete', 'namespace', space.namespace, '--wait=false']));
+
+  it('top shows what the pods of all nodes have used, and suggests requests', async () => {
+    const measured = async (): Promise<number> => {
+      const { series } = JSON.parse(await output('top', 'ds/web', '-o', 'json')) as Usage;
+      const complete = series.filter(
+        ({ cpu, memory, disk, networkSent }) =>
+          cpu.some(Boolean) && memory.some(Boolean) && disk.some(Boolean) && networkSent.some((rate) => rate !== null),
+      );
+      return new Set(complete.map(({ node }) => node)).size;
+    };
+    await expect.poll(measured, { timeout: 120_000, interval: 3000 }).toBeGreaterThan(1);
+    expect(await output('top', 'ds/web')).toMatch(
+      /^web-\w+ +·+[▁-█].*^c +none → \d+m +none → \d+Mi +\w+ of \d pods$/ms,
+    );
+    expect(await output('top', 'nodes')).toMatch(/^node-2 +·*[▁-█]/m);
+  });
+
+  it('logs merges the pods of all nodes, follows new ones, and keeps deleted ones', async () => {
+    const [first] = await lines('ds/web', '--grep', '^start');
+    const pod = first?.pod ?? '';
+    const follow = startTrireme(['logs', 'ds/web', '-f', '--grep', '^start', ...place]);
+    try {
+      await follow.printed(new RegExp(`start ${pod}`));
+      const count = (await lines('-l', 'app=web', '--grep', '^start')).length;
+      await space.kubectl(`delete pod ${pod}`);
+      await follow.printed(new RegExp(`(?:.* start web-\\w+\\n){${count + 1}}`));
+    } finally {
+      await follow.stop('SIGINT');
+    }
+    const all = await lines('ds/web', '--since', '1h');
+    expect(new Set(all.map(({ node }) => node)).size).toBeGreaterThan(1);
+    expect(all.map(({ time }) => time)).toEqual(all.map(({ time }) => time).sort());
+    const ofDeleted = all.filter((line) => line.pod === pod && line.text !== 'tick');
+    expect(ofDeleted.map(({ stream, text }) => `${stream} ${text.length}`).sort()).toEqual([
+      'stderr 18',
+      'stdout 15',
+      'stdout 20005',
+    ]);
+    expect(await output('logs', `pod/${pod}`, '--grep', 'red')).toMatch(
+      /^[\d:. -]+ web-\w+\/c \\u001b\]0;title\\u0007red\n$/,
+    );
   });
 });

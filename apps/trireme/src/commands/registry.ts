@@ -29,6 +29,7 @@ import { registerSetup } from './setup/command.ts';
 import { registerStatus } from './status/command.ts';
 import { registerStore } from './store/command.ts';
 import { registerToken } from './token/command.ts';
+import { registerTop } from './top/command.ts';
 import { registerUninstall } from './uninstall/command.ts';
 import { registerUp } from './up/command.ts';
 import { registerUpgrade, registerUpgradeWorker } from './upgrade/command.ts';
@@ -51,6 +52,7 @@ export const commands: readonly ((program: Command) => void)[] = [
   registerGet,
   registerUndelete,
   registerLogs,
+  registerTop,
   registerCheck,
   registerKubectl,
   registerKubeconfig,

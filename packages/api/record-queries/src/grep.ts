@@ -3,7 +3,7 @@ import { invalidParameter } from './parameters.ts';
 
 const maxLength = 256;
 /** The time for a line grows with its length times the size of the compiled pattern. */
-const maxProgramSize = 300;
+const maxProgramSize = 150;
 /** The compiler writes out every repetition before the size is known. */
 const maxExpandedSize = 3000;
 

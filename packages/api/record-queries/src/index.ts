@@ -7,10 +7,9 @@
  * const filter = readLogFilter(new URLSearchParams('grep=error&tail=100'));
  * for await (const lines of mergeLogs(sources)) print(lines);
  */
-export { compileGrep } from './grep.ts';
 export { createLastLines, type LastLines } from './last-lines.ts';
 export { type LogFilter, logTime, logTimeAt, readLogFilter } from './log-filter.ts';
-export { byTime, type LogBatches, type LogSource, mergeLogs } from './merge-logs.ts';
+export { byTime, type LogBatches, mergeLogs } from './merge-logs.ts';
 export { type NodeLogItem, type NodeUsageItem, nodeLogsRoute, nodeUsageRoute } from './node-routes.ts';
 export { type PodDescription, type PodFilter, readPodFilter } from './pod-filter.ts';
 export { jsonLines, readLines } from './text-lines.ts';

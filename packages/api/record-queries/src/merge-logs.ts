@@ -4,7 +4,7 @@ import type { LogLine } from '@trireme/records';
 /** Lines in the order of their times. An empty batch shows that a search goes on. */
 export type LogBatches = AsyncIterable<readonly LogLine[]>;
 
-export interface LogSource {
+interface LogSource {
   /** No line is older. The merge opens the source only when it has reached this time. */
   readonly since: string;
   open(): LogBatches;

@@ -1,7 +1,7 @@
 import { utf8 } from '@trireme/base';
-import { nodes } from '@trireme/schema/resources';
+import { nodes, pods } from '@trireme/schema/resources';
 import type { Node } from '@trireme/schema/types/core/v1';
-import { exitAfter } from '@trireme/simulated-runtime';
+import { exitAfter, logLines } from '@trireme/simulated-runtime';
 import { expect, it } from 'vitest';
 import { defaultEvictionPolicy } from '../src/node/eviction-policy.ts';
 import { container, createTestNode, type TestNode } from './test-node.ts';
@@ -97,4 +97,47 @@ it('waits for the end of an evicted pod before it evicts another one', async () 
   expect(evictions()).toBe(1);
   isBusy = false;
   await node.time.advanceUntil(() => evictions() === 2, 30_000, 'the next eviction');
+});
+
+it('gives up the logs of deleted pods before images, and keeps none under disk pressure', async () => {
+  const node = await createTestNode(undefined, { eviction: defaultEvictionPolicy });
+  node.runtime.registerImage('example/app:1', { program: logLines('hello') });
+  const kept = () => node.files.paths().filter((path) => path.includes('/records/logs/'));
+  const runAndDelete = async (name: string): Promise<void> => {
+    await node.run(name, { priority: 2_000_001_000 });
+    await node.until(name, isIn('Running'), 10_000, `${name} runs`);
+    await node.api.resource(pods).delete({ name, namespace: 'default' });
+    await node.time.advance(5000);
+  };
+  await runAndDelete('first');
+  await node.time.advance(430_000);
+  expect(kept()).toHaveLength(2);
+  const spaceOf = async () => ({
+    totalBytes: 2 ** 30,
+    availableBytes: kept().length > 0 ? 0 : 2 ** 29,
+    inodes: 0,
+    inodesFree: 0,
+  });
+  Object.assign(node.files, { spaceOf });
+  await node.time.advance(15_000);
+  expect(kept()).toEqual([]);
+  expect(await node.runtime.listImages()).toHaveLength(1);
+  await runAndDelete('second');
+  expect(kept()).toEqual([]);
+});
+
+it('keeps the log and the labels of a pod that was deleted while no kubelet ran', async () => {
+  const node = await createTestNode();
+  node.runtime.registerImage('example/app:1', { program: logLines('hello') });
+  await node.run('web', {});
+  await node.until('web', isIn('Running'), 10_000, 'web runs');
+  await node.kubelet.stop();
+  await node.api.resource(pods).delete({ name: 'web', namespace: 'default' }, { gracePeriodSeconds: 0 });
+  const starting = node.restarted().start();
+  await node.time.advance(15_000);
+  await starting;
+  const kept = node.files.paths().filter((path) => path.includes('/records/logs/'));
+  expect(kept.map(node.files.text)).toEqual(
+    expect.arrayContaining([expect.stringContaining('hello'), expect.stringContaining('"app":"web"')]),
+  );
 });

@@ -1,9 +1,18 @@
-import { fromUtf8 } from '@trireme/base';
-import { readBody } from '@trireme/ports';
+import { fromUtf8, utf8 } from '@trireme/base';
+import { type HttpTransport, readBody } from '@trireme/ports';
 import { readLines } from '@trireme/record-queries';
-import { type LogItem, type LogsQuery, logsPath, type Usage, type UsageQuery, usagePath } from '@trireme/records';
+import {
+  type LogItem,
+  type LogsQuery,
+  logsPath,
+  recordsRoot,
+  type Usage,
+  type UsageQuery,
+  usagePath,
+} from '@trireme/records';
 import { namespaces, pods } from '@trireme/schema/resources';
 import type { ImageBehaviour } from '@trireme/simulated-runtime';
+import { choosePods, readLogs, readUsage } from '@trireme/workload-records';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { createCluster, type SimulatedCluster } from '../src/node/index.ts';
 
@@ -200,11 +209,83 @@ it.each([
   [logsPath('default', { since: 'yesterday' }), 400, 'invalid since'],
   [logsPath('default', { labelSelector: 'a in' }), 400, 'unable to parse'],
   [`${logsPath('default', {})}?watch=1`, 404, 'could not find'],
+  [`${logsPath('default', {})}?atRevision=1`, 400, 'the history has no'],
+  [`${usagePath({})}?atRevision=1`, 400, 'the history has no'],
   [usagePath({ points: 0 }), 400, 'invalid points'],
   [usagePath({ since: '2999-01-01T00:00:00Z' }), 400, 'since must be before'],
   [usagePath({ node: 'none' }), 400, 'there is no node'],
 ])('refuses %s', async (path, status, message) => {
   expect(await get(path)).toEqual({ status, text: expect.stringContaining(message) });
+});
+
+/** Reads as the commands do. With `refusal`, from a Kubernetes that lacks the routes. */
+function reader(refusal?: { code: number; reason: string; details?: object }) {
+  const [notes, ending] = [[] as string[], new AbortController()];
+  const transport: HttpTransport = {
+    request: async (request) =>
+      refusal && request.path.startsWith(recordsRoot)
+        ? { status: refusal.code, headers: {}, body: utf8(JSON.stringify({ kind: 'Status', ...refusal })) }
+        : await cluster.transport.request(request),
+  };
+  const deps = { transport, time: cluster.time, note: (text: string) => notes.push(text), signal: ending.signal };
+  const lines: string[] = [];
+  const read = async (space: string, query: LogsQuery): Promise<readonly string[]> => {
+    lines.length = 0;
+    for await (const items of readLogs(deps, space, query)) lines.push(...items.map(shown));
+    return [...lines];
+  };
+  return { deps, notes, lines, read, stop: () => ending.abort() };
+}
+
+it('finds the pods of each kind of workload', async () => {
+  const template = (app: string, more = '') =>
+    `{ metadata: { labels: { app: ${app} } }, spec: { ${more} containers: [{ name: c, image: ${more ? 'crashing' : 'ticking'} }] } }`;
+  const object = (type: string, spec: string) =>
+    `{ ${type}, metadata: { name: web, namespace: kinds }, spec: ${spec} }`;
+  await inNewNamespace(
+    'kinds',
+    object(
+      'apiVersion: apps/v1, kind: Deployment',
+      `{ selector: { matchLabels: { app: web } }, template: ${template('web')} }`,
+    ),
+    object('apiVersion: v1, kind: Service', '{ selector: { app: web }, ports: [{ port: 80 }] }'),
+    object(
+      'apiVersion: batch/v1, kind: CronJob',
+      `{ schedule: "* * * * *", failedJobsHistoryLimit: 0, jobTemplate: { spec: { backoffLimit: 0, template: ${template('cron', 'restartPolicy: Never,')} } } }`,
+    ),
+  );
+  await cluster.sleep(60_000);
+  const { deps, read } = reader();
+  const choose = (kind: string, name = 'web') => cluster.run(choosePods(deps, 'kinds', { kind, name }));
+  expect(await choose('deploy')).toEqual({ labelSelector: 'app=web' });
+  expect(await choose('svc')).toEqual({ labelSelector: 'app=web' });
+  expect(await choose('job', 'gone')).toEqual({ jobs: 'gone' });
+  expect((await cluster.run(read('kinds', await choose('cj'))))[0]).toMatch(/^web-\d+-\w+: run 0$/);
+  await expect(choose('deploy', 'gone')).rejects.toThrow('If it was deleted, choose its pods by their labels');
+  await expect(choose('sa', 'default')).rejects.toThrow('has no selector of pods');
+  await remove('kinds');
+});
+
+it('reads living pods and the present from another Kubernetes, and says so', async () => {
+  await inNewNamespace('other', pod('other', 'web-a', 0), pod('other', 'web-b', 1));
+  await cluster.sleep(20_000);
+  const { notes, lines, read, stop } = reader({ code: 403, reason: 'Forbidden', details: { group: 'trireme.dev' } });
+  expect(await cluster.run(read('other', { tail: 4 }))).toEqual(await logs('other', { tail: 4 }));
+  expect(await cluster.run(read('other', { pod: 'web-b', grep: 'start', tail: 1 }))).toEqual(['web-b: start of web-b']);
+  const following = read('other', { grep: 'start|run', follow: true });
+  await cluster.apply(pod('other', 'job', 0, 'crashing'));
+  await cluster.waitFor('a restart', async () => lines.includes('job: run 2'), { timeoutMs: 120_000 });
+  stop();
+  expect((await cluster.run(following)).toSorted()).toEqual([
+    ...[0, 1, 2].map((run) => `job: run ${run}`),
+    ...['a', 'b'].map((name) => `web-${name}: start of web-${name}`),
+  ]);
+  expect(notes[0]).toContain('living pods only');
+  const old = reader({ code: 404, reason: 'NotFound' });
+  const present = await cluster.run(readUsage(old.deps, { namespace: 'other', pod: 'web-a' }));
+  expect(present).toMatchObject({ stepSeconds: 0, series: [{ pod: 'web-a', cpu: [0.2], memory: [2 ** 26] }] });
+  expect(old.notes).toEqual([expect.stringContaining('the present only')]);
+  await remove('other');
 });
 
 it('limits the open queries of a user, and frees them when clients leave', async () => {

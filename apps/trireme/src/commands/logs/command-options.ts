@@ -1,4 +1,5 @@
 import type { ClusterChoice } from '@trireme/local-cluster';
+import type { PodChoiceOptions } from '../options/index.ts';
 
 export const logParts = [
   'up',
@@ -12,6 +13,13 @@ export const logParts = [
   'http-proxy',
   'containerd',
 ] as const;
+
+export interface PodLogsOptions extends PodChoiceOptions {
+  readonly container?: string;
+  readonly grep?: string;
+  readonly follow: boolean;
+  readonly output: 'text' | 'json';
+}
 
 export interface LogsOptions extends ClusterChoice {
   /** A name, or a position from 1 in the table of `status`. Absent: that of this machine, else the first. */

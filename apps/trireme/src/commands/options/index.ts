@@ -22,6 +22,7 @@ export { moment } from './moment.ts';
 export { clusterName, domain, machineName } from './names.ts';
 export { duration, integerIn, timeout } from './numbers.ts';
 export { directory, file, newFile } from './paths.ts';
+export { type PodChoiceOptions, withPodChoice } from './pod-choice-options.ts';
 export { nonEmpty, repeated } from './repeated.ts';
 export {
   examples,
