@@ -8,7 +8,7 @@ import { describe, expect } from 'vitest';
 import { networkNamespaceOf, nodeAddresses, podsOf } from './cluster-state.ts';
 import { claim, gateway, idle, service, shell, webServer, workload } from './manifests.ts';
 import { requestPage } from './page-requests.ts';
-import { clusterName, kubectl, startKubectl, trireme } from './run.ts';
+import { clusterName, kubectl, startKubectl, startTrireme, trireme } from './run.ts';
 import { inNamespace, it, type Space } from './space.ts';
 import { createTlsSecret } from './tls-secret.ts';
 import { tlsServerPod } from './tls-server.ts';
@@ -512,6 +512,47 @@ describe.skipIf(process.env.E2E_SKIP).concurrent('tutorials', () => {
     expect(await pageAtPath('/')).toBe('Hello from web\n');
     expect(await pageAtPath('/v2/')).toBe('Hello from web2\n');
     await space.kubectl('delete ingress example');
+  });
+
+  it('deploy and access the dashboard, also as in hello minikube', async ({ space, onTestFinished }) => {
+    const local = startTrireme(['dashboard', '--name', clusterName, '--no-open']);
+    onTestFinished(async () => void (await local.stop()));
+    const [address] = await local.printed(/http:\S+secret=\S+/);
+    const { headers } = await fetch(address, { redirect: 'manual' });
+    const admitted = { headers: { cookie: headers.get('set-cookie')?.split(';')[0] ?? '' } };
+    const askLocal = async (path: string) =>
+      (await fetch(new URL(`${headers.get('location')}${path}`, address), admitted)).text();
+    expect(await askLocal('')).toContain('<title>Trireme</title>');
+    expect(await askLocal('k8s/api/v1/nodes')).toContain('"node-1"');
+    expect(JSON.parse(await askLocal('status')).members.length).toBeGreaterThan(0);
+
+    const own = inNamespace('trireme-dashboard');
+    onTestFinished(async () => void (await kubectl(['delete', 'namespace', own.namespace, '--wait=false'])));
+    const exposed = await trireme(['dashboard', 'expose', '--name', clusterName]);
+    const [path = exposed.stderr] = /\/api\/\S+/.exec(exposed.stdout) ?? [];
+    await own.kubectl('rollout status deployment/dashboard');
+    const proxy = startKubectl(['proxy', '--port=0']);
+    onTestFinished(async () => void (await proxy.stop()));
+    const port = Number((await proxy.printed(/127\.0\.0\.1:(\d+)/))[1]);
+    expect(await eventually('the page', 60_000, () => pageAt('127.0.0.1', port, path))).toContain(
+      '<title>Trireme</title>',
+    );
+    const root = `http://127.0.0.1:${port}${path}`;
+    const statusOf = async (resource: string, cookie: string) =>
+      (await fetch(`${root}k8s/api/v1/namespaces/${space.namespace}/${resource}`, { headers: { cookie } })).status;
+    expect(await statusOf('pods', '')).toBe(401);
+
+    await space.kubectl('create serviceaccount reader');
+    await space.kubectl(`create rolebinding reader --clusterrole=view --serviceaccount=${space.namespace}:reader`);
+    const body = JSON.stringify({ token: await space.kubectl('create token reader') });
+    const login = await fetch(`${root}login`, {
+      method: 'POST',
+      headers: { 'content-type': 'application/json' },
+      body,
+    });
+    const cookie = login.headers.getSetCookie()[0]?.split(';')[0] ?? '';
+    await expect.poll(() => statusOf('pods', cookie)).toBe(200);
+    expect(await statusOf('secrets', cookie)).toBe(403);
   });
 
   it('route HTTP requests through a Gateway', async ({ space }) => {

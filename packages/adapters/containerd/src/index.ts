@@ -13,6 +13,7 @@ export { closedPullEnvironment, defaultSandboxImage } from './containerd-config.
 export { detectHost, type HostFacts, unpackedBusyboxPath } from './detect-host.ts';
 export { busyboxNames, ensureBusyboxArchive, localBusyboxImage, localImages } from './image/busybox-images.ts';
 export { createImageArchive } from './image/oci-archive.ts';
+export { streamImage } from './image/stream-image.ts';
 export { createTar } from './image/tar.ts';
 export { importArchive } from './import-archive.ts';
 export { importImages, releaseOfficialNames } from './import-images.ts';

@@ -3,6 +3,7 @@
  * cloud initializes. Pure functions.
  */
 export { type CloudNode, cloudNodeSpec, providedNodeIpAnnotation, uninitializedTaint } from './cloud-node.ts';
+export { dashboardImage, dashboardImageRoot } from './dashboard-image.ts';
 export {
   type Fencing,
   fencingAnnotation,

@@ -2,7 +2,7 @@ import { formatYaml } from '@trireme/schema/yaml';
 import { diffArrays } from 'diff';
 import { type NoiseOptions, withoutNoise } from './without-noise.ts';
 
-export interface DiffLine {
+interface DiffLine {
   readonly sign: ' ' | '+' | '-';
   /** A line of YAML. It is untrusted text. */
   readonly text: string;

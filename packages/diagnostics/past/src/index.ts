@@ -10,7 +10,5 @@
  */
 export { changedFields, formatField } from './changed-fields.ts';
 export { compareMoments, type ObjectDifference } from './compare-moments.ts';
-export { type DiffLine, diffObjects, type Hunk } from './diff-objects.ts';
-export { parseMoment } from './parse-moment.ts';
+export { diffObjects, type Hunk } from './diff-objects.ts';
 export type { UndeletePlan } from './undelete/plan.ts';
-export { withoutNoise } from './without-noise.ts';

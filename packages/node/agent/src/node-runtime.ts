@@ -36,6 +36,7 @@ import type {
   Time,
 } from '@trireme/ports';
 import { createSimulatedRuntime } from '@trireme/simulated-runtime';
+import { withDashboardImage } from './dashboard-image.ts';
 import { createProcessWatchdog } from './process-watchdog.ts';
 import { withStartCheck } from './with-start-check.ts';
 
@@ -99,7 +100,7 @@ export async function startRealRuntime(
   }
   const runtime = createCriRuntime({ socketPath: paths.socket, logger: world.logger });
   return {
-    runtime: withStartCheck(world, runtime, paths.cgroupParent),
+    runtime: withStartCheck(world, withDashboardImage(runtime, paths), paths.cgroupParent),
     files: createNodeFiles({ logger: world.logger }),
     prober: createProber(),
     watchdog: createProcessWatchdog(world.time, supervisor, paths),

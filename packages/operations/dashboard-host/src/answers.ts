@@ -32,8 +32,9 @@ export function failure(code: number, message: string): HttpResponse {
 }
 
 export function failureOf(error: unknown): HttpResponse {
-  const code = error instanceof StatusError ? error.status.code : undefined;
-  return error instanceof StatusError && code ? json(error.status, code) : failure(502, messageOf(error));
+  if (error instanceof StatusError && error.status.code) return json(error.status, error.status.code);
+  const cause = error instanceof Error ? error.cause : undefined;
+  return failure((cause instanceof StatusError && cause.status.code) || 502, messageOf(error));
 }
 
 const maxBodyBytes = 32 * 1024;
@@ -44,7 +45,7 @@ export async function readField({ body }: HttpRequest, name: string): Promise<st
   return typeof value === 'string' && value.trim() !== '' ? value.trim() : undefined;
 }
 
-export function objectIn(source: string): JsonObject | undefined {
+function objectIn(source: string): JsonObject | undefined {
   try {
     const value: unknown = JSON.parse(source);
     return isJsonObject(value) ? value : undefined;

@@ -9,4 +9,6 @@
  * console.log(dashboard.url); // http://127.0.0.1:41000/?secret=...
  * await dashboard.close();
  */
+export { dashboardManifests, dashboardNamespace, proxyPath } from './manifests.ts';
+export { type ServeOptions, serveDashboard } from './serve-dashboard.ts';
 export { startDashboard } from './start-dashboard.ts';

@@ -1,7 +1,7 @@
 import { createHash, randomBytes, timingSafeEqual } from 'node:crypto';
 import type { Headers, HttpHandler } from '@trireme/ports';
 import { failure, redirect, text } from './answers.ts';
-import { cookieValues } from './cookies.ts';
+import { cookieValues, isEmbeddedElsewhere } from './browser-headers.ts';
 
 export interface LoopbackGuard {
   readonly handler: HttpHandler;
@@ -50,11 +50,6 @@ export function guardLoopback(inner: HttpHandler): LoopbackGuard {
 
 function isForeign(headers: Headers): boolean {
   return headers.origin === undefined ? isEmbeddedElsewhere(headers) : headers.origin !== `http://${headers.host}`;
-}
-
-/** True if another page loads the address as an image, a script or a frame. Such requests have no Origin. Links are fine. */
-function isEmbeddedElsewhere(headers: Headers): boolean {
-  return (headers['sec-fetch-site'] ?? '').endsWith('-site') && headers['sec-fetch-dest'] !== 'document';
 }
 
 function randomText(sizeBytes: number): string {

@@ -8,7 +8,7 @@ import { createRoutes } from './routes.ts';
 function get(transport: HttpTransport, path: string) {
   const session = { cluster: 'other', namespace: 'default', login: 'none' } as const;
   const deps = { files: () => undefined, time: createSystemTime(), status: async () => ({}) };
-  const routes = createRoutes({ ...deps, session, transportOf: () => transport });
+  const routes = createRoutes({ ...deps, sessionOf: () => session, transportOf: () => transport });
   return routes({ method: 'GET', path, headers: {} }, { address: '127.0.0.1:1' });
 }
 

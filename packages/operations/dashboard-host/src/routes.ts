@@ -4,15 +4,17 @@ import { proxyApi, streamApi } from './api-proxy.ts';
 import { createDrainTrial, explainObject } from './diagnoses.ts';
 import type { StaticFiles } from './static-files.ts';
 
+interface Session {
+  readonly cluster: string;
+  /** The namespace to open first. */
+  readonly namespace: string;
+  readonly login: 'none' | 'token' | 'openid';
+}
+
 export interface RouteDeps {
   readonly files: StaticFiles;
   readonly time: Time;
-  /** The name of the cluster, the namespace to open first, and how users sign in. */
-  readonly session: {
-    readonly cluster: string;
-    readonly namespace: string;
-    readonly login: 'none' | 'token' | 'openid';
-  };
+  sessionOf(request: HttpRequest): Session;
   /** Reaches the API as the user of the request. Undefined if nobody has signed in. */
   transportOf(request: HttpRequest): HttpTransport | undefined;
   /** The result of `trireme status -o json`. Throws if the user may not read it. */
@@ -25,7 +27,7 @@ export interface RouteDeps {
  * | route | answer |
  * |---|---|
  * | `GET /`, files | the app |
- * | `GET /session` | `session` and `isSignedIn` |
+ * | `GET /session` | a `Session` and `isSignedIn` |
  * | `/k8s/PATH` | the API's answer, also for WebSockets |
  * | WebSocket `/stream?path=PATH&accept=TYPE` | the body of a GET, as text messages |
  * | `GET /why/PATH` | the explanation of an object |
@@ -42,7 +44,7 @@ export function createRoutes(deps: RouteDeps): HttpHandler {
     if (file) return file;
     const transport = deps.transportOf(request);
     const action = `${method} ${pathname}`;
-    if (action === 'GET /session') return json({ ...deps.session, isSignedIn: transport !== undefined });
+    if (action === 'GET /session') return json({ ...deps.sessionOf(request), isSignedIn: transport !== undefined });
     if (!transport) return failure(401, 'sign in first');
     const below = { ...request, path: path.slice(path.indexOf('/', 1)) };
     if (pathname.startsWith('/k8s/')) return await proxyApi(transport, time, below);

@@ -33,7 +33,7 @@ export async function startDashboard(options: DashboardOptions): Promise<Dashboa
   const routes = createRoutes({
     files,
     time: createSystemTime(),
-    session: { cluster: context, namespace, login: 'none' },
+    sessionOf: () => ({ cluster: context, namespace, login: 'none' }),
     transportOf: () => transport,
     status: () => requireMembers(transport).then(() => collectStatus(choice)),
   });

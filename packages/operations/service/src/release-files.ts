@@ -19,7 +19,13 @@ export function releaseFiles(source: string, { isPortable = false } = {}): Relea
     );
   // A checkout keeps earlier builds for the processes that still run them.
   const build = /["']\.\/(builds\/[^/"']+)\//.exec(readFileSync(entry, 'latin1'))?.[1];
-  const own = ['package.json', 'dist/trireme.mjs', 'dist/descriptions.json', `dist/${build ?? 'parts'}`];
+  const own = [
+    'package.json',
+    'dist/trireme.mjs',
+    'dist/descriptions.json',
+    'dist/dashboard',
+    `dist/${build ?? 'parts'}`,
+  ];
   const libraries = withDependencies(source, nativePackages).map((name) => `node_modules/${name}`);
   const paths = [...own, 'native', 'examples/hello.yaml', ...libraries].flatMap((path) => filesAt(source, path));
   const files = new Map(paths.filter((path) => isUsed(path, isPortable)).map((path) => [path, join(source, path)]));

@@ -1,6 +1,16 @@
 import { spawn } from 'node:child_process';
-import { startDashboard } from '@trireme/dashboard-host';
+import { readFileSync } from 'node:fs';
+import { type ServeOptions, serveDashboard, startDashboard } from '@trireme/dashboard-host';
 import type { DashboardOptions } from './command-options.ts';
+
+export { runExpose } from './run-expose.ts';
+
+export async function runServe(settingsFile: string): Promise<void> {
+  const server = await serveDashboard(JSON.parse(readFileSync(settingsFile, 'utf8')) as ServeOptions);
+  console.log(`The dashboard listens on port ${server.addresses[0]?.port}.`);
+  // The first process of a container ignores signals without a handler.
+  process.once('SIGTERM', () => void server.close().then(() => process.exit()));
+}
 
 /** Serves until the process is ended. Only the address goes to standard output, for scripts. */
 export async function runDashboard(options: DashboardOptions): Promise<void> {

@@ -33,5 +33,6 @@ export {
   withCluster,
   withLocalCluster,
   withName,
+  withParentOptions,
   withUserCluster,
 } from './shared-options.ts';

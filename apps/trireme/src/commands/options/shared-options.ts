@@ -46,6 +46,15 @@ export function withUserCluster(command: Command): Command {
   return withCluster(command, '$KUBECONFIG, else the cluster of this machine, else ~/.kube/config');
 }
 
+/** The options of a subcommand, with those that the user gave before its name. They can name the cluster and the namespace. */
+export function withParentOptions<T>(command: Command): T {
+  const { parent } = command;
+  const earlier = Object.entries(parent?.opts() ?? {}).filter(
+    ([key]) => parent?.getOptionValueSource(key) !== 'default',
+  );
+  return { ...command.opts(), ...Object.fromEntries(earlier) } as T;
+}
+
 /** `--history-retention`, for every command that runs members of a store. `backups`: the backups that it concerns. */
 export function historyRetention(backups: string): Option {
   return new Option(

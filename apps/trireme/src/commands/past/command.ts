@@ -1,5 +1,5 @@
 import { type Command, Option } from 'commander';
-import { examples, integerIn, moment, nonEmpty, withUserCluster } from '../options/index.ts';
+import { examples, integerIn, moment, nonEmpty, withParentOptions, withUserCluster } from '../options/index.ts';
 import type { ChangesOptions, ConfirmedOptions, GetOptions, HistoryOptions } from './command-options.ts';
 
 const load = () => import('./run-past.ts');
@@ -47,11 +47,9 @@ export function registerHistory(program: Command): void {
     .argument('<object>', 'secret/NAME')
     .option('-y, --yes', 'do not ask')
     .addHelpText('after', examples('history forget secret/database -n shop'));
-  withSubject(forget).action(async (object: string, name: string | undefined, options: ConfirmedOptions) => {
-    // Options before the word `forget` belong to `history`, and name the cluster and the namespace all the same.
-    const earlier = Object.entries(history.opts()).filter(([key]) => history.getOptionValueSource(key) !== 'default');
-    await (await load()).runForget(joined(object, name), { ...options, ...Object.fromEntries(earlier) });
-  });
+  withSubject(forget).action(async (object: string, name: string | undefined, _options: unknown, command: Command) =>
+    (await load()).runForget(joined(object, name), withParentOptions<ConfirmedOptions>(command)),
+  );
 }
 
 export function registerDiff(program: Command): void {

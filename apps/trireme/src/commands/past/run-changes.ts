@@ -1,6 +1,6 @@
 import { formatTable } from '@trireme/adapter-terminal';
 import { CodedError, escapeControls } from '@trireme/base';
-import { changedFields, compareMoments, diffObjects, formatField } from '@trireme/past';
+import { changedFields, compareMoments, diffObjects, formatField, type ObjectDifference } from '@trireme/past';
 import { readChanges, readHistoryStatus, requestJson } from '@trireme/past/host';
 import { type Change, type ChangeQuery, forgetSecretPath } from '@trireme/records';
 import { confirm } from '../../terminal/confirm.ts';
@@ -57,7 +57,7 @@ export function runDiff(object: string | undefined, options: ChangesOptions): Pr
     const changes: Change[] = [];
     for await (const change of readChanges(connection.transport, query))
       if (!isHidden(change, object, options)) changes.push(change);
-    const differences = compareMoments(changes, noise);
+    const differences: readonly ObjectDifference[] = compareMoments(changes, noise);
     if (options.output === 'json') return printJson({ since: query.since, until: query.until, items: differences });
     if (differences.length === 0) return console.error(`No differences${scopeOf(object, query)} that you may see.`);
     const diffs = differences.map(({ type, authors, before, after, ...difference }) => {

@@ -5,6 +5,8 @@ import { createTar, type TarEntry } from './tar.ts';
 export interface LocalImage {
   readonly names: readonly string[];
   readonly files: readonly TarEntry[];
+  /** In place of `files`: a layer that the caller adds to the archive. */
+  readonly layer?: Pick<Descriptor, 'digest' | 'size'> | undefined;
   readonly entrypoint?: readonly string[] | undefined;
   readonly command?: readonly string[] | undefined;
 }
@@ -20,6 +22,11 @@ const epoch = '1970-01-01T00:00:00Z';
 
 /** An OCI image layout (https://github.com/opencontainers/image-spec) as a tar file for `ctr images import`. */
 export async function createImageArchive(images: readonly LocalImage[], arch: string = process.arch): Promise<Buffer> {
+  return await createTar(await imageLayout(images, arch));
+}
+
+/** The entries of that archive. */
+export async function imageLayout(images: readonly LocalImage[], arch: string): Promise<readonly TarEntry[]> {
   const blobs = new Map<string, Buffer>();
   const add = (mediaType: string, content: Buffer): Descriptor => {
     const digest = createHash('sha256').update(content).digest('hex');
@@ -41,13 +48,13 @@ export async function createImageArchive(images: readonly LocalImage[], arch: st
   const manifests = (await Promise.all(described)).flat();
   const index = { schemaVersion: 2, mediaType: 'application/vnd.oci.image.index.v1+json', manifests };
   const files = [...blobs].sort(([a], [b]) => (a < b ? -1 : 1));
-  return createTar([
+  return [
     file('oci-layout', json({ imageLayoutVersion: '1.0.0' })),
     file('index.json', json(index)),
     { type: 'directory', path: 'blobs', mode: 0o755 },
     { type: 'directory', path: 'blobs/sha256', mode: 0o755 },
     ...files.map(([digest, content]) => file(`blobs/sha256/${digest}`, content)),
-  ]);
+  ];
 }
 
 async function addImage(
@@ -56,7 +63,8 @@ async function addImage(
   add: (mediaType: string, content: Buffer) => Descriptor,
 ): Promise<Descriptor> {
   // Not compressed, because it is only used locally. So the digest is also the diff id.
-  const layer = add('application/vnd.oci.image.layer.v1.tar', await createTar(image.files));
+  const layerType = 'application/vnd.oci.image.layer.v1.tar';
+  const layer = image.layer ? { mediaType: layerType, ...image.layer } : add(layerType, await createTar(image.files));
   const config = add(
     'application/vnd.oci.image.config.v1+json',
     json({

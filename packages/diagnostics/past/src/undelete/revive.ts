@@ -80,7 +80,7 @@ function reviveService({ spec = {} }: Service): Revival {
   ];
   return {
     notes: [
-      ...(kept.length > 0 ? [`gets ${kept.join(' and ')} again, if free`] : []),
+      ...(kept.length > 0 ? [`gets ${kept.join(', ')} again, if free`] : []),
       ...(spec.type === 'LoadBalancer' ? ['its external address can change'] : []),
     ],
   };
