@@ -12,6 +12,8 @@ const exit = (finishedAt: string, exitCode = 1) => ({ terminated: { exitCode, fi
 const waits = (reason: string) => container({ state: { waiting: { reason } } });
 
 it.each<[string, string, object, object, string | object]>([
+  ['a shorter number', 'g/things', { spec: 12 }, { spec: 1 }, { part: 'spec' }],
+  ['a long text', 'g/things', { spec: `${'a'.repeat(200)}bc` }, { spec: 'a'.repeat(202) }, { part: 'spec' }],
   ['a removed field', 'core/configmaps', { data: { a: '' } }, {}, { part: 'spec' }],
   [
     'text that looks like JSON',

@@ -17,7 +17,7 @@ export function describeChange(resource: string, before: Bytes | undefined, afte
   const now = last && outlineOf(last);
   if (!now || now.metadata.length === 0) return 'foreign';
   if (!before || !after) return factsOf(now, 'spec', '');
-  const old = outlineOf(before);
+  const old = outlineOf(before, now);
   if (!haveSameFields(old, now, 'top', outsideSpec)) {
     const isRollout = workloads.has(resource) && !equalJson(templateOf(old), templateOf(now));
     return factsOf(now, 'spec', isRollout ? 'rollout' : '');
@@ -54,22 +54,16 @@ function textOf({ json }: Outline, fields: readonly Field[], name: string, margi
   return '';
 }
 
+/** `a` was outlined with `b` as its similar one. */
 function haveSameFields(a: Outline, b: Outline, level: 'top' | 'metadata', ignored: readonly string[]): boolean {
   const compared = ({ json, [level]: fields }: Outline): Field[] =>
     fields.filter(({ start }) => !ignored.some((name) => hasName(json, start, name)));
   const [ofA, ofB] = [compared(a), compared(b)];
   if (ofA.length !== ofB.length) return false;
-  if (ofA.every((field, i) => haveSameBytes(a.json, field, b.json, ofB[i] as Field))) return true;
+  if (ofA.every(({ twin }) => twin)) return true;
   // A client may send the same fields in another order, which keeps the size.
   const size = (fields: readonly Field[]): number => fields.reduce((sum, { start, end }) => sum + end - start, 0);
   return size(ofA) === size(ofB) && equalJson(parseFields(a, ofA), parseFields(b, ofB));
-}
-
-function haveSameBytes(a: Bytes, inA: Field, b: Bytes, inB: Field): boolean {
-  const length = inA.end - inA.start;
-  if (length !== inB.end - inB.start) return false;
-  for (let i = 0; i < length; i++) if (a[inA.start + i] !== b[inB.start + i]) return false;
-  return true;
 }
 
 function parseFields({ json }: Outline, fields: readonly Field[]): JsonValue {

@@ -5,6 +5,8 @@ export interface Field {
   readonly start: number;
   readonly valueAt: number;
   readonly end: number;
+  /** The field of another outline that has the same bytes. */
+  readonly twin?: Field | undefined;
 }
 
 /** The fields of an object and of its metadata. */
@@ -18,27 +20,62 @@ const [quote, backslash, colon, comma, openBrace, closeBrace, openBracket, close
   34, 92, 58, 44, 123, 125, 91, 93,
 ];
 
-/** Finds the fields in one pass over JSON without white space. This is several times faster than parsing it. */
-export function outlineOf(json: Bytes): Outline {
+/**
+ * Finds the fields in one pass over JSON without white space. This is several times faster than parsing it. Fields that equal those of
+ * `similar` are only compared, which is faster still.
+ */
+export function outlineOf(json: Bytes, similar?: Outline): Outline {
   const top: Field[] = [];
   const metadata: Field[] = [];
-  readFields(json, 0, top, metadata);
+  readFields(json, 0, top, metadata, similar);
   return { json, top, metadata };
 }
 
 /** Returns the position after the object that begins at `at`. */
-function readFields(json: Bytes, at: number, fields: Field[], metadata?: Field[]): number {
+function readFields(
+  json: Bytes,
+  at: number,
+  fields: Field[],
+  metadata: Field[] | undefined,
+  similar: Outline | undefined,
+): number {
   let next = at + 1;
   while (json[next] === quote) {
     const start = next;
     const valueAt = endOfString(json, start) + 1;
     if (json[valueAt - 1] !== colon) break;
     const isMetadata = metadata && json[valueAt] === openBrace && hasName(json, start, 'metadata');
-    const end = isMetadata ? readFields(json, valueAt, metadata) : endOfValue(json, valueAt);
-    fields.push({ start, valueAt, end });
+    const twin =
+      similar && !isMetadata ? twinOf(json, start, similar, metadata ? similar.top : similar.metadata) : undefined;
+    const end = twin
+      ? start + twin.end - twin.start
+      : isMetadata
+        ? readFields(json, valueAt, metadata, undefined, similar)
+        : endOfValue(json, valueAt);
+    fields.push({ start, valueAt, end, twin });
     next = json[end] === comma ? end + 1 : end;
   }
   return next + 1;
+}
+
+function twinOf(json: Bytes, start: number, similar: Outline, candidates: readonly Field[]): Field | undefined {
+  for (const field of candidates) {
+    const length = field.end - field.start;
+    const next = json[start + length];
+    if ((next === comma || next === closeBrace) && haveSameBytes(json, start, similar.json, field.start, length))
+      return field;
+  }
+  return undefined;
+}
+
+function haveSameBytes(a: Bytes, atA: number, b: Bytes, atB: number, length: number): boolean {
+  let i = 0;
+  if (length > 128) {
+    const [wordsA, wordsB] = [new DataView(a.buffer, a.byteOffset + atA), new DataView(b.buffer, b.byteOffset + atB)];
+    for (; i + 4 <= length; i += 4) if (wordsA.getInt32(i, true) !== wordsB.getInt32(i, true)) return false;
+  }
+  for (; i < length; i++) if (a[atA + i] !== b[atB + i]) return false;
+  return true;
 }
 
 function endOfString(json: Bytes, at: number): number {
