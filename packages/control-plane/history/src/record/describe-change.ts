@@ -63,7 +63,10 @@ function haveSameFields(a: Outline, b: Outline, level: 'top' | 'metadata', ignor
   if (ofA.every(({ twin }) => twin)) return true;
   // A client may send the same fields in another order, which keeps the size.
   const size = (fields: readonly Field[]): number => fields.reduce((sum, { start, end }) => sum + end - start, 0);
-  return size(ofA) === size(ofB) && equalJson(parseFields(a, ofA), parseFields(b, ofB));
+  if (size(ofA) !== size(ofB)) return false;
+  const ownOfA = ofA.filter(({ twin }) => !twin);
+  const ownOfB = ofB.filter((field) => !ofA.some(({ twin }) => twin === field));
+  return equalJson(parseFields(a, ownOfA), parseFields(b, ownOfB));
 }
 
 function parseFields({ json }: Outline, fields: readonly Field[]): JsonValue {
