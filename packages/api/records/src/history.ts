@@ -92,6 +92,8 @@ export interface ActivityQuery {
 export interface ChangeQuery extends Omit<ActivityQuery, 'buckets'> {
   readonly name?: string | undefined;
   readonly uid?: string | undefined;
+  /** Leave out changes by the cluster's own components: controllers, scheduler and kubelets. */
+  readonly hideComponents?: boolean | undefined;
   /** Default 100, at most 1,000. */
   readonly limit?: number | undefined;
   readonly continue?: string | undefined;

@@ -20,13 +20,16 @@ import { maskSecret } from './mask-secret.ts';
 
 type ChangesDeps = Pick<ServerCore, 'authorizer' | 'catalogue' | 'time'> & { readonly history: History };
 
+const componentUser = /^system:(apiserver$|kube-|node:|serviceaccount:kube-system:)/;
+
 export async function listChanges(core: ChangesDeps, context: RequestContext): Promise<ChangeList> {
   const { query } = context;
   const order = query.get('order') || 'newest';
   if (order !== 'newest' && order !== 'oldest')
     throw statusErrors.badRequest(`order=${goQuote(order)} must be "newest" or "oldest"`);
   const name = query.get('name') || undefined;
-  const filter = { ...(await filterOf(core, context, name)), name, uid: query.get('uid') || undefined };
+  const includesUser = isTrue(query.get('hideComponents')) ? (user: string) => !componentUser.test(user) : undefined;
+  const filter = { ...(await filterOf(core, context, name)), name, uid: query.get('uid') || undefined, includesUser };
   const { changes, hasMore } = await core.history.changes(filter, {
     order,
     limit: countParameter(query, 'limit'),

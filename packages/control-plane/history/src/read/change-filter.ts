@@ -12,6 +12,8 @@ export interface ChangeFilter {
   includes(resource: string, scope: string): Promise<boolean>;
   readonly name?: string | undefined;
   readonly uid?: string | undefined;
+  /** Selects by the author. The user is empty if unknown. */
+  readonly includesUser?: ((user: string) => boolean) | undefined;
 }
 
 /** Applies a filter during one read. */
@@ -59,8 +61,9 @@ export class ChangeSelector {
     return selected;
   }
 
-  #matches({ type, timeMs, facts, path }: Row): boolean {
-    const { sinceMs, untilMs, hideStatus, name, uid } = this.#filter;
+  #matches({ type, timeMs, facts, path, user }: Row): boolean {
+    const { sinceMs, untilMs, hideStatus, name, uid, includesUser } = this.#filter;
+    if (includesUser?.(user) === false) return false;
     if (type === 'present' || timeMs <= sinceMs || timeMs > untilMs) return false;
     if (hideStatus && facts.part === 'status' && facts.mark === '') return false;
     return (
