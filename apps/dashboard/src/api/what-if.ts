@@ -1,0 +1,8 @@
+import type { Outcome } from '@trireme/what-if';
+import { writeHost } from './request.ts';
+
+export type DrainOutcome = Outcome;
+
+/** The host drains the node in a copy of the cluster. */
+export const tryDrain = (node: string): Promise<DrainOutcome> =>
+  writeHost('./what-if/drain', { method: 'POST', body: { node } });

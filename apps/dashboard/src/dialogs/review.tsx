@@ -1,0 +1,55 @@
+import type { ApiObject } from '@trireme/schema';
+import type { ComponentChildren } from 'preact';
+import { write } from '../api/request.ts';
+import { formatExact } from '../model/exact-json.ts';
+import type { Operation } from '../model/operations.ts';
+import { withoutSecrets } from '../model/secrets.ts';
+import { Difference } from '../parts/difference.tsx';
+import type { Toast } from '../state/overlays.ts';
+import { useLoad } from '../state/use-load.ts';
+import { Confirm, undoing } from './confirm.tsx';
+
+interface Props {
+  readonly title: string;
+  readonly verb: string;
+  /** The text of the toast. */
+  readonly done: string;
+  readonly before: ApiObject;
+  readonly operation: Operation;
+  readonly note?: string;
+  readonly onDone?: () => void;
+  /** Fields that change the operation. */
+  readonly children?: ComponentChildren;
+}
+
+/** Sends a change as a dry run, and shows what the server would store. */
+export function Review({ title, verb, done, before, operation, note, onDone, children }: Props) {
+  const sent = formatExact(operation.write);
+  const { value } = useLoad(
+    'dry run',
+    () =>
+      write<ApiObject>(operation.write, true).then(
+        (after) => ({ sent, after, problem: undefined }),
+        (error: Error) => ({ sent, after: undefined, problem: error.message }),
+      ),
+    sent,
+  );
+  const run = async (): Promise<Toast> => {
+    await write(operation.write);
+    onDone?.();
+    return { text: done, undo: undoing(operation.undo) };
+  };
+  return (
+    <Confirm
+      title={title}
+      verb={verb}
+      command={operation.command}
+      trial={{ isPassed: value?.sent === sent && !value.problem, problem: value?.problem }}
+      run={run}
+    >
+      {note && <p class="muted">{note}</p>}
+      {children}
+      {value?.after && <Difference before={withoutSecrets(before)} after={withoutSecrets(value.after, before)} />}
+    </Confirm>
+  );
+}

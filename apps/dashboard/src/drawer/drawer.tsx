@@ -1,0 +1,190 @@
+import { resourcePath } from '@trireme/client/paths';
+import type { ApiObject } from '@trireme/schema';
+import { CircleHelp, Maximize2, Minimize2, X } from 'lucide';
+import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks';
+import { read } from '../api/request.ts';
+import { visibleText } from '../model/format.ts';
+import type { Kind } from '../model/kinds.ts';
+import { podsOf } from '../model/pods-of.ts';
+import { causesOf, causeTitle } from '../model/problems.ts';
+import type { Target } from '../model/route.ts';
+import { Empty, Failure, Loading } from '../parts/empty.tsx';
+import { IconButton } from '../parts/icon.tsx';
+import { KindIcon } from '../parts/kind-icon.tsx';
+import { lazy } from '../parts/lazy.tsx';
+import { Status } from '../parts/status.tsx';
+import { Age } from '../parts/text.tsx';
+import { freshness, hasHistory, kinds } from '../state/cluster.ts';
+import { atMs, go, href, route } from '../state/location.ts';
+import { can } from '../state/rights.ts';
+import { useKeys } from '../state/use-keys.ts';
+import { useList } from '../state/use-lists.ts';
+import { useLoad } from '../state/use-load.ts';
+import { askWhy } from '../state/use-overview.ts';
+import { maySeeUsage } from '../state/use-usage.ts';
+import { ActionButtons, ActionMenu, useActions } from './actions.tsx';
+import { Conditions, ContainerList, Data, Events, Facts } from './details.tsx';
+import { Absent, History, LastChange } from './history.tsx';
+import { Logs } from './logs.tsx';
+import { Relations } from './relations.tsx';
+import { Why } from './why.tsx';
+
+const Usage = lazy(async () => (await import('./usage.tsx')).Usage);
+const Yaml = lazy(async () => (await import('./yaml.tsx')).Yaml);
+
+const close = (): void => go({ open: undefined });
+
+function tabsOf(object: ApiObject | undefined, namespace: string): readonly string[] {
+  const hasPods = object && podsOf(object);
+  const isNode = object?.kind === 'Node';
+  return [
+    'Overview',
+    ...(hasPods && can('get', kinds.value.get('pods'), { namespace, subresource: 'log' }) ? ['Logs'] : []),
+    ...((hasPods || isNode) && maySeeUsage(isNode ? 'nodes' : 'pods', namespace) ? ['Usage'] : []),
+    ...(hasHistory.value ? ['History'] : []),
+    ...(object ? ['YAML'] : []),
+  ];
+}
+
+function OpenObject({ kind, target }: { readonly kind: Kind; readonly target: Target }) {
+  const { namespace, name } = target;
+  const [isWide, setWide] = useState(false);
+  const heading = useRef<HTMLHeadingElement>(null);
+  const list = useList(kind, { namespace, fieldSelector: `metadata.name=${name.replace(/[\\,=]/g, '\\$&')}` });
+  const [row] = list.rows;
+  const version = row?.object.metadata.resourceVersion;
+  const whole = useLoad(
+    row && 'object',
+    (signal) => read<ApiObject>(resourcePath(kind, namespace, name), { atMs: atMs.value, signal }),
+    version,
+  );
+  const { value: explanation } = useLoad(
+    row && 'why',
+    (signal) => askWhy(kind, target, { atMs: atMs.value, signal }),
+    `${version} ${freshness.value}`,
+  );
+  const object = whole.value ?? row?.object;
+  const actions = useActions(kind, object);
+  const shell = actions.find(({ label }) => label === 'Shell');
+  const { tab } = route.value;
+  const tabs = tabsOf(object, namespace);
+  const shown = tabs.find((each) => each.toLowerCase() === (tab === 'edit' ? 'yaml' : tab)) ?? 'Overview';
+  const show = (next: string) => (): void => go({ tab: next }, 'replace');
+  useKeys({
+    Escape: tab !== 'edit' && close,
+    o: show('overview'),
+    l: show('logs'),
+    u: show('usage'),
+    h: show('history'),
+    y: show('yaml'),
+    e: show('edit'),
+    s: shell?.run,
+  });
+  useEffect(() => {
+    if (tab !== 'shell' || !shell) return;
+    go({ tab: 'overview' }, 'replace');
+    shell.run();
+  });
+  useLayoutEffect(() => heading.current?.focus(), []);
+  const cause = explanation && causesOf(explanation).find(({ state }) => state === 'failing');
+  const health =
+    cause && !['Pod', 'Node'].includes(kind.kind)
+      ? ({ level: 'failing', word: causeTitle(cause) } as const)
+      : row?.health;
+  const content = () => {
+    if (shown === 'History') return <History kind={kind} target={target} version={version} />;
+    if (!row || !object)
+      return list.error ? (
+        <Failure error={list.error} />
+      ) : list.isLoading ? (
+        <Loading />
+      ) : (
+        <Absent kind={kind} target={target} />
+      );
+    if (shown === 'Logs') return <Logs object={object} />;
+    if (shown === 'Usage') return <Usage object={object} />;
+    if (shown === 'YAML' && !whole.value) return whole.error ? <Failure error={whole.error} /> : <Loading />;
+    if (shown === 'YAML')
+      return (
+        <Yaml
+          kind={kind}
+          object={object}
+          mayEdit={actions.some(({ label }) => label === 'Edit YAML')}
+          isEditing={tab === 'edit'}
+        />
+      );
+    return (
+      // biome-ignore lint/a11y/noNoninteractiveTabindex: the keyboard must be able to scroll it.
+      <div class="sections" tabIndex={0}>
+        {explanation && explanation.state !== 'ok' && (
+          <Why explanation={explanation}>{hasHistory.value && <LastChange kind={kind} object={object} />}</Why>
+        )}
+        <Relations object={object} />
+        <Data object={object} />
+        <ContainerList object={object} />
+        <Facts row={row} definitions={list.definitions} />
+        <Conditions object={object} />
+        <Events object={object} />
+      </div>
+    );
+  };
+  return (
+    <>
+      <div class={`drawer-head ${isWide ? 'is-wide' : ''}`}>
+        <div class="line">
+          <span class="kind-badge">
+            <KindIcon kind={kind.kind} />
+          </span>
+          <div class="grow">
+            <h2 ref={heading} tabIndex={-1}>
+              {visibleText(name)}
+            </h2>
+            <p class="line muted">
+              <span class="clip">
+                {kind.kind}
+                {namespace && ` in ${namespace}`}
+                {row && ' · '}
+                {row && <Age ms={row.timeMs} suffix=" old" />}
+              </span>
+              <Status health={health} />
+            </p>
+          </div>
+          <ActionMenu actions={actions} />
+          <span class="wide-only">
+            <IconButton
+              of={isWide ? Minimize2 : Maximize2}
+              label="Use the whole width"
+              isPressed={isWide}
+              onClick={() => setWide(!isWide)}
+            />
+          </span>
+          <IconButton of={X} label="Close" onClick={close} />
+        </div>
+        <div class="actions">
+          <ActionButtons actions={actions} />
+        </div>
+        <nav class="tabs" aria-label="Parts of the object">
+          {tabs.map((each) => (
+            <a key={each} href={href({ tab: each.toLowerCase() })} aria-current={each === shown || undefined}>
+              {each}
+            </a>
+          ))}
+        </nav>
+      </div>
+      {content()}
+    </>
+  );
+}
+
+/** The open object, beside the view. */
+export function Drawer({ target }: { readonly target: Target }) {
+  const kind = kinds.value.get(target.kind);
+  if (kind) return <OpenObject kind={kind} target={target} />;
+  return (
+    <Empty icon={CircleHelp} title={`This cluster has no "${target.kind}"`}>
+      <button type="button" class="button" onClick={close}>
+        Close
+      </button>
+    </Empty>
+  );
+}

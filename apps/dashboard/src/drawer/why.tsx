@@ -1,0 +1,77 @@
+import type { Explanation, Finding } from '@trireme/why';
+import { ArrowRight } from 'lucide';
+import type { ComponentChildren } from 'preact';
+import { visibleText } from '../model/format.ts';
+import { causesOf, causeTitle } from '../model/problems.ts';
+import { Icon } from '../parts/icon.tsx';
+import { ObjectLink } from '../parts/object-link.tsx';
+import { Mark } from '../parts/status.tsx';
+import { Command } from '../parts/text.tsx';
+
+function Step({ finding, isSubject }: { readonly finding: Finding; readonly isSubject?: boolean }) {
+  const { object, message, details = [], nodes = [], alike, causes = [] } = finding;
+  const refusals = nodes.flatMap((verdict) => ('filter' in verdict ? `${verdict.node}  ${verdict.message}` : []));
+  const evidence = [
+    ...details,
+    ...refusals.slice(0, 6),
+    ...(refusals.length > 6 ? [`and ${refusals.length - 6} more nodes`] : []),
+  ];
+  return (
+    <>
+      <li class={causes.length === 0 ? 'first-cause' : ''}>
+        <span class="muted">{object.kind} </span>
+        {isSubject ? (
+          <b>{object.name}</b>
+        ) : (
+          <ObjectLink to={object} class="strong">
+            {object.name}
+          </ObjectLink>
+        )}{' '}
+        {visibleText(message)}
+        {alike ? <span class="muted"> (and {alike} alike)</span> : null}
+        {evidence.length > 0 && <pre>{visibleText(evidence.join('\n'))}</pre>}
+      </li>
+      {causes.map((cause) => (
+        <Step key={`${cause.object.kind}/${cause.object.name}/${cause.reason}`} finding={cause} />
+      ))}
+    </>
+  );
+}
+
+/** The chain from an object down to its first cause, and the next step. */
+export function Why({
+  explanation,
+  children,
+}: {
+  readonly explanation: Explanation;
+  readonly children: ComponentChildren;
+}) {
+  const level = explanation.state === 'failing' ? 'failing' : 'waiting';
+  const causes = causesOf(explanation);
+  const cause = causes.find(({ state }) => state === 'failing') ?? causes[0] ?? explanation;
+  const { next, command } = cause.next ? cause : explanation;
+  return (
+    <section class={`why ${level}`}>
+      <h3>
+        <Mark level={level} />
+        Why: {causeTitle(cause)}
+      </h3>
+      <div class="why-body">
+        <ol class="chain">
+          <Step finding={explanation} isSubject />
+        </ol>
+        {next && (
+          <p class="next">
+            <Icon of={ArrowRight} />
+            {visibleText(next)}
+          </p>
+        )}
+        {command && <Command text={command} />}
+        {explanation.unread.length > 0 && (
+          <p class="muted">Not read, so the chain may end early: {explanation.unread.join(', ')}</p>
+        )}
+      </div>
+      {children}
+    </section>
+  );
+}

@@ -1,0 +1,22 @@
+import { signal } from '@preact/signals';
+import type { ComponentType } from 'preact';
+import { showToast } from '../state/overlays.ts';
+
+/** A component whose code is loaded when it is first drawn. */
+export function lazy<Props extends object>(load: () => Promise<ComponentType<Props>>): ComponentType<Props> {
+  const loaded = signal<ComponentType<Props> | undefined>(undefined);
+  let isRequested = false;
+  const request = async (): Promise<void> => {
+    isRequested = true;
+    try {
+      loaded.value = await load();
+    } catch {
+      showToast({ text: 'A part of the dashboard could not be loaded. Reload the page.', isFailure: true });
+    }
+  };
+  return (props) => {
+    if (!isRequested) void request();
+    const Component = loaded.value;
+    return Component ? <Component {...props} /> : null;
+  };
+}

@@ -1,0 +1,38 @@
+import { X } from 'lucide';
+import type { ComponentChildren } from 'preact';
+import { useLayoutEffect, useRef } from 'preact/hooks';
+import { closeDialog } from '../state/overlays.ts';
+import { IconButton } from './icon.tsx';
+
+interface Props {
+  readonly title: string;
+  /** A palette has no header, and a click beside it closes it. */
+  readonly shape?: 'wide' | 'palette' | undefined;
+  readonly children: ComponentChildren;
+}
+
+export function Modal({ title, shape, children }: Props) {
+  const ref = useRef<HTMLDialogElement>(null);
+  useLayoutEffect(() => {
+    const element = ref.current;
+    const opener = document.activeElement as HTMLElement | null;
+    if (shape === 'palette') element?.setAttribute('closedby', 'any');
+    element?.showModal();
+    element?.querySelector<HTMLElement>('input')?.focus();
+    return () => {
+      element?.close();
+      opener?.focus();
+    };
+  }, [shape]);
+  return (
+    <dialog ref={ref} class={`modal ${shape ?? ''}`} aria-label={title} onCancel={closeDialog}>
+      {shape !== 'palette' && (
+        <div class="modal-head">
+          <h2>{title}</h2>
+          <IconButton of={X} label="Close" onClick={closeDialog} />
+        </div>
+      )}
+      {children}
+    </dialog>
+  );
+}

@@ -1,0 +1,48 @@
+import { Check, Copy } from 'lucide';
+import { useState } from 'preact/hooks';
+import { clockText, dateText, spanText, visibleText } from '../model/format.ts';
+import { shownMs } from '../state/cluster.ts';
+import { IconButton } from './icon.tsx';
+
+/** A long name loses its middle, because names differ at their ends. */
+export function Name({ text }: { readonly text: string }) {
+  const shown = visibleText(text);
+  const cut = shown.length > 16 ? shown.length - 6 : shown.length;
+  return (
+    <span class="name" title={shown}>
+      <span class="clip">{shown.slice(0, cut)}</span>
+      {shown.slice(cut)}
+    </span>
+  );
+}
+
+/** Counts from the moment shown. */
+export function Age({ ms, suffix = '' }: { readonly ms: number; readonly suffix?: string }) {
+  if (Number.isNaN(ms)) return <Unknown />;
+  return (
+    <time dateTime={new Date(ms).toISOString()} title={`${dateText(ms)} ${clockText(ms)}`}>
+      {spanText(shownMs.value - ms) + suffix}
+    </time>
+  );
+}
+
+export const Unknown = () => (
+  <span class="faint" title="Unknown">
+    –
+  </span>
+);
+
+export function Command({ text }: { readonly text: string }) {
+  const [copied, setCopied] = useState<string>();
+  const copy = (): void =>
+    void navigator.clipboard?.writeText(text).then(
+      () => setCopied(text),
+      () => {},
+    );
+  return (
+    <div class="command">
+      <code>{visibleText(text)}</code>
+      <IconButton of={copied === text ? Check : Copy} label="Copy the command" onClick={copy} />
+    </div>
+  );
+}

@@ -1,0 +1,79 @@
+import type { Pod } from '@trireme/schema/types/core/v1';
+import { Archive, Cpu, ShieldCheck } from 'lucide';
+import {
+  backupHealth,
+  type ClusterStatus,
+  certificatesOf,
+  expiryHealth,
+  memberHealth,
+} from '../../model/control-plane.ts';
+import { countText } from '../../model/format.ts';
+import { type Row, sortRows } from '../../model/rows.ts';
+import { Card } from '../../parts/card.tsx';
+import { Icon } from '../../parts/icon.tsx';
+import { ObjectLink } from '../../parts/object-link.tsx';
+import { Sparkline } from '../../parts/sparkline.tsx';
+import { Status } from '../../parts/status.tsx';
+import { nowMs } from '../../state/cluster.ts';
+import { href, toView } from '../../state/location.ts';
+import { useRecentUsage } from '../../state/use-usage.ts';
+
+const mostNodes = 12;
+
+export function Nodes({ nodes, pods }: { readonly nodes: readonly Row[]; readonly pods: readonly Row[] }) {
+  const usage = useRecentUsage('nodes', '');
+  const podsOn = Map.groupBy(
+    pods.filter(({ health }) => health?.level !== 'idle'),
+    ({ object }) => (object as Pod).spec?.nodeName,
+  );
+  return (
+    <Card title="Nodes" aside={<a href={href(toView('nodes'))}>{countText(nodes.length, 'node')}</a>}>
+      <ul class="lines">
+        {sortRows(nodes)
+          .slice(0, mostNodes)
+          .map(({ id, name, health }) => (
+            <li key={id}>
+              <ObjectLink to={{ apiVersion: 'v1', kind: 'Node', name }} class="object-link grow" />
+              <span class="slot">
+                <Status health={health} />
+              </span>
+              <span class="slot short muted">{countText(podsOn.get(name)?.length ?? 0, 'pod')}</span>
+              {usage &&
+                (['cpu', 'memory'] as const).map((measure) => (
+                  <span key={measure} class="slot long roomy-only">
+                    <span class="faint">{measure === 'cpu' ? 'CPU' : 'Mem'}</span>
+                    <Sparkline series={usage.get(id)} measure={measure} />
+                  </span>
+                ))}
+            </li>
+          ))}
+      </ul>
+    </Card>
+  );
+}
+
+export function ControlPlaneSummary({ status }: { readonly status: ClusterStatus }) {
+  const [firstToExpire] = certificatesOf(status);
+  const lines = [
+    ...status.members.map((member) => [Cpu, member.name, memberHealth(member)] as const),
+    [Archive, 'Backups', backupHealth(status, nowMs.value)] as const,
+    [ShieldCheck, 'Certificates', firstToExpire && expiryHealth(firstToExpire, nowMs.value)] as const,
+  ];
+  return (
+    <Card title="Control plane" aside={<a href={href(toView('control-plane'))}>Details</a>}>
+      <ul class="lines">
+        {lines.map(([icon, name, health]) => (
+          <li key={name}>
+            <span class="object-link grow">
+              <Icon of={icon} />
+              {name}
+            </span>
+            <span class="slot">
+              <Status health={health ?? { level: 'idle', word: 'Not measured' }} />
+            </span>
+          </li>
+        ))}
+      </ul>
+    </Card>
+  );
+}

@@ -1,0 +1,59 @@
+import { History } from 'lucide';
+import { readChanges } from '../../api/changes.ts';
+import { authorText, isNoise, targetOfChange, verbOf } from '../../model/changes.ts';
+import { isoTime } from '../../model/route.ts';
+import { Card } from '../../parts/card.tsx';
+import { ChangeIcon, Summary } from '../../parts/change.tsx';
+import { Empty, Failure, Loading } from '../../parts/empty.tsx';
+import { Age, Name } from '../../parts/text.tsx';
+import { freshness } from '../../state/cluster.ts';
+import { atMs, href, namespace, toObject, toView } from '../../state/location.ts';
+import { useLoad } from '../../state/use-load.ts';
+
+const most = 7;
+
+/** What people and pipelines changed last. */
+export function RecentChanges() {
+  const query = {
+    namespace: namespace.value || undefined,
+    until: isoTime(atMs.value),
+    hideStatus: true,
+    hideComponents: true,
+    objects: true,
+  };
+  const { value, error } = useLoad(
+    namespace.value,
+    async (signal) =>
+      (await readChanges(query, 3 * most, signal)).items.filter((change) => !isNoise(change)).slice(0, most),
+    freshness.value,
+  );
+  return (
+    <Card title="Recent changes" aside={<a href={href(toView('timeline'))}>Timeline</a>}>
+      {error && <Failure error={error} />}
+      {!value && !error && <Loading />}
+      {value?.length === 0 && <Empty icon={History} title="Nobody has changed anything yet" />}
+      <ol class="feed">
+        {value?.map((change) => (
+          <li key={change.revision}>
+            <ChangeIcon change={change} />
+            <a href={href(toObject(targetOfChange(change), change.type === 'updated' ? 'history' : 'overview'))}>
+              <span class="line">
+                <b class="object-link">
+                  <Name text={change.name} />
+                </b>
+                <span class="faint clip grow">{change.kind}</span>
+                <span class="faint">
+                  <Age ms={Date.parse(change.time)} suffix=" ago" />
+                </span>
+              </span>
+              <span class="field-change muted clip">
+                {verbOf(change)} by {authorText(change.author)}
+              </span>
+              <Summary change={change} />
+            </a>
+          </li>
+        ))}
+      </ol>
+    </Card>
+  );
+}

@@ -1,0 +1,100 @@
+import type { Visit } from './browser.ts';
+
+/** A view of the dashboard, and how to get there. */
+export interface Scene {
+  readonly name: string;
+  readonly route: string;
+  /** Selectors to click in turn. */
+  readonly clicks?: readonly string[];
+  /** Typed after the clicks. */
+  readonly typed?: string;
+  /** Selectors that match when the view is complete. */
+  readonly ready: readonly string[];
+}
+
+const checkout = 'deployments.apps?open=deployments.apps/shop/checkout';
+const button = (name: string): string => `button:text-is("${name}")`;
+const tried = ['.modal .difference', 'text=The dry run passed'];
+
+/** The views of the demo. `fromMs`: a moment early in its history. */
+export function scenesOfDemo(fromMs: number): readonly Scene[] {
+  return [
+    { name: 'home', route: '', ready: ['.problem >> nth=1', '.feed li', '.spark'] },
+    { name: 'pods', route: 'pods', ready: ['.table .spark'] },
+    { name: 'object', route: checkout, ready: ['.last-change', '.tree ul ul ul ul', button('Roll back')] },
+    {
+      name: 'past',
+      route: checkout,
+      clicks: ['text=See it before'],
+      ready: ['.past-label', '.drawer-head .status.ok', button('Restore')],
+    },
+    { name: 'logs', route: `${checkout}&tab=logs`, ready: ['.log-line'] },
+    {
+      name: 'usage',
+      route: 'pods?namespace=shop&open=deployments.apps/shop/storefront&tab=usage',
+      ready: ['.plot canvas'],
+    },
+    { name: 'history', route: `${checkout}&tab=history`, ready: ['.difference'] },
+    { name: 'yaml', route: `${checkout}&tab=yaml`, ready: ['.cm-line'] },
+    { name: 'roll-back', route: checkout, clicks: [button('Roll back')], ready: tried },
+    { name: 'scale', route: checkout, clicks: [button('Scale'), '[aria-label="One more"]'], ready: tried },
+    {
+      name: 'deleted',
+      route: '?open=deployments.apps/shop/coupons',
+      clicks: [button('Restore')],
+      ready: ['.modal .boxed'],
+    },
+    { name: 'secret', route: 'secrets?open=secrets/shop/database', ready: [button('Reveal')] },
+    { name: 'drain', route: 'nodes?open=nodes//node-2', clicks: [button('Drain')], ready: ['.modal .boxed'] },
+    { name: 'timeline', route: 'timeline', ready: ['.lane .event'] },
+    { name: 'compare', route: `compare?from=${new Date(fromMs).toISOString()}`, ready: ['.difference'] },
+    { name: 'events', route: 'events', ready: ['.table .status'] },
+    { name: 'kinds', route: 'kinds', ready: ['text=StorageClasses'] },
+    {
+      name: 'palette',
+      route: 'services',
+      clicks: ['.search'],
+      typed: 'check',
+      ready: ['[role=option] >> text=Service in shop'],
+    },
+    {
+      name: 'create',
+      route: 'configmaps?namespace=shop',
+      clicks: ['role=button[name="Create"]'],
+      ready: ['text=The dry run passed'],
+    },
+    { name: 'filtered', route: 'pods?filter=nothing', ready: ['text=Clear the filter'] },
+    { name: 'no-history', route: 'pods?at=2001-01-01T00:00:00Z', ready: ['text=No history for this moment'] },
+  ];
+}
+
+export const scenesOfEmptyCluster: readonly Scene[] = [
+  { name: 'empty-home', route: '', ready: ['text=Deploy an example'] },
+  { name: 'empty-list', route: 'deployments.apps', ready: ['text=Create from YAML'] },
+  { name: 'empty-timeline', route: 'timeline?namespace=nowhere', ready: ['text=Nothing changed'] },
+  { name: 'empty-compare', route: 'compare?namespace=nowhere', ready: ['text=No difference'] },
+  { name: 'empty-object', route: 'pods?open=pods/default/web', ready: ['text=does not exist'] },
+];
+
+/** For a user with the role `view`. */
+export const scenesOfViewer: readonly Scene[] = [
+  { name: 'viewer', route: checkout, ready: ['.last-change', '.tree ul ul ul ul'] },
+  { name: 'forbidden', route: 'secrets', ready: ['text=You may not see this'] },
+];
+
+export async function enter({ page, show }: Visit, { route, clicks = [], typed, ready }: Scene): Promise<void> {
+  if (await page.locator('dialog[open]').count()) await page.keyboard.press('Escape');
+  await show(route);
+  for (const selector of clicks) await page.locator(selector).first().click();
+  if (typed) await page.locator('dialog input').fill(typed);
+  for (const selector of ready) await page.locator(selector).first().waitFor({ state: 'attached' });
+}
+
+/** Shows the page that a dashboard inside a cluster has for a user who has not signed in. */
+export async function enterLogin({ page }: Visit): Promise<void> {
+  await page.route('**/session', (route) =>
+    route.fulfill({ json: { cluster: 'production', namespace: 'default', login: 'token', isSignedIn: false } }),
+  );
+  await page.reload();
+  await page.getByLabel('Token').waitFor();
+}

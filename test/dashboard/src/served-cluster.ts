@@ -1,0 +1,97 @@
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
+import { createHttpsServer } from '@trireme/adapter-http';
+import { type ApiClient, createApiClient } from '@trireme/client';
+import type { SimulatedCluster } from '@trireme/cluster/node';
+import { startDashboard } from '@trireme/dashboard-host';
+import { createCa, issue, kubeconfig } from '@trireme/pki';
+import { type HttpHandler, silentLogger } from '@trireme/ports';
+import type { VirtualTime } from '@trireme/testkit';
+
+export interface User {
+  readonly commonName: string;
+  readonly organizations: readonly string[];
+}
+
+export const administrator = (commonName: string): User => ({ commonName, organizations: ['system:masters'] });
+
+/** A client whose writes have this user as their author. It needs somebody to advance the clock. */
+export function clientOf(cluster: SimulatedCluster, user: User): ApiClient {
+  const peer = { address: '127.0.0.1:1', certificate: { ...user, fingerprint: user.commonName } };
+  return createApiClient({ request: (request) => cluster.handler(request, peer) }, { time: cluster.time });
+}
+
+export interface ServedCluster {
+  /** Starts a dashboard for a user, and returns its address. `wrap` changes the answers of the API. */
+  dashboard(user: User, wrap?: (handler: HttpHandler) => HttpHandler): Promise<string>;
+  close(): Promise<void>;
+}
+
+/** Serves a cluster on a virtual clock to browsers. From now on its clock follows the real one. `app`: the built dashboard. */
+export async function serveCluster(cluster: SimulatedCluster, time: VirtualTime, app: string): Promise<ServedCluster> {
+  const directory = mkdtempSync(join(tmpdir(), 'trireme-dashboard-'));
+  // TLS checks the certificates by the real clock, and the API server by the virtual one, which can be a day behind.
+  const validity = { validDays: 30, nowMs: Date.now() - 2 * 86_400_000 };
+  const ca = await createCa({ subject: { commonName: 'dashboard tests' }, ...validity });
+  const serving = await issue(ca, {
+    subject: { commonName: 'api' },
+    usages: ['server'],
+    names: { dns: [], ips: ['127.0.0.1'] },
+    ...validity,
+  });
+  const tls = { cert: serving.certificatePem, key: serving.privateKeyPem, clientCa: ca.certificatePem };
+  const closers: (() => Promise<void>)[] = [];
+  let isRunning = true;
+  const keepPace = async (): Promise<void> => {
+    for (let lastMs = performance.now(); isRunning; ) {
+      await delay(4);
+      const passedMs = Math.floor(performance.now() - lastMs);
+      lastMs += passedMs;
+      await time.advance(passedMs);
+    }
+  };
+  const pace = keepPace();
+  return {
+    async dashboard(user, wrap = (handler) => handler) {
+      const server = await createHttpsServer({
+        handler: wrap(cluster.handler),
+        listen: [{ host: '127.0.0.1', port: 0 }],
+        tls,
+        logger: silentLogger,
+      });
+      const credentials = await issue(ca, { subject: user, usages: ['client'], ...validity });
+      const { port } = server.addresses[0] ?? {};
+      const file = join(directory, `${port}.yaml`);
+      writeFileSync(
+        file,
+        kubeconfig({
+          clusterName: 'production',
+          userName: user.commonName,
+          server: `https://127.0.0.1:${port}`,
+          caPem: ca.certificatePem,
+          credentials,
+        }),
+      );
+      const host = await startDashboard({ kubeconfig: file, directory: app });
+      closers.push(host.close, () => server.close(0));
+      return host.url;
+    },
+    async close() {
+      for (const close of closers) await close();
+      isRunning = false;
+      await pace;
+      await cluster.stop();
+      rmSync(directory, { recursive: true, force: true });
+    },
+  };
+}
+
+/** Answers as another Kubernetes does: no records, no `why`, and the parameter `at` is ignored. */
+export const withoutExtensions =
+  (handler: HttpHandler): HttpHandler =>
+  async (request, peer) =>
+    /^\/apis\/trireme\.dev\/|\/why(\?|$)/.test(request.path)
+      ? { status: 404, headers: { 'content-type': 'text/plain' }, body: new TextEncoder().encode('404 page not found') }
+      : await handler({ ...request, path: request.path.replace(/([?&])at=[^&]*/, '$1') }, peer);
