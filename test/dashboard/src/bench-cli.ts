@@ -13,12 +13,12 @@ if (!Number.isInteger(count) || count < 100)
   throw new Error(`--pods ${values.pods}: give a whole number of at least 100`);
 const [frames, steps] = [120, 12];
 
-/** Scrolls by a screen in each frame. Returns the time between frames. */
-const scroll = `(async () => {
+/** Scrolls by `rows` in each frame. Returns the time between frames. */
+const scroll = (rows: number): string => `(async () => {
   const list = document.querySelector('.table-scroll');
   const times = [];
   for (let frame = 0, last = performance.now(); frame < ${frames}; frame++) {
-    list.scrollTop += 700;
+    list.scrollTop += ${rows * 28};
     await new Promise(requestAnimationFrame);
     times.push(performance.now() - last);
     last = performance.now();
@@ -85,7 +85,11 @@ try {
     ((await devtools.send('Performance.getMetrics')).metrics.find(({ name }) => name === 'TaskDuration')?.value ??
       Number.NaN) * 1000;
   // Unlike the times, the CPU time of the page's thread hardly depends on other load.
-  for (const [name, script] of Object.entries({ 'a frame': scroll, 'a step in time': stepBack })) {
+  for (const [name, script] of Object.entries({
+    '5 rows a frame': scroll(5),
+    '25 rows a frame': scroll(25),
+    'a step in time': stepBack,
+  })) {
     const beforeMs = await pageCpuMs();
     const times = await page.evaluate<number[]>(script);
     console.log(

@@ -1,4 +1,5 @@
 import { ChartNoAxesGantt, Cpu, House, type IconNode, LayoutGrid } from 'lucide';
+import { useMemo } from 'preact/hooks';
 import { isTrouble } from '../model/health.ts';
 import { isCustom, type Kind, sections, titleOf } from '../model/kinds.ts';
 import { Icon } from '../parts/icon.tsx';
@@ -42,9 +43,14 @@ export function Logo() {
 const mostCustomKinds = 8;
 
 export function Navigation({ overview }: { readonly overview: Overview }) {
-  const troubles = Map.groupBy(
-    overview.rows.filter(({ health, object }) => isTrouble(health) || overview.verdicts.has(object.metadata.uid)),
-    ({ object }) => object.kind,
+  const { rows, verdicts } = overview;
+  const troubles = useMemo(
+    () =>
+      Map.groupBy(
+        rows.filter(({ health, object }) => isTrouble(health) || verdicts.has(object.metadata.uid)),
+        ({ object }) => object.kind,
+      ),
+    [rows, verdicts],
   );
   const entryOf = (kind: Kind | undefined, title?: string) =>
     kind && can('list', kind, { namespace: namespace.value })

@@ -1,6 +1,6 @@
 import { resourcePath } from '@trireme/client/paths';
 import type { Explanation } from '@trireme/why';
-import { useMemo } from 'preact/hooks';
+import { useMemo, useRef } from 'preact/hooks';
 import { asRequestError, type ReadOptions, readHost } from '../api/request.ts';
 import type { Health } from '../model/health.ts';
 import { type Kind, kindOfType } from '../model/kinds.ts';
@@ -61,11 +61,22 @@ async function explainAll(suspects: readonly Row[], options: ReadOptions) {
 
 export function useOverview(): Overview {
   const lists = useLists(watched, { namespace: namespace.value });
-  const suspects = useMemo(() => suspectsOf(lists.rows), [lists.rows]);
+  // While the lists move to another moment, one after another, the last complete overview stays.
+  const held = useRef<{ namespace?: string; rows?: readonly Row[]; answers?: Awaited<ReturnType<typeof explainAll>> }>(
+    {},
+  );
+  if (held.current.namespace !== namespace.value) held.current = { namespace: namespace.value };
+  const last = held.current;
+  if (!lists.isLoading) last.rows = lists.rows;
+  const rows = last.rows ?? lists.rows;
+  const suspects = useMemo(() => suspectsOf(rows), [rows]);
   const states = suspects.slice(0, mostExplained).map(({ id, health }) => id + health?.word);
   const { value } = useLoad(
     namespace.value,
-    async (signal) => (lists.isLoading ? undefined : await explainAll(suspects, { atMs: atMs.value, signal })),
+    async (signal) => {
+      if (!lists.isLoading) last.answers = await explainAll(suspects, { atMs: atMs.value, signal });
+      return last.answers;
+    },
     `${freshness.value} ${lists.isLoading} ${suspects.length} ${states}`,
   );
   const found = useMemo(() => {
@@ -78,5 +89,5 @@ export function useOverview(): Overview {
     const problems = value && groupProblems(value.explained.map(([, explanation]) => explanation));
     return { problems, verdicts, unexplained: value?.unexplained ?? [] };
   }, [value]);
-  return { ...lists, ...found };
+  return { ...lists, rows, ...found };
 }

@@ -101,12 +101,16 @@ export function List({ kind, verdicts }: { readonly kind: Kind; readonly verdict
   );
   const [selectedIds, setSelectedIds] = useState<ReadonlySet<string>>(new Set());
   const [showsNamespace, hasUsage] = [kind.namespaced && !scope.namespace, usage !== undefined];
+  // Pods have no verdicts, so a long list of them is not sorted again for a new one.
+  const own = kind.key === 'pods' ? undefined : verdicts;
   const judged = useMemo(
     () =>
-      all.map((row) =>
-        verdicts.has(row.object.metadata.uid) ? { ...row, health: verdicts.get(row.object.metadata.uid) } : row,
-      ),
-    [all, verdicts],
+      own
+        ? all.map((row) =>
+            own.has(row.object.metadata.uid) ? { ...row, health: own.get(row.object.metadata.uid) } : row,
+          )
+        : all,
+    [all, own],
   );
   const columns = useMemo(
     () => columnsOf(kind, { definitions, rows: judged, showsNamespace, hasUsage }),

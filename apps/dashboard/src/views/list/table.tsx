@@ -31,7 +31,7 @@ interface Props {
 }
 
 const rowHeight = matchMedia('(pointer: coarse)').matches ? 40 : 28;
-const spareRows = 12;
+const spareRows = 8;
 const glowMs = 1000;
 
 function Header({
@@ -70,6 +70,45 @@ function useSteadyRows(rows: readonly Row[], arrangement: string, isPointedAt: b
 function nameOf({ object, name }: Row): string {
   const involved = object.kind === 'Event' ? (object as Event).involvedObject : undefined;
   return involved ? `${involved.kind?.toLowerCase()}/${involved.name}` : name;
+}
+
+interface CellsProps extends Pick<Props, 'columns' | 'usage' | 'onToggle'> {
+  readonly row: Row;
+  readonly link: string;
+  /** Undefined if rows cannot be selected. */
+  readonly isSelected: boolean | undefined;
+}
+
+/** A row that stays in sight while the list scrolls is not drawn again. */
+function Cells({ row, columns, usage, link, isSelected, onToggle }: CellsProps) {
+  return useMemo(
+    () => (
+      <>
+        <td class="check">
+          {isSelected !== undefined && (
+            <input
+              type="checkbox"
+              tabIndex={-1}
+              aria-label={`Select ${row.name}`}
+              checked={isSelected}
+              onChange={() => onToggle(row)}
+            />
+          )}
+        </td>
+        <th scope="row">
+          <a href={link}>
+            <Name text={nameOf(row)} />
+          </a>
+        </th>
+        {columns.map((column) => (
+          <td key={column.label}>
+            <Cell row={row} column={column} usage={usage} />
+          </td>
+        ))}
+      </>
+    ),
+    [row, columns, usage, link, isSelected, onToggle],
+  );
 }
 
 /** Draws only the rows in sight, so its cost does not grow with the list. */
@@ -122,7 +161,7 @@ export function Table({ kind, columns: wanted, usage, order, onOrder, selected, 
     wantsFocus.current = false;
     if (ref.current) ref.current.dataset.wasOpen = open ? 'true' : '';
   });
-  const columns = fitColumns(wanted, width - 36, rows.slice(0, 200).map(nameOf));
+  const columns = useMemo(() => fitColumns(wanted, width - 36, rows.slice(0, 200).map(nameOf)), [wanted, width, rows]);
   const first = Math.max(0, Math.min(top, rows.length - Math.ceil(height / rowHeight)) - spareRows);
   const visible = rows.slice(first, first + Math.ceil(height / rowHeight) + 2 * spareRows);
   const space = (count: number) => count > 0 && <tr inert style={{ height: `${count * rowHeight}px` }} />;
@@ -167,27 +206,14 @@ export function Table({ kind, columns: wanted, usage, order, onOrder, selected, 
                   .join(' ')}
                 onClick={onClick}
               >
-                <td class="check">
-                  {selected && (
-                    <input
-                      type="checkbox"
-                      tabIndex={-1}
-                      aria-label={`Select ${row.name}`}
-                      checked={selected.has(row.id)}
-                      onChange={() => onToggle(row)}
-                    />
-                  )}
-                </td>
-                <th scope="row">
-                  <a href={href({ open: target })}>
-                    <Name text={nameOf(row)} />
-                  </a>
-                </th>
-                {columns.map((column) => (
-                  <td key={column.label}>
-                    <Cell row={row} column={column} usage={usage} />
-                  </td>
-                ))}
+                <Cells
+                  row={row}
+                  columns={columns}
+                  usage={usage}
+                  link={href({ open: target })}
+                  isSelected={selected?.has(row.id)}
+                  onToggle={onToggle}
+                />
               </tr>
             );
           })}
