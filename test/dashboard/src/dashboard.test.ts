@@ -83,7 +83,8 @@ describe.skipIf(!hasPrograms('the dashboard in a browser', 'chromium'))('the das
       findings.push(...(await findingsOfAxe(opened.page)).map((each) => `${scene.name}, ${each}`));
     }
     await enterLogin(opened);
-    expect([...findings, ...(await findingsOfAxe(opened.page))]).toEqual([]);
+    findings.push(...(await findingsOfAxe(opened.page)));
+    expect(findings, findings.join('\n')).toEqual([]);
   });
 
   it('shows 24 rows at 1440 × 900, problems first, and works by keyboard', async () => {
