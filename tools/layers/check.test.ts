@@ -52,7 +52,7 @@ describe('layers', () => {
       'core on an unknown library',
       core,
       "import a from 'left-pad';",
-      ['layer core may use only libraries known to be pure (yaml, dns-packet, pako, @noble/hashes, re2js, jose)'],
+      ['layer core may use only libraries known to be pure (yaml, dns-packet, pako, @noble/hashes, re2js, jose, diff)'],
     ],
     ['core on a pure library', core, "import a from 'yaml';", []],
     [
@@ -61,7 +61,7 @@ describe('layers', () => {
       "import a from 'nope';",
       [
         'is not declared in the dependencies of package.json',
-        'layer core may use only libraries known to be pure (yaml, dns-packet, pako, @noble/hashes, re2js, jose)',
+        'layer core may use only libraries known to be pure (yaml, dns-packet, pako, @noble/hashes, re2js, jose, diff)',
       ],
     ],
     [
