@@ -17,12 +17,13 @@ export async function untilHealed({ machines, client, load }: Stage): Promise<vo
   const until = <T>(what: string, check: () => Promise<T>) =>
     eventually(what, endMs - performance.now(), async () => (await check()) ?? true);
   for (const each of machines) await until(`the API writes through ${each.name}`, () => load.write('api', each));
-  await until('three members vote', async () => {
-    const list = await first.type('trireme member list');
-    const rows = list.trim().split('\n').slice(1);
-    const votes = ({ address }: Machine) => rows.some((row) => row.includes(`${address}:`) && row.includes('voter'));
-    if (rows.length !== machines.length || !machines.every(votes)) throw new Error(list);
-  });
+  for (const each of machines)
+    await until(`the command on ${each.name} lists three voters`, async () => {
+      const list = await each.type('trireme member list');
+      const rows = list.trim().split('\n').slice(1);
+      const votes = ({ address }: Machine) => rows.some((row) => row.includes(`${address}:`) && row.includes('voter'));
+      if (rows.length !== machines.length || !machines.every(votes)) throw new Error(list);
+    });
   await until('three nodes are Ready', async () => {
     const { items } = await client.require<{ items: Node[] }>(first, 'GET', '/api/v1/nodes');
     const unready = machines.filter((machine) => !items.some((node) => isReadyAt(node, machine)));

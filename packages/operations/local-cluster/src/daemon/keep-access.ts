@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import { renewalMs } from '@trireme/adapter-credentials';
+import { certificateServes } from '@trireme/adapter-credentials';
 import { messageOf } from '@trireme/base';
 import { trustIdOf } from '@trireme/membership';
 import { type Logger, sleep, type Time } from '@trireme/ports';
@@ -21,7 +21,7 @@ export async function keepAccess(
     try {
       const secrets = readClusterSecrets(home, spec);
       const trustId = secrets && trustIdOf(secrets);
-      const isDue = renewalMs(readFileSync(home.etcdClient.cert, 'utf8')) <= time.now();
+      const isDue = !certificateServes(readFileSync(home.etcdClient.cert, 'utf8'), {}, time.now());
       if (!secrets || (!isDue && trustId === refreshed)) continue;
       await refreshAccess(home, spec, secrets, time.now());
       refreshed = trustId;
