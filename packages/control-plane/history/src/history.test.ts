@@ -1,11 +1,13 @@
 import { fromUtf8, toBase64, utf8 } from '@trireme/base';
-import { type Kv, silentLogger } from '@trireme/ports';
+import { type Kv, type LeaseId, silentLogger } from '@trireme/ports';
 import { createMemoryDisk, createMemoryKv, createSeededRandom, createVirtualTime } from '@trireme/testkit';
 import { describe, expect, it } from 'vitest';
 import { createHistory, type History } from './history.ts';
+import { forgottenPrefix } from './keys.ts';
 import { zlibCodec } from './node/index.ts';
 import type { HistoryDeps, HistoryLimits, HistoryPeer } from './ports.ts';
 import type { PastMoment } from './read/past-state.ts';
+import { Forgotten } from './record/forgotten.ts';
 
 const [minuteMs, hourMs] = [60_000, 3_600_000];
 const resource = 'core/things';
@@ -301,4 +303,18 @@ it('forgets an object in the files, and keeps the present version of one that ex
   await member.start();
   expect(await member.read(old)).toEqual({ 'ns/other': old.objects['ns/other'] });
   expect(await member.read(last)).toEqual(last.objects);
+});
+
+it('leaves one lease for an object, and a limited number of orders for a namespace, in the store', async () => {
+  const { kv } = createLab();
+  const order = (path: string) => Forgotten.order(kv, { resource, path }, 1, hourMs);
+  const leaseOf = async (path: string) =>
+    (await kv.range({ key: utf8(`${forgottenPrefix}${resource}/${path}`) })).kvs[0]?.lease;
+  for (let i = 0; i < 1000; i++) await order(`ns/thing-${i}`);
+  await expect(order('ns/more')).rejects.toMatchObject({ code: 'too-many-orders' });
+  await order('ns-2/more');
+  const first = await leaseOf('ns/thing-0');
+  await order('ns/thing-0');
+  expect(await leaseOf('ns/thing-0')).toBeTruthy();
+  await expect(kv.leaseRevoke(first as LeaseId)).rejects.toMatchObject({ code: 'lease-not-found' });
 });

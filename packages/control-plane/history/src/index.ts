@@ -24,6 +24,6 @@ export {
   type HistoryLimits,
   type HistoryPeer,
 } from './ports.ts';
-export type { ChangeFilter } from './read/change-filter.ts';
+export { type Beginning, type ChangeFilter, isBefore } from './read/change-filter.ts';
 export type { FoundChange } from './read/find-changes.ts';
 export type { PastMoment, PastState } from './read/past-state.ts';

@@ -105,6 +105,7 @@ it.each([0, 1, 2])('reads objects and lists of the past on member %i', async (me
   };
   expect(await names('labelSelector=name')).toEqual([['a', 'ab', 'b'], undefined]);
   expect(await names('fieldSelector=metadata.name=a')).toEqual([['a'], undefined]);
+  expect(await names('fieldSelector=metadata.name=a&limit=1')).toEqual([['a'], undefined]);
   const [first, token] = await names('limit=2');
   expect([first, await names(`limit=2&continue=${token}`)]).toEqual([
     ['a', 'ab'],
@@ -197,6 +198,46 @@ it("keeps to today's permissions", async () => {
   expect(refused.map(({ status }) => status)).toEqual([403, 403, 403, 403]);
 });
 
+it('hides an earlier namespace of the same name from users of the present one', async () => {
+  const [user, shop] = ['tenant', '/api/v1/namespaces/shop'];
+  const create = async (name: string): Promise<string> => {
+    await send('/api/v1/namespaces', { method: 'POST', body: { metadata: { name: 'shop' } } });
+    const annotations = { 'example.com/applied': '{"stringData":{"pass":"hunter"}}' };
+    await send(`${shop}/secrets`, {
+      method: 'POST',
+      body: { metadata: { name, annotations }, stringData: { pass: 'hunter' } },
+    });
+    const body = {
+      metadata: { name: user },
+      subjects: [{ kind: 'User', name: user }],
+      roleRef: { apiGroup: rbac, kind: 'ClusterRole', name: 'admin' },
+    };
+    await send(`/apis/${rbac}/v1/namespaces/shop/rolebindings`, { method: 'POST', body });
+    return await moment();
+  };
+  const earlier = await create('old');
+  await send(shop, { method: 'DELETE' });
+  await cluster.sleep(15_000);
+  const present = await create('new');
+  const seenBy = async (call: Call) => ({
+    old: (await send(pathAt(`${shop}/secrets/old`, { at: earlier }), call)).status,
+    new: (await send(pathAt(`${shop}/secrets/new`, { at: present }), call)).status,
+    listed: (await send(pathAt(`${shop}/secrets`, { at: earlier }), call)).json.items.length,
+    changed: (await changes({ resource: 'secrets', namespace: 'shop' }, call)).map(({ name }) => name),
+    counted: (await send(activityPath({ resource: 'secrets', namespace: 'shop', buckets: 1 }), call)).json.buckets[0]
+      .changes,
+  });
+  // In memory, and then on disk.
+  for (const waitMs of [0, 65_000]) {
+    await cluster.sleep(waitMs);
+    expect(await seenBy({ user })).toEqual({ old: 404, new: 200, listed: 0, changed: ['new'], counted: 1 });
+    expect(await seenBy({})).toEqual({ old: 200, new: 200, listed: 1, changed: ['new', 'old', 'old'], counted: 3 });
+  }
+  const feed = await send(changesPath({ resource: 'secrets', namespace: 'shop', objects: true }));
+  expect(feed.text).toContain('"example.com/applied":"***"');
+  expect(feed.text).not.toContain('hunter');
+});
+
 it.each([
   [`${maps}?at=2001-01-01T00:00:00Z`, 'GET', 410, 'it reaches from'],
   [`${maps}?at=2101-01-01T00:00:00Z`, 'GET', 410, 'it reaches from'],
@@ -207,6 +248,7 @@ it.each([
   [`${maps}/a?atRevision=9`, 'DELETE', 400, 'can only be read'],
   [`${pods}/x/log?atRevision=9`, 'GET', 400, 'has no pods/log'],
   [changesPath({ continue: 'x' }), 'GET', 400, 'continue'],
+  [forgetSecretPath('default', 'x'.repeat(400)), 'DELETE', 400, 'long name'],
   [historyPath, 'DELETE', 405, 'not supported'],
 ])('refuses %s', async (path, method, status, text) => {
   expect(await send(path, { method })).toMatchObject({ status, text: expect.stringContaining(text) });

@@ -13,9 +13,11 @@ import { historyStatusOf, statusOfHistoryError } from './history-query.ts';
 import { segmentsName } from './open-history.ts';
 import { countChanges, listChanges } from './serve-changes.ts';
 
-type HistoryDeps = Pick<ServerCore, 'authorizer' | 'catalogue' | 'time'> & { readonly history: History };
+type HistoryDeps = Pick<ServerCore, 'authorizer' | 'catalogue' | 'kv' | 'time'> & { readonly history: History };
 
 const [group, version] = ['trireme.dev', 'v1alpha1'];
+/** Of the names of a namespace and a Secret together. */
+const maxPathLength = 63 + 253;
 
 /** Finds the routes of the history. Discovery and OpenAPI do not list them, so they stay equal to upstream's. */
 export function createHistoryEndpoints({ history, ...core }: ServerCore): (info: RequestInfo) => Endpoint | undefined {
@@ -71,6 +73,7 @@ async function forget(
     verb: 'delete',
     resource: { group: '', resource: 'secrets', subresource: '', namespace, name },
   });
+  if (namespace.length + name.length > maxPathLength) throw statusErrors.badRequest('no Secret has such a long name');
   if (!query.has('dryRun')) await history.forget({ resource: 'core/secrets', path: `${namespace}/${name}` });
   return respondJson({
     kind: 'Status',

@@ -55,6 +55,7 @@ export function historyStatusOf(history: History, nowMs: number): HistoryStatus 
 /** Turns the failures of the history that pass into 503. */
 export function statusOfHistoryError(error: unknown): unknown {
   if (error instanceof StatusError) return error;
+  if (hasCode(error, 'too-many-orders')) return statusErrors.badRequest(messageOf(error));
   const passes = ['behind', 'damaged', 'no-space'].some((code) => hasCode(error, code));
   return passes && (error as Error).name !== 'KvError' ? statusErrors.serviceUnavailable(messageOf(error)) : error;
 }

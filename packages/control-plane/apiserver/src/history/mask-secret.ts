@@ -1,6 +1,7 @@
 import { isJsonObject, type JsonObject } from '@trireme/base';
 
-const lastApplied = 'kubectl.kubernetes.io/last-applied-configuration';
+/** kubectl and other tools keep a copy of the applied object in an annotation. */
+const copyOfValues = /"(data|stringData)"\s*:/;
 
 /** Replaces the values of two versions of a Secret as `kubectl diff` does: the masks differ where the values do. */
 export function maskSecret(
@@ -11,18 +12,18 @@ export function maskSecret(
 }
 
 function masked(secret: JsonObject, other: JsonObject | undefined, side: string): JsonObject {
-  const mask = (values: JsonObject, others: JsonObject, isSecret: (name: string) => boolean): JsonObject =>
+  const mask = (values: JsonObject, others: JsonObject, isSecret: (value: unknown) => boolean): JsonObject =>
     Object.fromEntries(
       Object.entries(values).map(([name, value]) => {
         const differs = Object.hasOwn(others, name) && others[name] !== value;
-        return [name, isSecret(name) ? (differs ? `*** (${side})` : '***') : value];
+        return [name, isSecret(value) ? (differs ? `*** (${side})` : '***') : value];
       }),
     );
   const metadata = objectAt(secret, 'metadata');
   const annotations = mask(
     objectAt(metadata, 'annotations'),
     objectAt(objectAt(other, 'metadata'), 'annotations'),
-    (name) => name === lastApplied,
+    (value) => copyOfValues.test(String(value)),
   );
   return {
     ...secret,

@@ -1,9 +1,18 @@
 import { decodeContinue, encodeContinue, StatusError, statusErrors } from '@trireme/api-machinery';
 import { hasCode } from '@trireme/base';
-import { type History, isRecorded, type PastMoment, type PastState, type Row } from '@trireme/history';
+import {
+  type Beginning,
+  type History,
+  isBefore,
+  isRecorded,
+  type PastMoment,
+  type PastState,
+  type Row,
+} from '@trireme/history';
 import type { Kind } from '@trireme/kinds';
 import type { HttpResponse, Timer } from '@trireme/ports';
 import { atHeader } from '@trireme/records';
+import { attributesOf } from '../authz/authorizer.ts';
 import type { Endpoint } from '../handlers/endpoint.ts';
 import { createPause } from '../handlers/pause.ts';
 import { selectionOf } from '../handlers/selection.ts';
@@ -16,8 +25,9 @@ import type { ServerCore } from '../server-core.ts';
 import { resourcePrefix } from '../store/keys.ts';
 import { StoredObject } from '../store/stored-object.ts';
 import { historyStatusOf, resourceIdOfKind, statusOfHistoryError, timeParameter, timeTextOf } from './history-query.ts';
+import { namespaceBeginning } from './namespace-beginning.ts';
 
-type PastDeps = Pick<ServerCore, 'catalogue' | 'feed' | 'history' | 'time' | 'types'>;
+type PastDeps = Pick<ServerCore, 'authorizer' | 'catalogue' | 'feed' | 'history' | 'kv' | 'time' | 'types'>;
 
 /** A client's clock may be this far ahead. It then gets the present. */
 const maxAheadMs = 60_000;
@@ -44,13 +54,23 @@ export function createPastReader(
       // The reads of an explanation are requests of their own, so it must not hold the history open.
       if (isWhy) return await answerAt(await history.at(moment, async ({ timeMs }) => timeMs), endpoint.handle);
       const answer = context.info.verb === 'get' ? getAt : listAt;
-      return await history.at(moment, (past) =>
-        answerAt(past.timeMs, (dated) => answer({ core, kind, past, objects }, dated)),
-      );
+      const beginning = await beginningFor(core, context);
+      return await history.at(moment, (whole) => {
+        const isHidden = beginning && isBefore(beginning, whole.era, whole.revision, whole.timeMs);
+        const past = isHidden ? { ...whole, list: async () => [] } : whole;
+        return answerAt(past.timeMs, (dated) => answer({ core, kind, past, objects }, dated));
+      });
     } catch (error) {
       throw hasCode(error, 'unknown-moment') ? outside(history, moment, time.now()) : statusOfHistoryError(error);
     }
   };
+}
+
+/** Undefined if the caller may make this request in all namespaces. */
+async function beginningFor(core: PastDeps, { info, user }: RequestContext): Promise<Beginning | undefined> {
+  if (info.namespace === '') return undefined;
+  const { allowed } = await core.authorizer.authorize(attributesOf({ ...info, namespace: '' }, user));
+  return allowed ? undefined : await namespaceBeginning(core, info.namespace);
 }
 
 function kindToRead({ catalogue }: PastDeps, { info }: RequestContext): Kind {
@@ -133,12 +153,14 @@ async function listAt({ core, kind, past, objects }: Reading, context: RequestCo
   const items: StoredObject[] = [];
   let next = rows[needed.length]?.path;
   for (const [i, stored] of all.entries()) {
+    if (i % 256 === 255) await pause();
+    // Before the limit, because the token names the next object, and the caller may be allowed to see only the selected ones.
+    if (!selection.everything && !selection.matches(stored)) continue;
     if (items.length === limit) {
       next = stored.key.slice(prefix.length);
       break;
     }
-    if (selection.everything || selection.matches(stored)) items.push(stored);
-    if (i % 256 === 255) await pause();
+    items.push(stored);
   }
   const { revision } = past;
   const meta = {

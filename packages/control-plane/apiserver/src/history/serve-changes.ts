@@ -1,6 +1,6 @@
 import { goQuote, statusErrors } from '@trireme/api-machinery';
 import { type Bytes, fromUtf8, type JsonObject } from '@trireme/base';
-import type { ChangeFilter, FoundChange, History } from '@trireme/history';
+import type { Beginning, ChangeFilter, FoundChange, History } from '@trireme/history';
 import type { Activity, Change, ChangeList } from '@trireme/records';
 import { parseExactJson } from '@trireme/schema';
 import { type Attributes, demand } from '../authz/authorizer.ts';
@@ -17,8 +17,9 @@ import {
   timeTextOf,
 } from './history-query.ts';
 import { maskSecret } from './mask-secret.ts';
+import { namespaceBeginning } from './namespace-beginning.ts';
 
-type ChangesDeps = Pick<ServerCore, 'authorizer' | 'catalogue' | 'time'> & { readonly history: History };
+type ChangesDeps = Pick<ServerCore, 'authorizer' | 'catalogue' | 'kv' | 'time'> & { readonly history: History };
 
 const componentUser = /^system:(apiserver$|kube-|node:|serviceaccount:kube-system:)/;
 
@@ -100,11 +101,18 @@ async function filterOf(
     await demand(core.authorizer, attributes(name ? 'get' : 'list', wanted, place, name));
   const isAsked = (id: string): boolean =>
     wanted ? id === wanted : id !== 'core/events' && (group === undefined || refOfResourceId(id).group === group);
+  const beginnings = new Map<string, Beginning | undefined>();
+  const includes: ChangeFilter['includes'] = async (id, scope) => {
+    if (!isAsked(id) || (place ?? scope) !== scope || !(await mayRead(id, scope))) return false;
+    if (scope === '' || everywhere.get(id)) return true;
+    if (!beginnings.has(scope)) beginnings.set(scope, await namespaceBeginning(core, scope));
+    return beginnings.get(scope) ?? true;
+  };
   return {
     sinceMs,
     untilMs,
     hideStatus: isTrue(query.get('hideStatus')),
-    includes: async (id, scope) => isAsked(id) && (place ?? scope) === scope && (await mayRead(id, scope)),
+    includes,
   };
 }
 

@@ -2,14 +2,25 @@ import type { Block, Counts, Part, Row } from '../files/block.ts';
 import { scopeOf } from '../keys.ts';
 import type { SegmentView } from './segment-view.ts';
 
+/** The creation of an object. `revision` counts in `era`; for other eras the time decides. */
+export interface Beginning {
+  readonly era: number | undefined;
+  readonly revision: number;
+  readonly timeMs: number;
+}
+
+export function isBefore(beginning: Beginning, era: number, revision: number, timeMs: number): boolean {
+  return era === beginning.era ? revision < beginning.revision : timeMs < beginning.timeMs;
+}
+
 export interface ChangeFilter {
   /** After this time, up to and including `untilMs`. */
   readonly sinceMs: number;
   readonly untilMs: number;
   /** Leave out changes of status alone, unless they are marked. */
   readonly hideStatus: boolean;
-  /** Asked once for each pair. `scope` is a namespace, the name of a Namespace, or empty. */
-  includes(resource: string, scope: string): Promise<boolean>;
+  /** Asked once for each pair. `scope` is a namespace, the name of a Namespace, or empty. A `Beginning` leaves out the changes before it. */
+  includes(resource: string, scope: string): Promise<boolean | Beginning>;
   readonly name?: string | undefined;
   readonly uid?: string | undefined;
   /** Selects by the author. The user is empty if unknown. */
@@ -19,7 +30,7 @@ export interface ChangeFilter {
 /** Applies a filter during one read. */
 export class ChangeSelector {
   readonly #filter: ChangeFilter;
-  readonly #answers = new Map<string, Map<string, boolean>>();
+  readonly #answers = new Map<string, Map<string, boolean | Beginning>>();
 
   constructor(filter: ChangeFilter) {
     this.#filter = filter;
@@ -46,6 +57,17 @@ export class ChangeSelector {
     return included;
   }
 
+  /** False if `counts` has changes before a `Beginning`, so that only the rows give the right numbers. */
+  async hasExactCounts({ span }: SegmentView, { parts, firstRevision, firstMs }: Block): Promise<boolean> {
+    for (const part of parts) {
+      for (const [scope] of await this.counts(part)) {
+        const answer = this.#answers.get(part.resource)?.get(scope);
+        if (typeof answer === 'object' && isBefore(answer, span.era, firstRevision, firstMs)) return false;
+      }
+    }
+    return true;
+  }
+
   /** The selected changes of a block, or of the pending ones. They are in order only within a resource. */
   async changes(view: SegmentView, block: Block | 'pending'): Promise<Row[]> {
     const lists = block === 'pending' ? [view.pending] : [];
@@ -56,7 +78,8 @@ export class ChangeSelector {
     for (const row of lists.flat()) {
       if (row.revision > view.span.toRevision || !this.#matches(row)) continue;
       const scope = scopeOf(row);
-      if (this.#answers.get(row.resource)?.get(scope) ?? (await this.#ask(row.resource, scope))) selected.push(row);
+      const answer = this.#answers.get(row.resource)?.get(scope) ?? (await this.#ask(row.resource, scope));
+      if (answer === true || (answer && !isBefore(answer, view.span.era, row.revision, row.timeMs))) selected.push(row);
     }
     return selected;
   }
@@ -71,9 +94,12 @@ export class ChangeSelector {
     );
   }
 
-  async #ask(resource: string, scope: string): Promise<boolean> {
+  async #ask(resource: string, scope: string): Promise<boolean | Beginning> {
     const answer = await this.#filter.includes(resource, scope);
-    this.#answers.set(resource, (this.#answers.get(resource) ?? new Map<string, boolean>()).set(scope, answer));
+    this.#answers.set(
+      resource,
+      (this.#answers.get(resource) ?? new Map<string, boolean | Beginning>()).set(scope, answer),
+    );
     return answer;
   }
 }

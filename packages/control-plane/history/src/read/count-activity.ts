@@ -48,8 +48,10 @@ export async function countActivity(
     }
   };
   for (const view of views) {
-    for (const block of await selector.blocks(view))
-      await (countsAsWhole(view, block) ? addCounts(block) : addRows(view, block));
+    for (const block of await selector.blocks(view)) {
+      const isWhole = countsAsWhole(view, block) && (await selector.hasExactCounts(view, block));
+      await (isWhole ? addCounts(block) : addRows(view, block));
+    }
     await addRows(view, 'pending');
   }
   return buckets;

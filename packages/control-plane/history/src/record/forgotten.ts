@@ -1,11 +1,13 @@
-import { fromUtf8, utf8 } from '@trireme/base';
+import { CodedError, fromUtf8, utf8 } from '@trireme/base';
 import { type KeyValue, type Kv, type Op, prefixEnd } from '@trireme/ports';
 import type { Row } from '../files/block.ts';
-import { forgottenPrefix, keyOf, type Place } from '../keys.ts';
+import { forgottenPrefix, keyOf, type Place, scopeOf } from '../keys.ts';
 
 /** An order outlives the history by this time, for members that were down. */
 const graceSeconds = 90 * 86_400;
 const maxTtlSeconds = 10 * 365 * 86_400;
+/** Orders stay in the store for months, and no quota counts them. */
+const maxOrdersInNamespace = 1000;
 
 /** The orders to forget objects. They are keys in the store, so a member that is down now finds them later. */
 export class Forgotten {
@@ -18,16 +20,27 @@ export class Forgotten {
   readonly #existed = new Map<number, number>();
 
   static async order(kv: Kv, { resource, path }: Place, era: number, maxAgeMs: number): Promise<void> {
+    const key = utf8(`${forgottenPrefix}${resource}/${path}`);
+    const [earlier] = (await kv.range({ key })).kvs;
+    const scope = scopeOf({ resource, path });
+    const first = utf8(`${forgottenPrefix}${resource}/${scope}/`);
+    const { count } = await kv.range({ key: first, rangeEnd: prefixEnd(first), countOnly: true });
+    if (!earlier && count >= maxOrdersInNamespace)
+      throw new CodedError(
+        'too-many-orders',
+        `forget ${path}: ${count} objects of namespace ${scope} were forgotten in the last months, which is the limit; wait until its past expires`,
+      );
     const { id: lease } = await kv.leaseGrant({
       ttlSeconds: Math.min(maxTtlSeconds, Math.ceil(maxAgeMs / 1000) + graceSeconds),
     });
-    const key = utf8(`${forgottenPrefix}${resource}/${path}`);
     const put = (state: string): Op[] => [{ type: 'put', request: { key, value: utf8(`${era} ${state}`), lease } }];
     await kv.txn({
       compare: [{ key: utf8(keyOf({ resource, path })), target: 'version', result: 'greater', value: 0 }],
       success: put('exists'),
       failure: put('deleted'),
     });
+    // A lease that stays has no key, and expires.
+    if (earlier?.lease) await kv.leaseRevoke(earlier.lease).catch(() => undefined);
   }
 
   async load(kv: Kv): Promise<void> {
