@@ -29,6 +29,10 @@ it.each<[string, string, object, object, string | object]>([
     { status: 2, spec: { b: 2, a: 1 } },
     { part: 'status' },
   ],
+  ['a field before an equal one', 'g/things', { spec: 1, status: 'equal' }, { spec: 2, status: 'equal' }, { part: 'spec' }],
+  ['a new field before an equal one', 'g/things', { b: 'equal' }, { a: 1, b: 'equal' }, { part: 'spec' }],
+  ['an equal end within a field', 'g/things', { status: { a: 1, b: 'equal' } }, { status: { a: 2, b: 'equal' } }, { part: 'status' }],
+  ['a name that ends alike', 'g/things', { 'a,"status': 'equal' }, { status: 'equal' }, { part: 'spec' }],
   ['nothing', 'core/secrets', { data: { a: 'b' } }, { data: { a: 'b' } }, 'same'],
   ['a heartbeat', 'core/nodes', condition('Ready', 'True'), condition('Ready', 'True', '2'), 'heartbeat'],
   ['a lost node', 'core/nodes', condition('Ready', 'True'), condition('Ready', 'Unknown', '2'), { mark: 'failure' }],
@@ -75,6 +79,11 @@ it('finds the uid and the controller among fields of the same name', () => {
     uid: 'u',
     ownerUid: 'boss',
   });
+});
+
+it('finds kind and apiVersion after the metadata', () => {
+  const value = utf8('{"metadata":{"uid":"u"},"spec":{},"apiVersion":"v1","kind":"K"}');
+  expect(describeChange('g/things', undefined, value)).toMatchObject({ kind: 'K', apiVersion: 'v1', uid: 'u' });
 });
 
 it.each(['', '{', '{"metadata":{"a', '10.0.0.1', '{"a":1}'])('takes %j for no object', (text) => {

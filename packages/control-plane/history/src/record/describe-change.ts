@@ -1,7 +1,7 @@
 import { type Bytes, equalJson, fromUtf8, type JsonValue } from '@trireme/base';
 import type { ChangeFacts } from '../files/block.ts';
 import { failuresOf, mayHaveFailed } from './failures.ts';
-import { type Field, hasName, type Outline, outlineOf } from './outline.ts';
+import { type Field, hasName, type Outline, outlineOf, outlinesOf } from './outline.ts';
 
 /** `heartbeat`: only the times of heartbeats changed. `same`: nothing did. `foreign`: the value is not an object of the API. */
 export type Description = ChangeFacts | 'heartbeat' | 'same' | 'foreign';
@@ -14,10 +14,9 @@ const derivedMetadata = ['managedFields', 'generation'];
 /** Describes the change from one stored JSON to another. `before` is absent for a creation, and `after` for a deletion. */
 export function describeChange(resource: string, before: Bytes | undefined, after: Bytes | undefined): Description {
   const last = after ?? before;
-  const now = last && outlineOf(last);
+  const [old, now] = before && after ? outlinesOf(before, after) : [undefined, last && outlineOf(last, last.length)];
   if (!now || now.metadata.length === 0) return 'foreign';
-  if (!before || !after) return factsOf(now, 'spec', '');
-  const old = outlineOf(before, now);
+  if (!old) return factsOf(now, 'spec', '');
   if (!haveSameFields(old, now, 'top', outsideSpec)) {
     const isRollout = workloads.has(resource) && !equalJson(templateOf(old), templateOf(now));
     return factsOf(now, 'spec', isRollout ? 'rollout' : '');

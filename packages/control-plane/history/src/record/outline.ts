@@ -14,6 +14,8 @@ export interface Outline {
   readonly json: Bytes;
   readonly top: readonly Field[];
   readonly metadata: readonly Field[];
+  /** The size of the end of `json` whose fields are not in `top`. */
+  readonly restBytes: number;
 }
 
 const [quote, backslash, colon, comma, openBrace, closeBrace, openBracket, closeBracket] = [
@@ -22,25 +24,54 @@ const [quote, backslash, colon, comma, openBrace, closeBrace, openBracket, close
 
 /**
  * Finds the fields in one pass over JSON without white space. This is several times faster than parsing it. Fields that equal those of
- * `similar` are only compared, which is faster still.
+ * `similar` are only compared, which is faster still. Fields after kind, apiVersion and metadata are left out if they are within the last
+ * `skipBytes`.
  */
-export function outlineOf(json: Bytes, similar?: Outline): Outline {
+export function outlineOf(json: Bytes, skipBytes: number, similar?: Outline): Outline {
   const top: Field[] = [];
   const metadata: Field[] = [];
-  readFields(json, 0, top, metadata, similar);
-  return { json, top, metadata };
+  const end = readFields(json, 0, top, metadata, similar, json.length - skipBytes);
+  return { json, top, metadata, restBytes: json.length - end };
 }
 
-/** Returns the position after the object that begins at `at`. */
+/** The outlines of two versions of an object, without the last fields if both have the same ones. */
+export function outlinesOf(before: Bytes, after: Bytes): [old: Outline, now: Outline] {
+  const now = outlineOf(after, commonEndBytes(before, after));
+  const old = outlineOf(before, now.restBytes, now);
+  if (old.restBytes === now.restBytes) return [old, now];
+  const whole = outlineOf(after, 0);
+  return [outlineOf(before, 0, whole), whole];
+}
+
+/** Rounded down to whole words. */
+function commonEndBytes(a: Bytes, b: Bytes): number {
+  const [wordsA, wordsB] = [new DataView(a.buffer, a.byteOffset), new DataView(b.buffer, b.byteOffset)];
+  let [atA, atB] = [a.length - 4, b.length - 4];
+  while (atA >= 0 && atB >= 0 && wordsA.getInt32(atA, true) === wordsB.getInt32(atB, true)) {
+    atA -= 4;
+    atB -= 4;
+  }
+  return a.length - 4 - atA;
+}
+
+const head = ['kind', 'apiVersion', 'metadata'];
+
+function hasHead(json: Bytes, fields: readonly Field[]): boolean {
+  return fields.length >= head.length && head.every((name) => fields.some(({ start }) => hasName(json, start, name)));
+}
+
+/** Returns the position after the object that begins at `at`, or that of the first field from `stopAt` on that is left out. */
 function readFields(
   json: Bytes,
   at: number,
   fields: Field[],
   metadata: Field[] | undefined,
   similar: Outline | undefined,
+  stopAt = json.length,
 ): number {
   let next = at + 1;
   while (json[next] === quote) {
+    if (next >= stopAt && hasHead(json, fields)) return next;
     const start = next;
     const valueAt = endOfString(json, start) + 1;
     if (json[valueAt - 1] !== colon) break;

@@ -53,8 +53,8 @@ export interface KeySpace {
   /** Visits the versions that a revision created, with key text and id. The revision must not be compacted. */
   visitChange(revision: Revision, visit: (text: string, id: number) => void): void;
   typeOf(id: number): KvEvent['type'];
-  /** Returns the watch event of a version. Reads its values. */
-  event(id: number, withPrevious: boolean): KvEvent;
+  /** Returns the watch event of a version. Reads its values, but not `known`, the version from an earlier call. */
+  event(id: number, withPrevious: boolean, known?: KvEvent['kv']): KvEvent;
   /** The records of the revisions (`after`, `upTo`]. They must not be stored yet. */
   records(after: Revision, upTo: Revision): Iterable<NamedRecord>;
   /** Tells that all versions up to `revision` are stored, so that they may be dropped from memory. */
@@ -148,7 +148,7 @@ function faceOf(space: Space): KeySpace {
     pin: (revision) => pin(space, revision),
     visitChange: (revision, visit) => visitChange(space, revision, visit),
     typeOf: (id) => (space.versions.version(id) === 0 ? 'delete' : 'put'),
-    event: (id, withPrevious) => eventOf(space, id, withPrevious),
+    event: (id, withPrevious, known) => eventOf(space, id, withPrevious, known),
     records: (after, upTo) => records(space, after, upTo),
     storedTo: (revision) => space.cache.storedTo(revision),
     sweep: (maxVersions, gone) => sweeper.sweep(maxVersions, gone),

@@ -218,10 +218,10 @@ function previousLive({ versions }: Space, id: number): number {
   return older !== 0 && versions.version(older) > 0 ? older : 0;
 }
 
-/** Returns the watch event of a version. */
-export function eventOf(space: Space, id: number, withPrevious: boolean): KvEvent {
+/** Returns the watch event of a version. `known`: the version from an earlier call, which saves a copy of its value. */
+export function eventOf(space: Space, id: number, withPrevious: boolean, known?: KeyValue): KvEvent {
   const type = space.versions.version(id) === 0 ? 'delete' : 'put';
-  const kv = keyValue(space, id, false);
+  const kv = known ?? keyValue(space, id, false);
   const previous = withPrevious ? previousLive(space, id) : 0;
   return previous === 0 ? { type, kv } : { type, kv, prevKv: keyValue(space, previous, false) };
 }

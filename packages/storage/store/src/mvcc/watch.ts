@@ -204,10 +204,10 @@ class LazyEvent {
 
   read(withPrevious: boolean): KvEvent {
     if (withPrevious && this.#hasPrevious) {
-      this.#withPrevious ??= this.#space.event(this.#id, true);
+      this.#withPrevious ??= this.#space.event(this.#id, true, this.#plain?.kv);
       return this.#withPrevious;
     }
-    this.#plain ??= this.#space.event(this.#id, false);
+    this.#plain ??= this.#space.event(this.#id, false, this.#withPrevious?.kv);
     return this.#plain;
   }
 }
