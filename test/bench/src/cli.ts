@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { messageOf } from '@trireme/base';
-import { benchApi, benchHistory } from './api/bench-api.ts';
+import { benchApi } from './api/bench-api.ts';
 import { type ApiBenchOptions, apiWorkloads, fullApiSize, quickApiSize } from './api/options.ts';
 import { benchControllers, controllerWorkloads } from './controllers/bench-controllers.ts';
 import { fullNetworkSize, type NetworkBenchOptions, networkWorkloads, quickNetworkSize } from './network/options.ts';
@@ -21,7 +21,7 @@ const usage = `Measures Trireme beside its alternatives, in one run on one machi
 
 Usage: npm run bench -- store [options]
        npm run bench -- api [options]
-       npm run bench -- history [options]
+       npm run bench -- history [--quick] [--members 1|3] [--pods N] [--rounds R] [--profile PATH] [--dir PATH]
        npm run bench -- scheduler [--quick] [--only WORKLOAD,...] [--pods N] [--peer DIRECTORY] [--json FILE] [--profile PATH]
        npm run bench -- controllers [--quick] [--only WORKLOAD,...] [--json FILE] [--profile PATH]
        npm run bench -- pods [--rounds N] [--json FILE]
@@ -56,6 +56,7 @@ Usage: npm run bench -- store [options]
   --rounds R       how often the sides alternate
   --keys N         how many keys there are, at least 200
   --pods N         how many pods there are
+  --members N      for history: 1 or 3 (default) on each side
   --services N,... how many Services there are (default 10,1000,10000)
   --watchers N     how many watchers see every put of that workload
   --profile PATH   leave CPU profiles of our members there, and say which functions took most
@@ -73,6 +74,7 @@ const { values, positionals } = parseArgs({
     etcd: { type: 'string' },
     peer: { type: 'string' },
     pods: { type: 'string' },
+    members: { type: 'string', default: '3' },
     only: { type: 'string' },
     clients: { type: 'string' },
     seconds: { type: 'string' },
@@ -95,8 +97,6 @@ const benchmarks: Readonly<Record<string, () => Promise<Report | undefined>>> = 
   http1: async () => (await import('./http1/bench-http1.ts')).benchHttp1(networkOptions(), say),
   store: () => benchStore(storeOptions(), say),
   api: () => benchApi(apiOptions(), say),
-  history: () =>
-    benchHistory(apiOptions({ only: ['create', 'merge-patch', 'delete', 'memory'], clients: [30], objects: 0 }), say),
   scheduler: () =>
     benchScheduler({ ...runOptions(schedulerWorkloads), scale, pods: number('pods'), peer: values.peer }, say),
   controllers: () => benchControllers({ ...runOptions(controllerWorkloads), scale }, say),
@@ -135,9 +135,10 @@ async function main(benchmark: string | undefined): Promise<number> {
     console.log(lines.join('\n'));
     return passed ? 0 : 1;
   }
+  if (benchmark === 'history') return await runHistory();
   const run = benchmarks[benchmark];
   if (!run) {
-    const names = [...Object.keys(benchmarks), 'overload', 'generator'].join(', ');
+    const names = [...Object.keys(benchmarks), 'history', 'overload', 'generator'].join(', ');
     throw new Error(`there is no benchmark "${benchmark}"; there are: ${names}`);
   }
   const report = await run();
@@ -153,6 +154,19 @@ async function main(benchmark: string | undefined): Promise<number> {
   return isWhole(report) ? 0 : 1;
 }
 
+async function runHistory(): Promise<number> {
+  const { benchHistory } = await import('./history/bench-history.ts');
+  const members = Number(values.members);
+  if (members !== 1 && members !== 3) throw new Error(`--members: "${values.members}" is neither 1 nor 3`);
+  const size = {
+    pods: number('pods') ?? (values.quick ? 1000 : 5000),
+    rounds: number('rounds') ?? (values.quick ? 3 : 5),
+  };
+  const { lines, passed } = await benchHistory({ ...runOptions([]), ...size, members }, say);
+  console.log([...lines, ...(values.profile === undefined ? [] : describeProfiles(values.profile))].join('\n'));
+  return passed ? 0 : 1;
+}
+
 function networkOptions(): NetworkBenchOptions {
   const size = values.quick ? quickNetworkSize : fullNetworkSize;
   const services = values.services?.split(',').map((text) => positive('services', text)) ?? size.services;
@@ -165,8 +179,8 @@ function storeOptions(): StoreBenchOptions {
   return { ...size, ...commonOptions(size, storeWorkloads), keys: number('keys') ?? size.keys, etcd: values.etcd };
 }
 
-function apiOptions(defaults: Partial<ApiBenchOptions> = {}): ApiBenchOptions {
-  const size = { ...(values.quick ? quickApiSize : fullApiSize), ...defaults };
+function apiOptions(): ApiBenchOptions {
+  const size = values.quick ? quickApiSize : fullApiSize;
   return { ...size, ...commonOptions(size, apiWorkloads), pods: number('pods') ?? size.pods, peer: values.peer };
 }
 

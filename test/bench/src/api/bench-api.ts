@@ -14,7 +14,7 @@ import type { ApiCluster } from './api-cluster.ts';
 import { judgeApi } from './demands.ts';
 import { findPeer, type PeerPrograms } from './find-peer.ts';
 import type { ApiBenchOptions } from './options.ts';
-import { apiAlone, startOurMembers } from './our-members.ts';
+import { startOurMembers } from './our-members.ts';
 import { startPeerMembers } from './peer-members.ts';
 
 type ApiSides = Sides<ApiCluster>;
@@ -48,36 +48,6 @@ export async function benchApi(options: ApiBenchOptions, say: (line: string) => 
       rows,
       figures,
       demands: judgeApi(rows, figures),
-      warnings: session.warnings,
-      failed: session.failed,
-    };
-  } finally {
-    await workshop.close();
-  }
-}
-
-/** Measures what the history costs: three of our members beside three that keep none. */
-export async function benchHistory(options: ApiBenchOptions, say: (line: string) => void): Promise<Report> {
-  const workshop = await openWorkshop(options.directory);
-  const session = createSession(workshop, say);
-  const plan = { ...apiAlone, name: 'without-history', flags: [...apiAlone.flags, '--history-max-size', '0'] };
-  const peer = { title: 'without history', start: () => startOurMembers(workshop, [], plan) };
-  try {
-    await warnOfMachine(session);
-    const { rows, figures } = await measureAll(session, peer, options);
-    const demands = rows.map(({ work, ours, peer: without }) => {
-      const more = ours && without ? ours.cpuUsPerOp / without.cpuUsPerOp - 1 : Number.NaN;
-      return { text: `${work} takes at most 5 % more CPU`, met: more <= 0.05, seen: `${(100 * more).toFixed(1)} %` };
-    });
-    return {
-      benchmark: 'history',
-      date: new Date().toISOString(),
-      contenders: { ours: 'trireme', peer: peer.title },
-      environment: describeEnvironment(workshop.directory),
-      method: methodOf(options),
-      rows,
-      figures,
-      demands,
       warnings: session.warnings,
       failed: session.failed,
     };
@@ -127,7 +97,7 @@ async function measureAll(
   return { rows, figures };
 }
 
-async function createNamespaces(side: Running<ApiCluster>): Promise<void> {
+export async function createNamespaces(side: Running<ApiCluster>): Promise<void> {
   const [endpoint] = await endpointsOf(side);
   if (!endpoint) return;
   const connection = await connectGrpc(endpoint, () => performance.now());

@@ -6,11 +6,12 @@ import { createRequestTemplate } from './template.ts';
 export function ask(
   connection: Connection,
   endpoint: Endpoint,
-  method: 'GET' | 'POST' | 'DELETE',
+  method: 'GET' | 'POST' | 'PATCH' | 'DELETE',
   path: string,
   body?: object,
 ): Promise<number> {
-  const headers = { accept: 'application/json', 'content-type': 'application/json', 'user-agent': 'bench' };
+  const type = method === 'PATCH' ? 'application/merge-patch+json' : 'application/json';
+  const headers = { accept: 'application/json', 'content-type': type, 'user-agent': 'bench' };
   const bytes = body && Buffer.from(JSON.stringify(body));
   return new Promise((resolve, reject) => {
     connection.start({
