@@ -1,8 +1,17 @@
 import { messageOf } from '@trireme/base';
 import { createMetrics, type Metrics } from '@trireme/base/metrics';
-import { type HttpDataPath, type HttpListener, nodePortOf, type PortState } from '@trireme/http-routing';
+import {
+  createRateLimiter,
+  type HttpDataPath,
+  type HttpListener,
+  nodePortOf,
+  type PortState,
+} from '@trireme/http-routing';
 import type { Logger } from '@trireme/ports';
+import { isBeyondNode, type MayReach } from './access/ask-outside.ts';
+import { BasicLogins, type CheckPassword } from './access/basic-logins.ts';
 import { Backends } from './backend/backends.ts';
+import { createLogins } from './create-logins.ts';
 import { Deadlines } from './deadlines.ts';
 import { Exchange } from './exchange.ts';
 import { AccessLog } from './observe/access-log.ts';
@@ -15,11 +24,15 @@ import { createServerCertificates } from './server-certificates.ts';
 export interface HttpProxyDeps {
   readonly logger: Logger;
   readonly metrics?: Metrics | undefined;
+  /** Absent: requests with a password get 500. */
+  readonly checkPassword?: CheckPassword | undefined;
 }
 
 export interface HttpProxy extends HttpDataPath {
   /** Starts the access log, or ends it with undefined. `write` gets whole lines of ASCII and must not throw. */
   logRequests(write: ((lines: string) => void) | undefined): void;
+  /** Whether forward authentication may ask servers outside the cluster. At first it may not. */
+  allowEgress(isOn: boolean): void;
 }
 
 export interface HttpProxyOptions {
@@ -27,12 +40,18 @@ export interface HttpProxyOptions {
   readonly host: string;
   /** The port of the node at which a public port is served. Default: `nodePortOf`. */
   readonly nodePort?: ((publicPort: number) => number) | undefined;
+  /** The addresses that egress may go to. Default: none that are local to the node. */
+  readonly mayReach?: MayReach | undefined;
 }
 
 /** Serves HTTP in this thread. */
 export function createHttpProxy(
-  { logger, metrics = createMetrics() }: HttpProxyDeps,
-  { host, nodePort = nodePortOf }: HttpProxyOptions,
+  {
+    logger,
+    metrics = createMetrics(),
+    checkPassword = () => Promise.reject(new Error('no thread checks passwords')),
+  }: HttpProxyDeps,
+  { host, nodePort = nodePortOf, mayReach = isBeyondNode }: HttpProxyOptions,
 ): HttpProxy {
   const deadlines = new Deadlines();
   const certificates = createServerCertificates(logger);
@@ -52,6 +71,15 @@ export function createHttpProxy(
     [...servers].map(([port, server]) => [server.openConnections(), { port: String(port) }] as const),
   );
 
+  let hasEgress = false;
+  const shared = { backends, observer, rateLimiter: createRateLimiter() };
+  const logins = createLogins({
+    ...shared,
+    routings,
+    basicLogins: new BasicLogins(checkPassword),
+    mayReach: () => (hasEgress ? mayReach : undefined),
+  });
+
   const close = async (port: number): Promise<void> => {
     const server = servers.get(port);
     servers.delete(port);
@@ -60,7 +88,7 @@ export function createHttpProxy(
   };
   const open = async (port: number, usesTls: boolean): Promise<PortState> => {
     const routing = (): PortRouting => routings.get(port) as PortRouting;
-    const context = { routing, backends, observer };
+    const context = { ...shared, routing, checkLogin: logins };
     try {
       const server = await listenOn(host, nodePort(port), {
         deadlines,
@@ -103,6 +131,9 @@ export function createHttpProxy(
     },
     logRequests(write) {
       accessLog = write && new AccessLog(write);
+    },
+    allowEgress(isOn) {
+      hasEgress = isOn;
     },
     async stop() {
       await Promise.all([...servers.keys()].map(close));

@@ -2,17 +2,22 @@ import {
   type CompiledRule,
   chooseDestination,
   climbsUp,
+  cookieOf,
   corsChanges,
+  type Destination,
   type HeaderChanges,
   type HttpFilter,
-  type HttpTimeouts,
   isPreflight,
   type RequestFacts,
+  type RequestVariables,
   redirectLocation,
   type ServicePort,
   withQuery,
+  withVariables,
 } from '@trireme/http-routing';
 import { type Fields, fieldOf } from '@trireme/http1';
+import type { Forward, OwnAnswer } from './action.ts';
+import { markedDestination } from './affinity-cookie.ts';
 import { changeFields } from './change-fields.ts';
 import type { ClientPlace, ClientRequest } from './client/client-stream.ts';
 import { forwardedFields, withoutLookAlikes } from './forwarded-fields.ts';
@@ -27,25 +32,6 @@ export interface Decision {
   readonly action: OwnAnswer | Forward;
 }
 
-/** The data path answers the request itself. */
-export interface OwnAnswer {
-  readonly type: 'answer';
-  readonly status: number;
-  /** '' for the status 204. */
-  readonly text: string;
-  readonly location?: string;
-}
-
-export interface Forward {
-  readonly type: 'forward';
-  readonly backend: ServicePort;
-  readonly protocol: 'h2c' | undefined;
-  readonly target: string;
-  readonly fields: Fields;
-  readonly mirrors: readonly ServicePort[];
-  readonly timeouts: HttpTimeouts | undefined;
-}
-
 const noRule: Decision = {
   rule: undefined,
   answerChanges: [],
@@ -53,7 +39,19 @@ const noRule: Decision = {
 };
 const noDestination = 'the rule for this host and path has no destination';
 const unprotected = 'the rule for this host and path needs protection that this server cannot provide';
+const nearProtected = 'some servers would read this path as a protected one';
 const ambiguousPath: OwnAnswer = { type: 'answer', status: 400, text: 'the path has a hidden segment ".."' };
+
+export const bodyTooLarge: OwnAnswer = { type: 'answer', status: 413, text: 'the body of the request is too large' };
+
+/** A request with the rule that it has matched. */
+interface Matched {
+  readonly rule: HostRule;
+  readonly request: ClientRequest;
+  readonly place: ClientPlace;
+  readonly facts: RequestFacts;
+  readonly host: string;
+}
 
 export function decide(routing: PortRouting, request: ClientRequest, place: ClientPlace): Decision {
   const { path, query } = parseRequestTarget(request.target);
@@ -61,25 +59,79 @@ export function decide(routing: PortRouting, request: ClientRequest, place: Clie
   const facts: RequestFacts = { method: request.method, path, query, header: (name) => fieldOf(request.fields, name) };
   const rule = routing.findRule(host, facts);
   if (!rule) return noRule;
-  const { destinations, filters: ofRule = [], timeouts } = rule.rule;
-  const destination = chooseDestination(destinations, Math.random()) ?? { status: 500 };
+  const matched = { rule, request, place, facts, host };
+  const { filters: ofRule = [] } = rule.rule;
+  const destination = destinationOf(matched) ?? { weight: 1, status: 500 };
   const filters = 'backend' in destination && destination.filters ? [...ofRule, ...destination.filters] : ofRule;
-  const redirect = filters.find((filter) => filter.type === 'redirect');
-  let action: Decision['action'];
-  // Browsers follow no redirect of a preflight request.
-  if (filters.some(({ type }) => type === 'cors') && isPreflight(facts)) {
-    action = { type: 'answer', status: 204, text: '' };
-  } else if (redirect) {
-    const location = redirectLocation(redirect, { ...place, path, query, host }, rule);
-    action = { type: 'answer', status: redirect.status, text: `moved to ${location}`, location };
-  } else if ('backend' in destination) {
-    const { target, fields, mirrors } = changeRequest(filters, rule, facts, forwardedFields(request, place));
-    const { backend, protocol } = destination;
-    const isAmbiguous = climbsUp(path) || (filters.length > 0 && climbsUp(target.replace(/\?.*/, '')));
-    action = isAmbiguous ? ambiguousPath : { type: 'forward', backend, protocol, target, fields, mirrors, timeouts };
-  } else
-    action = { type: 'answer', status: destination.status, text: rule.rule.isRefusal ? unprotected : noDestination };
+  const early = filters.length > 0 ? answerOfFilters(filters, matched) : undefined;
+  // Without TLS, the redirect leads the client to the handshake.
+  const needsCertificate = rule.access && !(early && place.scheme === 'http');
+  const refusal = needsCertificate ? rule.access.checkCertificate(place, variablesOf(matched)) : undefined;
+  const action = refusal ?? early ?? actionFor(destination, filters, matched);
   return { rule, answerChanges: answerChangesOf(filters, facts), action };
+}
+
+function destinationOf({ rule: { rule, wantsCanary }, facts }: Matched): Destination | undefined {
+  const { destinations, affinity } = rule;
+  const wish = wantsCanary?.(facts);
+  if (wish !== undefined) return destinations[Number(wish)];
+  const cookie = affinity && destinations.length > 1 ? cookieOf(facts, affinity.name) : undefined;
+  return (
+    (cookie ? markedDestination(destinations, cookie) : undefined) ?? chooseDestination(destinations, Math.random())
+  );
+}
+
+function answerOfFilters(filters: readonly HttpFilter[], matched: Matched): OwnAnswer | undefined {
+  const { rule, place, facts, host } = matched;
+  // Browsers follow no redirect of a preflight request.
+  if (filters.some(({ type }) => type === 'cors') && isPreflight(facts))
+    return { type: 'answer', status: 204, text: '' };
+  for (const filter of filters) {
+    if (filter.type === 'redirect')
+      return moved(
+        filter.status,
+        redirectLocation(filter, { ...place, path: facts.path, query: facts.query, host }, rule),
+      );
+    if (filter.type === 'redirect-to' && (filter.onlyPath ?? facts.path) === facts.path)
+      return moved(filter.status, withVariables(filter.url, variablesOf(matched)));
+  }
+  return undefined;
+}
+
+function moved(status: number, location: string): OwnAnswer {
+  return { type: 'answer', status, text: `moved to ${location}`, fields: [['location', location]] };
+}
+
+function actionFor(destination: Destination, filters: readonly HttpFilter[], matched: Matched): Decision['action'] {
+  const { rule, request, place, facts } = matched;
+  const { timeouts, maxBodyBytes, affinity, isRefusal } = rule.rule;
+  const login = rule.access?.checkAddress(variablesOf(matched));
+  if (login?.type === 'answer') return login;
+  if (!('backend' in destination)) {
+    const text = destination.status === 400 ? nearProtected : isRefusal ? unprotected : noDestination;
+    return { type: 'answer', status: destination.status, text };
+  }
+  if (maxBodyBytes && Number(facts.header('content-length')) > maxBodyBytes) return bodyTooLarge;
+  const forwarded = forwardedFields(request, place);
+  const { target, fields, mirrors } = changeRequest(
+    filters,
+    rule,
+    facts,
+    rule.access?.withCertificate(forwarded, place) ?? forwarded,
+  );
+  if (climbsUp(facts.path) || (filters.length > 0 && climbsUp(target.replace(/\?.*/, '')))) return ambiguousPath;
+  const { backend, protocol, tls } = destination;
+  const affinityCookie = affinity && cookieOf(facts, affinity.name);
+  return { type: 'forward', backend, protocol, tls, target, fields, mirrors, timeouts, login, affinityCookie };
+}
+
+function variablesOf({
+  request: { method, authority },
+  place: { scheme, address },
+  facts,
+  host,
+}: Matched): RequestVariables {
+  return { method, scheme, authority, host, address, target: withQuery(facts.path, facts.query) };
 }
 
 function changeRequest(

@@ -1,13 +1,16 @@
 import type { Socket } from 'node:net';
-import { type HttpBackend, servicePortKey } from '@trireme/http-routing';
+import { type HeaderChanges, type HttpBackend, type RateLimiter, servicePortKey } from '@trireme/http-routing';
 import type { ResponseHead } from '@trireme/http1';
 import { endToEnd, type Fields, fieldOf } from '@trireme/http1';
+import type { LoginResult } from './access/check-login.ts';
+import type { Forward, Login, OwnAnswer } from './action.ts';
+import { markOf, setAffinityCookie } from './affinity-cookie.ts';
 import type { BackendFailure, BackendListener, BackendStream } from './backend/backend-stream.ts';
 import type { Backends } from './backend/backends.ts';
 import type { Endpoint } from './backend/endpoint.ts';
 import { changeFields } from './change-fields.ts';
-import type { Answer, ClientListener, ClientStream } from './client/client-stream.ts';
-import { type Decision, decide, type Forward } from './decide.ts';
+import type { Answer, ClientListener, ClientPlace, ClientStream } from './client/client-stream.ts';
+import { bodyTooLarge, type Decision, decide } from './decide.ts';
 import { limits } from './limits.ts';
 import { Mirror } from './mirror.ts';
 import type { BackendError, Observer } from './observe/observer.ts';
@@ -18,6 +21,9 @@ export interface ExchangeContext {
   routing(): PortRouting;
   readonly backends: Backends;
   readonly observer: Observer;
+  readonly rateLimiter: RateLimiter;
+  /** Never rejects. */
+  checkLogin(login: Login, fields: Fields, place: ClientPlace): Promise<LoginResult>;
 }
 
 /** Requests with these methods have the same effect if they arrive twice (RFC 9110, 9.2.2). */
@@ -42,6 +48,9 @@ export class Exchange implements ClientListener, BackendListener {
   #status: number | undefined;
   #answerBytes = 0;
   #isOver = false;
+  #isCheckingLogin = false;
+  /** Set while the request counts for a rate limit. */
+  #limitKey: string | undefined;
   #mirrors: readonly Mirror[] = [];
   #requestTimer: NodeJS.Timeout | undefined;
   /** Limits the time until the answer of the current attempt begins. */
@@ -52,14 +61,44 @@ export class Exchange implements ClientListener, BackendListener {
     this.#client = client;
   }
 
-  start(): void {
-    this.#decision = decide(this.#context.routing(), this.#client.request, this.#client.place);
+  /** With `given`, no rule is looked up. */
+  start(given?: Forward): void {
+    const { request, place } = this.#client;
+    this.#decision = given
+      ? { rule: undefined, answerChanges: [], action: given }
+      : decide(this.#context.routing(), request, place);
     const { action } = this.#decision;
-    if (action.type === 'answer') {
-      const { status, text, location } = action;
-      this.#answer(status, text, location === undefined ? [] : [['location', location]]);
-      return;
-    }
+    if (action.type === 'answer') this.#giveUp(action);
+    else if (!this.#isWithinLimits()) this.#answer(503, 'too many requests from this address');
+    else if (action.login) void this.#logIn(this.#decision, action, action.login);
+    else this.#forward(action);
+  }
+
+  #isWithinLimits(): boolean {
+    const matched = this.#decision?.rule;
+    const { address } = this.#client.place;
+    if (!matched?.rule.rateLimits || matched.isUnlimited?.(address)) return true;
+    const key = `${matched.rule.source} ${address}`;
+    if (!this.#context.rateLimiter.enter(key, matched.rule.rateLimits, performance.now())) return false;
+    this.#limitKey = key;
+    return true;
+  }
+
+  /** The body waits in `#sent` meanwhile, and its first part pauses the client. */
+  async #logIn(decision: Decision, forward: Forward, login: Login): Promise<void> {
+    this.#isCheckingLogin = true;
+    const result = await this.#context.checkLogin(login, forward.fields, this.#client.place);
+    this.#isCheckingLogin = false;
+    if (this.#isOver) return;
+    const action = 'refusal' in result ? result.refusal : { ...forward, fields: result.fields };
+    this.#decision = { ...decision, action };
+    if (result.answerChanges) this.#changeAnswer(result.answerChanges);
+    if (action.type === 'answer') this.#giveUp(action);
+    else this.#forward(action);
+    if (this.#sentBytes > 0) this.#client.resume();
+  }
+
+  #forward(action: Forward): void {
     const requestMs = action.timeouts?.requestMs;
     if (requestMs) this.#requestTimer = setTimeout(() => this.#late(), requestMs);
     if (action.mirrors.length > 0) this.#mirrors = this.#mirror(action);
@@ -69,7 +108,12 @@ export class Exchange implements ClientListener, BackendListener {
   onBody(bytes: Buffer): void {
     if (this.#isOver) return;
     this.#sentBytes += bytes.length;
-    if (this.#sentBytes > limits.repeatableBytes) this.#sent = undefined;
+    if (this.#sentBytes > (this.#decision?.rule?.rule.maxBodyBytes ?? Number.POSITIVE_INFINITY)) {
+      this.#giveUp(bodyTooLarge);
+      return;
+    }
+    if (this.#isCheckingLogin) this.#client.pause();
+    else if (this.#sentBytes > limits.repeatableBytes) this.#sent = undefined;
     this.#sent?.push(bytes);
     for (const mirror of this.#mirrors) mirror.write(bytes);
     if (this.#stream && !this.#stream.write(bytes)) this.#client.pause();
@@ -98,7 +142,7 @@ export class Exchange implements ClientListener, BackendListener {
 
   #attempt(forward: Forward): void {
     const backend = this.#context.backends.at(forward.backend);
-    const endpoint = backend.choose(this.#tried);
+    const endpoint = this.#markedEndpoint(forward) ?? backend.choose(this.#tried);
     if (!endpoint) {
       this.#report('no-endpoint');
       const lack = backend.isRestricted ? 'its network policies let this server reach' : 'is ready';
@@ -109,13 +153,40 @@ export class Exchange implements ClientListener, BackendListener {
     this.#endpoint = endpoint;
     endpoint.openRequests++;
     const { method, body, upgrade } = this.#client.request;
-    const request = { method, target: forward.target, fields: forward.fields, body, upgrade };
+    const request = {
+      method,
+      target: forward.target,
+      fields: forward.fields,
+      body,
+      upgrade,
+      timeouts: forward.timeouts,
+    };
     const protocol: HttpBackend['protocol'] = forward.protocol ?? backend.protocol;
-    this.#stream = endpoint.start(protocol, request, this.#maxIdleMs(method), this);
+    this.#stream = endpoint.over(forward.tls).start(protocol, request, this.#maxIdleMs(method), this);
     for (const part of this.#sent ?? []) this.#stream.write(part);
     if (this.#hasWholeBody && body !== 'none') this.#stream.end();
     const backendRequestMs = forward.timeouts?.backendRequestMs;
     if (backendRequestMs) this.#attemptTimer = setTimeout(() => this.#late(), backendRequestMs);
+  }
+
+  #markedEndpoint({ backend, affinityCookie }: Forward): Endpoint | undefined {
+    if (!affinityCookie || this.#tried.length > 0) return undefined;
+    return this.#context.backends.at(backend).marked(affinityCookie.slice(affinityCookie.length / 2));
+  }
+
+  /** Gives the client a cookie for the endpoint that answers, unless it has that cookie. */
+  #keepAffinity(): void {
+    const { rule, action } = this.#decision ?? {};
+    const affinity = rule?.rule.affinity;
+    if (!affinity || action?.type !== 'forward' || !this.#endpoint) return;
+    const value = markOf(servicePortKey(action.backend)) + this.#endpoint.mark;
+    if (value !== action.affinityCookie)
+      this.#changeAnswer(setAffinityCookie(affinity, value, this.#client.place.scheme === 'https'));
+  }
+
+  #changeAnswer(changes: HeaderChanges): void {
+    if (this.#decision)
+      this.#decision = { ...this.#decision, answerChanges: [...this.#decision.answerChanges, changes] };
   }
 
   /**
@@ -134,6 +205,7 @@ export class Exchange implements ClientListener, BackendListener {
   onAnswer({ status, fields, framing }: ResponseHead): void {
     this.#sent = undefined;
     clearTimeout(this.#attemptTimer);
+    this.#keepAffinity();
     const passed = endToEnd(fields, fieldOf(fields, 'connection'));
     this.#respond(status, passed, framing.type === 'close' ? 'chunked' : framing.type);
   }
@@ -181,10 +253,15 @@ export class Exchange implements ClientListener, BackendListener {
   }
 
   #late(): void {
-    this.#stream?.cancel();
     this.#report('timeout');
+    this.#giveUp({ type: 'answer', status: 504, text: 'the service did not answer in time' });
+  }
+
+  /** Cancels the attempt, and gives this answer unless that of the endpoint has begun. */
+  #giveUp({ status, text, fields }: OwnAnswer): void {
+    this.#stream?.cancel();
     if (this.#status === undefined) {
-      this.#answer(504, 'the service did not answer in time');
+      this.#answer(status, text, fields);
       return;
     }
     this.#finish();
@@ -224,6 +301,7 @@ export class Exchange implements ClientListener, BackendListener {
     this.#isOver = true;
     this.#release();
     clearTimeout(this.#requestTimer);
+    if (this.#limitKey !== undefined) this.#context.rateLimiter.leave(this.#limitKey);
     for (const mirror of this.#mirrors) mirror.leave();
     this.#context.observer.onFinished({
       place: this.#client.place,

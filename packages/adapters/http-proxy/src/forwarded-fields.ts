@@ -51,7 +51,7 @@ export function withoutLookAlikes(fields: Fields, { set = [], remove = [] }: Hea
 }
 
 /** CGI-style servers read X_Real_IP and X-Real-IP as the same header. */
-const withHyphens = (name: string): string => name.replaceAll('_', '-');
+export const withHyphens = (name: string): string => name.replaceAll('_', '-');
 
 const isTrusted = (name: string): boolean =>
   replaced.has(name) || /^(x-forwarded-.*|content-length|transfer-encoding)$/.test(name);

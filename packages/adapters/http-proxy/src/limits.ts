@@ -29,6 +29,16 @@ export const limits = {
   discardMs: 30_000,
   /** After this silence, TCP checks whether the peer still exists. */
   keepAliveMs: 30_000,
+  /** For the answer of the server of a forward authentication. */
+  authServerMs: 60_000,
+  /** The body of that answer is discarded. A longer one costs the connection. */
+  authBodyBytes: 64 * 1024,
+  passwordBytes: 256,
+  /** Passwords that wait to be checked, in all and of one address. */
+  passwordChecks: 256,
+  passwordChecksOfClient: 8,
+  /** Correct passwords that are remembered. */
+  knownPasswords: 10_000,
   connections: 20_000,
   /** For open requests, when the data path ends. The node accepts no new ones meanwhile. */
   drainMs: 3_000,

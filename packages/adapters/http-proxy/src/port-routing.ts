@@ -1,5 +1,7 @@
 import {
   type CompiledRule,
+  compileCanary,
+  compileRanges,
   compileRule,
   createHostTable,
   findRule,
@@ -8,24 +10,37 @@ import {
   hostText,
   type RequestFacts,
   type ServerCertificate,
+  type Trust,
   type VirtualHost,
 } from '@trireme/http-routing';
+import { type CompiledAccess, compileAccess } from './access/compile-access.ts';
 
 export interface HostRule extends CompiledRule {
   /** The pattern of the rule's host, as `hostText` gives it. */
   readonly host: string;
+  readonly access: CompiledAccess | undefined;
+  readonly wantsCanary: ReturnType<typeof compileCanary> | undefined;
+  /** Tests whether an address is exempt from the rate limits. */
+  readonly isUnlimited: ReturnType<typeof compileRanges> | undefined;
 }
 
 /** The rules of a public port, ready for requests. */
 export interface PortRouting {
   readonly certificates: HostTable<ServerCertificate> | undefined;
+  /** The CAs for the client certificates of a host. Undefined if no host of the port checks certificates. */
+  readonly trustOf: ((host: string) => Trust | undefined) | undefined;
   /** Undefined: no rule matches. */
   findRule(host: string, request: RequestFacts): HostRule | undefined;
 }
 
 export function compileListener({ hosts, certificates }: HttpListener): PortRouting {
   const rules = createHostTable(hosts.map((each) => [each.host, compileHost(each)] as const));
+  const trusts = hosts.map(
+    ({ host, rules }) => [host, rules.find(({ access }) => access?.clientCertificate)?.access ?? {}] as const,
+  );
+  const byHost = trusts.some(([, access]) => access.clientCertificate) ? createHostTable(trusts) : undefined;
   return {
+    trustOf: byHost && ((host) => byHost.find(host)?.clientCertificate?.trust),
     certificates: certificates && createHostTable(certificates.map((each) => [each.host, each] as const)),
     findRule: (host, request) => findRule(rules.find(host) ?? [], request),
   };
@@ -33,5 +48,11 @@ export function compileListener({ hosts, certificates }: HttpListener): PortRout
 
 function compileHost({ host, rules }: VirtualHost): readonly HostRule[] {
   const text = hostText(host);
-  return rules.map((rule) => ({ ...compileRule(rule), host: text }));
+  return rules.map((rule) => ({
+    ...compileRule(rule),
+    host: text,
+    access: rule.access && compileAccess(rule.access),
+    wantsCanary: rule.canary && compileCanary(rule.canary),
+    isUnlimited: rule.rateLimits && compileRanges(rule.rateLimits.exemptRanges),
+  }));
 }

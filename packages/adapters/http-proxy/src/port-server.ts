@@ -1,22 +1,19 @@
 import { once } from 'node:events';
-import { createServer as createTcpServer, type Server, type Socket } from 'node:net';
-import { createServer as createTlsServer, type TLSSocket, Server as TlsServer } from 'node:tls';
+import { createServer, type Socket } from 'node:net';
 import { type ServerConnection, serveSocket } from '@trireme/http2';
+import type { ClientHandshake } from './access/client-certificate.ts';
 import type { ClientPlace, RequestHandler } from './client/client-stream.ts';
 import { Http1Connection, type Http1ServerContext } from './client/http1-connection.ts';
 import { Http2ClientStream } from './client/http2-stream.ts';
 import type { Deadlines, Limited } from './deadlines.ts';
 import { limits } from './limits.ts';
-import type { PortRouting } from './port-routing.ts';
-import type { ServerCertificates } from './server-certificates.ts';
+import { createTlsAcceptor, type TlsContext } from './tls-acceptor.ts';
 
-export interface PortServerContext extends RequestHandler {
+export interface PortServerContext extends RequestHandler, TlsContext {
   readonly deadlines: Deadlines;
-  readonly certificates: ServerCertificates;
   /** The public port, which clients see. */
   readonly port: number;
   readonly usesTls: boolean;
-  routing(): PortRouting;
 }
 
 export interface PortServer {
@@ -53,11 +50,11 @@ export async function listenOn(host: string, nodePort: number, context: PortServ
       connection.read(received);
     },
   };
-  const serve = (socket: Socket, isHttp2: boolean): void => {
+  const serve = (socket: Socket, isHttp2: boolean, handshake?: ClientHandshake): void => {
     socket.setKeepAlive(true, limits.keepAliveMs);
     const scheme = context.usesTls ? 'https' : 'http';
     const address = (socket.remoteAddress ?? '').replace(/^::ffff:/, '');
-    const place: ClientPlace = { address, scheme, port: context.port };
+    const place: ClientPlace = { address, scheme, port: context.port, handshake };
     connections.set(
       socket,
       isHttp2 ? serveHttp2(socket, place, context) : serveHttp1(socket, place, context.deadlines, http1),
@@ -71,17 +68,19 @@ export async function listenOn(host: string, nodePort: number, context: PortServ
       connections.delete(socket);
     });
   };
-  const server = context.usesTls
-    ? tlsServer(context, serve)
-    : createTcpServer({ noDelay: true }, (socket) => serve(socket, false));
-  server.on('connection', opened);
-  if (context.usesTls) server.on('secureConnection', opened);
+  const tls = context.usesTls
+    ? createTlsAcceptor(context, (socket, handshake) => {
+        opened(socket);
+        serve(socket, socket.alpnProtocol === 'h2', handshake);
+      })
+    : undefined;
+  const server = createServer({ noDelay: true }, (socket) => {
+    opened(socket);
+    if (tls) tls.accept(socket);
+    else serve(socket, false);
+  });
   server.maxConnections = limits.connections;
-  /** Clients that name no host in the handshake get the certificate for all hosts. */
-  const refresh = async (): Promise<void> => {
-    if (!(server instanceof TlsServer)) return;
-    server.setSecureContext(await context.certificates.pairOf(context.routing().certificates?.find('')));
-  };
+  const refresh = async (): Promise<void> => await tls?.refresh();
   await refresh();
   await once(server.listen({ host, port: nodePort }), 'listening');
   return {
@@ -99,27 +98,6 @@ export async function listenOn(host: string, nodePort: number, context: PortServ
       clearTimeout(limit);
     },
   };
-}
-
-function tlsServer(context: PortServerContext, serve: (socket: Socket, isHttp2: boolean) => void): Server {
-  return createTlsServer(
-    {
-      ALPNProtocols: ['h2', 'http/1.1'],
-      handshakeTimeout: limits.handshakeMs,
-      minVersion: 'TLSv1.2',
-      SNICallback: (name, done) => {
-        const certificate = context.routing().certificates?.find(name.toLowerCase());
-        context.certificates.contextOf(certificate).then(
-          (secure) => done(null, secure),
-          (error: Error) => done(error),
-        );
-      },
-    },
-    (socket: TLSSocket) => {
-      socket.setNoDelay(true);
-      serve(socket, socket.alpnProtocol === 'h2');
-    },
-  );
 }
 
 function serveHttp1(

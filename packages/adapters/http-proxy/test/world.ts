@@ -4,6 +4,8 @@ import { type AddressInfo, connect, createServer as createTcpServer, type Socket
 import type { Metrics } from '@trireme/base/metrics';
 import type { HttpListener, HttpRule } from '@trireme/http-routing';
 import { silentLogger } from '@trireme/ports';
+import { matchesPassword } from '../src/access/matches-password.ts';
+import type { HttpProxyOptions } from '../src/create-http-proxy.ts';
 import { createHttpProxy, type HttpProxy } from '../src/index.ts';
 
 export const host = '127.0.0.1';
@@ -39,11 +41,18 @@ export interface TestProxy extends HttpProxy {
 }
 
 /** A data path on free ports, which sends everything to the Service `web`. */
-export async function startProxy(listeners?: readonly HttpListener[], metrics?: Metrics): Promise<TestProxy> {
+export async function startProxy(
+  listeners?: readonly HttpListener[],
+  metrics?: Metrics,
+  options?: Pick<HttpProxyOptions, 'mayReach'>,
+): Promise<TestProxy> {
   const ports = new Map<number, number>();
   for (const port of [80, 443]) ports.set(port, await freePort());
   const portOf = (port: number): number => ports.get(port) ?? 0;
-  const proxy = createHttpProxy({ logger: silentLogger, metrics }, { host, nodePort: portOf });
+  const proxy = createHttpProxy(
+    { logger: silentLogger, metrics, checkPassword: async (question) => matchesPassword(question) },
+    { ...options, host, nodePort: portOf },
+  );
   await proxy.route({ listeners: listeners ?? [{ port: 80, hosts: [{ host: { type: 'any' }, rules: [toWeb] }] }] });
   return {
     ...proxy,

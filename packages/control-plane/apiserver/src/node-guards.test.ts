@@ -403,7 +403,7 @@ it('permissions follow the pods on a node', async () => {
   expect(await status()).toBe(403);
 });
 
-it('the proxy of a node reads only Secrets that an Ingress uses for TLS', async () => {
+it('the proxy of a node reads only Secrets that an Ingress uses for TLS or logins', async () => {
   const user: TestUser = { name: 'system:kube-proxy', groups: [] };
   const status = async (path: string): Promise<number> => (await test.ask('GET', path, undefined, { user })).status;
   const one = `${core}/secrets?fieldSelector=metadata.name%3Dcertificate`;
@@ -420,6 +420,16 @@ it('the proxy of a node reads only Secrets that an Ingress uses for TLS', async 
   expect(await status(`${core}/secrets/certificate`)).toBe(200);
   expect(await status(`${core}/secrets/mine`)).toBe(403);
   expect(await status(`${core}/secrets`)).toBe(403);
+
+  const annotations = {
+    'nginx.ingress.kubernetes.io/auth-secret': 'users',
+    'nginx.ingress.kubernetes.io/auth-tls-secret': 'default/ca',
+    'nginx.ingress.kubernetes.io/proxy-ssl-secret': 'kube-system/theirs',
+  };
+  await test.ask('POST', ingresses, { metadata: { name: 'guarded', annotations }, spec });
+  await test.time.settle();
+  const paths = [`${core}/secrets/users`, `${core}/secrets/ca`, '/api/v1/namespaces/kube-system/secrets/theirs'];
+  expect(await Promise.all(paths.map(status))).toEqual([404, 404, 403]);
 });
 
 describe('the Secret of a persistent volume', () => {

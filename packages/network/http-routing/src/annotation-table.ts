@@ -3,8 +3,12 @@ import type { Service } from '@trireme/schema/types/core/v1';
 /** The annotations of an object. */
 export type Annotations = Readonly<Record<string, string>>;
 
-/** An annotation of an ingress controller that the data path does not implement. */
-export type UnmetAnnotation = { readonly key: string } & (
+/** An annotation of an ingress controller that the data path does not follow. */
+export type UnmetAnnotation = {
+  readonly key: string;
+  /** For an annotation that is implemented: why its value cannot be followed. */
+  readonly cause?: string;
+} & (
   | { readonly type: 'ignored' }
   | {
       /** A guard is an annotation that restricts access. Ignoring it could expose the backend. */
@@ -178,8 +182,8 @@ export function guardsIn(annotations: Annotations | undefined): readonly string[
   return unmetAnnotations(annotations).flatMap((each) => (each.type === 'guard' ? [guardText(each)] : []));
 }
 
-export function guardText({ key, asksFor }: Extract<UnmetAnnotation, { type: 'guard' }>): string {
-  return `annotation "${key}" asks for ${asksFor}, which Trireme cannot provide`;
+export function guardText({ key, asksFor, cause }: Extract<UnmetAnnotation, { type: 'guard' }>): string {
+  return `annotation "${key}" asks for ${asksFor}, ${cause ? `but ${cause}` : 'which Trireme cannot provide'}`;
 }
 
 /** Annotations that give a cloud load balancer a private address, a firewall or TLS. */

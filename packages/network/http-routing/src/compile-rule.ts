@@ -43,7 +43,10 @@ export function compileRule(rule: HttpRule): CompiledRule {
   };
 }
 
-/** The first rule that matches a request, unless a refusal matches a path that an endpoint might take the request's for. */
+/**
+ * The first rule that matches a request. An endpoint might read the path as another one. If a refusal matches that path, the
+ * refusal is returned. If a protected rule of another object matches it, the result answers 400.
+ */
 export function findRule<T extends CompiledRule>(rules: readonly T[], request: RequestFacts): T | undefined {
   const first = (path: string): T | undefined => {
     const facts = path === request.path ? request : { ...request, path };
@@ -51,9 +54,15 @@ export function findRule<T extends CompiledRule>(rules: readonly T[], request: R
   };
   const path = canonicalPath(request.path);
   const readings = otherReadings(path);
-  if (readings.length === 0 || !rules.some(({ rule }) => rule.isRefusal)) return first(path);
+  if (readings.length === 0 || !rules.some(({ rule }) => rule.isRefusal || rule.access)) return first(path);
   const others = [...new Set(readings.map(withoutDotSegments))].map(first);
-  return others.find((found) => found?.rule.isRefusal) ?? first(path);
+  const refusal = others.find((found) => found?.rule.isRefusal);
+  if (refusal) return refusal;
+  const own = first(path);
+  const bypassed = others.find((found) => found?.rule.access && found.rule.source !== own?.rule.source);
+  if (!bypassed) return own;
+  const { source, match } = bypassed.rule;
+  return { ...bypassed, rule: { source, match, destinations: [{ weight: 1, status: 400 }] } };
 }
 
 /** Joins the result of `changePath` and the query of the request. */
@@ -128,6 +137,12 @@ function decode(text: string): string {
 function compilePattern(pattern: string): Test {
   const regex = parsePattern(pattern);
   return regex ? (text) => regex.matches(text) : () => false;
+}
+
+/** As `compilePattern`, but the expression may match any part of the text. */
+export function compileSearch(pattern: string): Test {
+  const regex = parsePattern(pattern);
+  return (text) => regex?.matcher(text).find() ?? false;
 }
 
 function parsePattern(pattern: string): RE2JS | undefined {

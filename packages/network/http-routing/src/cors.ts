@@ -16,7 +16,7 @@ export function isPreflight({ method, header }: CorsRequest): boolean {
 /** The headers of the answer to a request, or to a preflight request (Fetch standard, "CORS protocol"). */
 export function corsChanges(policy: CorsPolicy, request: CorsRequest): HeaderChanges {
   const origin = request.header('origin');
-  const isAllowed = origin !== undefined && policy.origins.some((pattern) => matchesOrigin(pattern, origin));
+  const isAllowed = origin !== undefined && policy.origins.some((pattern) => matchesOrigin(pattern, origin, policy));
   return {
     set: isAllowed ? grants(policy, request, origin) : [],
     // Otherwise a cache would give one origin the answer for another one.
@@ -45,11 +45,14 @@ function grants(policy: CorsPolicy, request: CorsRequest, origin: string): reado
     .map(([name, value]) => ({ name: `access-control-${name}`, value }));
 }
 
-function matchesOrigin(pattern: string, origin: string): boolean {
-  if (pattern === '*') return true;
+function matchesOrigin(pattern: string, origin: string, { wildcardLabels }: CorsPolicy): boolean {
+  if (pattern === '*' || pattern === origin) return true;
   const [wanted, given] = [parseOrigin(pattern), parseOrigin(origin)];
   if (!wanted || !given || wanted.scheme !== given.scheme || wanted.port !== given.port) return false;
-  return wanted.host.startsWith('*') ? given.host.endsWith(wanted.host.slice(1)) : given.host === wanted.host;
+  if (!wanted.host.startsWith('*')) return given.host === wanted.host;
+  return wildcardLabels === 'one'
+    ? given.host.replace(/^[^.]+/, '*') === wanted.host
+    : given.host.endsWith(wanted.host.slice(1));
 }
 
 function parseOrigin(

@@ -9,25 +9,47 @@
  * const toWeb = { source: 'example', match: { path: { type: 'prefix', path: '/' } }, destinations: [{ weight: 1, backend: web }] };
  * const routing: HttpRouting = { listeners: [{ port: 80, hosts: [{ host: { type: 'any' }, rules: [toWeb] }] }] };
  */
+export {
+  type AccessPolicy,
+  type BasicAuth,
+  type ClientCertificatePolicy,
+  type ForwardAuth,
+  hashFormatOf,
+  type Trust,
+} from './access-policy.ts';
+export { compileRanges } from './address-ranges.ts';
 export { balancerWarnings, guardsIn, unmetAnnotations } from './annotation-table.ts';
 export { climbsUp, withoutDotSegments } from './canonical-path.ts';
 export { chooseDestination } from './choose-destination.ts';
-export { type CompiledRule, compileRule, findRule, isPattern, type RequestFacts, withQuery } from './compile-rule.ts';
+export { compileCanary } from './compile-canary.ts';
+export {
+  type CompiledRule,
+  compileRule,
+  compileSearch,
+  findRule,
+  isPattern,
+  type RequestFacts,
+  withQuery,
+} from './compile-rule.ts';
+export { cookieOf } from './cookie-of.ts';
 export { corsChanges, isPreflight } from './cors.ts';
 export { createHostTable, type HostTable } from './host-table.ts';
 export { hostText } from './host-text.ts';
 export { type HttpBackend, type HttpEndpoint, needsTls } from './http-backend.ts';
 export type { HttpDataPath, PortState } from './http-data-path.ts';
 export { pathsStartingLike } from './ingress/ingress-paths.ts';
-export { ingressProblems, ingressWarnings, neighboursOf } from './ingress/ingress-problems.ts';
+export { dependenciesOf, ingressProblems, ingressWarnings, neighboursOf } from './ingress/ingress-problems.ts';
 export { ingressSource } from './ingress/ingress-routing.ts';
 export { ingressController, isOurs, triremeIngressClass } from './ingress/our-class.ts';
 export type { IngressProblem } from './ingress/plan-ingresses.ts';
 export { aliasedService, servicePortOf } from './ingress/service-port-of.ts';
 export { httpPortName, httpService, isPublicPort, nodePortOf, publicPortOf } from './public-port.ts';
+export { createRateLimiter, type RateLimiter } from './rate-limiter.ts';
 export { redirectLocation } from './redirect-location.ts';
 export { routedPorts } from './routed-ports.ts';
 export type {
+  BackendTls,
+  CookieAffinity,
   Destination,
   HeaderChanges,
   HostPattern,
@@ -45,3 +67,4 @@ export type {
 } from './routing.ts';
 export type { RoutingSource, RoutingView } from './routing-source.ts';
 export { type ServicePort, servicePortKey } from './service-port.ts';
+export { type RequestVariables, withVariables } from './variables.ts';

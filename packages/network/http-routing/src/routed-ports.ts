@@ -9,7 +9,9 @@ export function routedPorts({ listeners }: HttpRouting): ReadonlyMap<string, Ser
     for (const filter of filters) if (filter.type === 'mirror') add(filter.backend);
   };
   for (const { rules } of listeners.flatMap(({ hosts }) => hosts)) {
-    for (const { destinations, filters } of rules) {
+    for (const { destinations, filters, access } of rules) {
+      const server = access?.forwardAuth?.server;
+      if (server?.type === 'service') add(server.backend);
       addMirrors(filters);
       for (const destination of destinations) {
         if (!('backend' in destination)) continue;

@@ -1,3 +1,4 @@
+import type { AccessPolicy, RateLimits } from './access-policy.ts';
 import type { ServicePort } from './service-port.ts';
 
 /**
@@ -50,11 +51,51 @@ export interface HttpRule {
   /** Chosen at random by weight. Empty, or with no weight above 0: the answer is 500. */
   readonly destinations: readonly Destination[];
   readonly timeouts?: HttpTimeouts | undefined;
+  /** Redirects and answers to preflight requests need only the client certificate. */
+  readonly access?: AccessPolicy | undefined;
+  readonly rateLimits?: RateLimits | undefined;
+  /** A larger body gets 413. */
+  readonly maxBodyBytes?: number | undefined;
+  readonly affinity?: CookieAffinity | undefined;
+  /** Lets a request choose between the first destination and the second, the canary, whatever their weights. */
+  readonly canary?: CanaryChoice | undefined;
   /**
    * The rule stands for protection that the data path cannot provide. It also takes the requests whose path an endpoint might
    * read as one that it matches, such as '/admin%2Fusers'.
    */
   readonly isRefusal?: boolean | undefined;
+}
+
+/** A cookie keeps a client at its destination and its endpoint. */
+export interface CookieAffinity {
+  readonly name: string;
+  readonly path: string;
+  /** 'Max-Age=3600' */
+  readonly attributes: readonly string[];
+  /** Otherwise the cookie is marked as secure only for clients that use TLS. */
+  readonly isAlwaysSecure: boolean;
+}
+
+/** The header and the cookie choose by the values 'always' and 'never'. */
+export interface CanaryChoice {
+  /** In lower case. */
+  readonly header: string | undefined;
+  /** Replaces 'always' and 'never' of the header. */
+  readonly headerValue: string | undefined;
+  /** As `headerValue`, which wins: an RE2 expression for a part of the value. */
+  readonly headerPattern: string | undefined;
+  readonly cookie: string | undefined;
+}
+
+export interface BackendTls {
+  /** The name that the certificate of an endpoint must have. */
+  readonly name?: string | undefined;
+  /** The handshake has `name` as its server name. */
+  readonly sendsName?: boolean | undefined;
+  /** Absent: any certificate is accepted. `ca` is in PEM. */
+  readonly verify?: { readonly ca: string; readonly maxIntermediates: number } | undefined;
+  /** The client certificate of the data path. */
+  readonly pair?: ServerCertificate['pair'];
 }
 
 export interface HttpMatch {
@@ -86,11 +127,13 @@ export type Destination = { readonly weight: number } & (
       readonly backend: ServicePort;
       /** Overrides the protocol that the Service's port names. */
       readonly protocol?: 'h2c' | undefined;
+      /** Absent: no TLS. With it, the protocol 'h2c' means HTTP/2 over TLS. */
+      readonly tls?: BackendTls | undefined;
       /** Applied after those of the rule, to requests for this destination only. */
       readonly filters?: readonly HttpFilter[] | undefined;
     }
   /** Answers requests itself, as for a reference to a Service that does not exist. */
-  | { readonly status: 404 | 500 | 503 }
+  | { readonly status: 400 | 404 | 500 | 503 }
 );
 
 export type HttpFilter =
@@ -105,6 +148,8 @@ export type HttpFilter =
       readonly port?: number | undefined;
       readonly path?: PathChange | undefined;
     }
+  /** `url` may have the variables of `withVariables`. With `onlyPath`, requests for other paths pass. */
+  | { readonly type: 'redirect-to'; readonly status: number; readonly url: string; readonly onlyPath?: string }
   /** Answers preflight requests, and adds its headers to the other answers. */
   | ({ readonly type: 'cors' } & CorsPolicy)
   | { readonly type: 'rewrite'; readonly host?: string | undefined; readonly path?: PathChange | undefined }
@@ -115,6 +160,8 @@ export type HttpFilter =
 export interface CorsPolicy {
   /** 'https://example.com:8443', 'https://*.example.com', 'http://*'. */
   readonly origins: readonly string[];
+  /** The number of labels that '*.' in an origin stands for. Default 'many'. */
+  readonly wildcardLabels?: 'one' | 'many';
   readonly methods: readonly string[];
   /** The headers that a page may send. */
   readonly headers: readonly string[];
@@ -153,4 +200,10 @@ export interface HttpTimeouts {
   readonly requestMs?: number | undefined;
   /** For each attempt at an endpoint, until its answer begins. */
   readonly backendRequestMs?: number | undefined;
+  /** For a new connection to an endpoint. */
+  readonly connectMs?: number | undefined;
+  /** Between two parts of the request's body. Only for endpoints that speak HTTP/1.1. */
+  readonly sendSilenceMs?: number | undefined;
+  /** From the end of the request until the answer begins, and between two parts of the answer. */
+  readonly readSilenceMs?: number | undefined;
 }

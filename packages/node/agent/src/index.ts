@@ -11,7 +11,7 @@ export {
   type ReservedResources,
 } from './agent-options.ts';
 export { type BySignal, type EvictionOptions, evictionPolicy, imageDiskLimits } from './eviction-policy.ts';
-export type { HttpProxyOptions } from './http-proxy/http-proxy-options.ts';
+export { checkPasswordsCommand, type HttpProxyOptions } from './http-proxy/http-proxy-options.ts';
 export { nodeFileName, readNodeIdentity } from './identity/node-identity.ts';
 export { nodeTransport } from './identity/renew-identity.ts';
 export type { ProxyOptions } from './proxy/proxy-options.ts';

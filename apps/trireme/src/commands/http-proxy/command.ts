@@ -1,4 +1,5 @@
-import type { HttpProxyOptions } from '@trireme/agent';
+import { answerQuestions } from '@trireme/adapter-machine';
+import { checkPasswordsCommand, type HttpProxyOptions } from '@trireme/agent';
 import type { Command } from 'commander';
 
 /** Internal: `proxy` keeps this process running while the cluster has an Ingress or a Gateway. */
@@ -13,5 +14,12 @@ export function registerHttpProxy(program: Command): void {
     .action(async (options: HttpProxyOptions) => {
       const { runHttpProxy } = await import('@trireme/agent/http-proxy');
       await runHttpProxy(options);
+    });
+  program
+    .command(checkPasswordsCommand, { hidden: true })
+    .description('check passwords for another thread of this process')
+    .action(async () => {
+      const { matchesPassword } = await import('@trireme/adapter-http-proxy/passwords');
+      answerQuestions(matchesPassword);
     });
 }

@@ -1,4 +1,5 @@
 import type { Socket } from 'node:net';
+import type { HttpTimeouts } from '@trireme/http-routing';
 import type { Fields, ResponseHead } from '@trireme/http1';
 
 export interface BackendRequest {
@@ -9,6 +10,7 @@ export interface BackendRequest {
   /** 'chunked': the length of the body is unknown. */
   readonly body: 'none' | 'length' | 'chunked';
   readonly upgrade: string | undefined;
+  readonly timeouts?: HttpTimeouts | undefined;
 }
 
 /** One request to an endpoint. */
@@ -38,4 +40,14 @@ export interface BackendFailure {
   /** 'refused': the endpoint has received nothing. */
   readonly type: 'refused' | 'broken' | 'malformed' | 'timeout';
   readonly message: string;
+}
+
+/**
+ * The stream of a request that cannot be sent, such as a CONNECT with a path over HTTP/2. It reports its failure
+ * asynchronously.
+ */
+export function unsent(message: string, listener: BackendListener): BackendStream {
+  const failure = setImmediate(() => listener.onFailure({ type: 'malformed', message }));
+  const ignore = (): void => undefined;
+  return { write: () => true, end: ignore, pause: ignore, resume: ignore, cancel: () => clearImmediate(failure) };
 }

@@ -33,6 +33,11 @@ export class Backend {
     this.isRestricted = isRestricted;
   }
 
+  /** The endpoint with this mark, unless it has failed lately. */
+  marked(mark: string): Endpoint | undefined {
+    return this.#list.find((each) => each.mark === mark && each.avoidedUntilMs < performance.now());
+  }
+
   /**
    * Takes two endpoints at random and returns the one with fewer open requests. Avoids endpoints that were tried for this
    * request or have failed lately, while there are others.

@@ -1,16 +1,23 @@
-import { hostPort } from '@trireme/base';
-import type { HttpBackend, HttpEndpoint } from '@trireme/http-routing';
+import type { ConnectionOptions } from 'node:tls';
+import { hostPort, messageOf } from '@trireme/base';
+import type { BackendTls, HttpBackend, HttpEndpoint } from '@trireme/http-routing';
+import { markOf } from '../affinity-cookie.ts';
 import type { Deadlines } from '../deadlines.ts';
 import { limits } from '../limits.ts';
-import type { BackendListener, BackendRequest, BackendStream } from './backend-stream.ts';
+import { type BackendListener, type BackendRequest, type BackendStream, unsent } from './backend-stream.ts';
+import { endpointTls } from './endpoint-tls.ts';
 import { Http1BackendConnection, type Http1ConnectionOwner } from './http1-stream.ts';
 import { Http2Session } from './http2-session.ts';
+
+/** Settings of TLS change with their Secrets, so old ones must not pile up. */
+const maxTlsVariants = 16;
 
 /** An address of a pod, with its connections. */
 export class Endpoint implements Http1ConnectionOwner {
   /** '10.244.0.5:80', '[fd00::5]:80'. */
   readonly authority: string;
   readonly deadlines: Deadlines;
+  readonly tls: ConnectionOptions | undefined;
   /** Requests in progress. */
   openRequests = 0;
   /** Until this time, new requests go to other endpoints if there are any. */
@@ -20,11 +27,43 @@ export class Endpoint implements Http1ConnectionOwner {
   readonly #idle: Http1BackendConnection[] = [];
   #session: Http2Session | undefined;
   #isRemoved = false;
+  #mark: string | undefined;
+  /** The same address with other settings of TLS, by their JSON. A connection serves only the settings that it was made with. */
+  readonly #variants = new Map<string, Endpoint>();
 
-  constructor(address: HttpEndpoint, deadlines: Deadlines) {
+  constructor(address: HttpEndpoint, deadlines: Deadlines, tls?: ConnectionOptions) {
+    this.tls = tls;
     this.#address = address;
     this.authority = hostPort(address.address, address.port);
     this.deadlines = deadlines;
+  }
+
+  /** Names this endpoint in affinity cookies. */
+  get mark(): string {
+    this.#mark ??= markOf(this.authority);
+    return this.#mark;
+  }
+
+  /** The connections to this endpoint with these settings of TLS. */
+  over(tls: BackendTls | undefined): Pick<Endpoint, 'start'> {
+    if (!tls) return this;
+    const key = JSON.stringify(tls);
+    const known = this.#variants.get(key);
+    if (known) return known;
+    if (this.#variants.size >= maxTlsVariants) this.#removeVariants();
+    try {
+      const variant = new Endpoint(this.#address, this.deadlines, endpointTls(tls));
+      this.#variants.set(key, variant);
+      return variant;
+    } catch (error) {
+      const message = `the client certificate for it cannot be used: ${messageOf(error)}`;
+      return { start: (_protocol, _request, _maxIdleMs, listener) => unsent(message, listener) };
+    }
+  }
+
+  #removeVariants(): void {
+    for (const variant of this.#variants.values()) variant.remove();
+    this.#variants.clear();
   }
 
   /** Sends a request. Reuses a connection that has been idle for less than `maxIdleMs`, or opens a new one. */
@@ -35,7 +74,8 @@ export class Endpoint implements Http1ConnectionOwner {
     listener: BackendListener,
   ): BackendStream {
     if (protocol === 'h2c') {
-      if (!this.#session?.isUsable) this.#session = new Http2Session(this.authority, this.#address.source);
+      if (!this.#session?.isUsable)
+        this.#session = new Http2Session(this.authority, this.#address.source, this.tls, request.timeouts?.connectMs);
       return this.#session.start(request, listener);
     }
     const connection = this.#connection(maxIdleMs);
@@ -71,6 +111,7 @@ export class Endpoint implements Http1ConnectionOwner {
   remove(): void {
     this.#isRemoved = true;
     this.#session?.close();
+    this.#removeVariants();
     for (const connection of this.#idle.splice(0)) connection.cancel();
   }
 }

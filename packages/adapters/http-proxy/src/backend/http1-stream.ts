@@ -1,4 +1,5 @@
 import type { Socket } from 'node:net';
+import type { ConnectionOptions } from 'node:tls';
 import { messageOf } from '@trireme/base';
 import type { HttpEndpoint } from '@trireme/http-routing';
 import { BodyReader, fieldLines, HeadReader, parseResponseHead, type ResponseHead } from '@trireme/http1';
@@ -11,6 +12,8 @@ import { connectEndpoint } from './connect-endpoint.ts';
 
 export interface Http1ConnectionOwner {
   readonly deadlines: Deadlines;
+  /** Undefined: no TLS. */
+  readonly tls: ConnectionOptions | undefined;
   /** The connection can take another request. */
   onIdle(connection: Http1BackendConnection): void;
   onClose(connection: Http1BackendConnection): void;
@@ -36,13 +39,13 @@ export class Http1BackendConnection implements BackendStream, Limited {
 
   constructor(address: HttpEndpoint, owner: Http1ConnectionOwner) {
     this.#owner = owner;
-    this.#socket = connectEndpoint(address, (chunk) => {
+    this.#socket = connectEndpoint(address, owner.tls, (chunk) => {
       if (this.#isHandedOver) return this.#socket.push(chunk);
       this.#read(chunk);
       return true;
     });
     this.#writer = new SocketWriter(this.#socket, () => this.#listener?.onEndpointRoom());
-    this.#socket.on('connect', () => {
+    this.#socket.on(owner.tls ? 'secureConnect' : 'connect', () => {
       this.#isConnected = true;
       this.#touch();
     });
@@ -61,6 +64,7 @@ export class Http1BackendConnection implements BackendStream, Limited {
     this.#request = request;
     this.#hasSentAll = request.body === 'none';
     if (this.#isConnected) this.#touch();
+    else if (request.timeouts?.connectMs) this.deadlineMs = performance.now() + request.timeouts.connectMs;
     const { method, target, fields, body, upgrade } = request;
     const framing = body === 'chunked' ? 'transfer-encoding: chunked\r\n' : '';
     const switching = upgrade === undefined ? '' : `connection: upgrade\r\nupgrade: ${upgrade}\r\n`;
@@ -78,6 +82,7 @@ export class Http1BackendConnection implements BackendStream, Limited {
   end(): void {
     if (this.#request?.body === 'chunked') this.#writer.write('0\r\n\r\n');
     this.#hasSentAll = true;
+    if (this.deadlineMs !== Number.POSITIVE_INFINITY) this.#touch();
   }
 
   pause(): void {
@@ -101,7 +106,10 @@ export class Http1BackendConnection implements BackendStream, Limited {
   }
 
   #touch(): void {
-    if (this.#isConnected) this.deadlineMs = performance.now() + limits.backendSilenceMs;
+    if (!this.#isConnected) return;
+    const timeouts = this.#request?.timeouts;
+    const silenceMs = this.#hasSentAll ? timeouts?.readSilenceMs : timeouts?.sendSilenceMs;
+    this.deadlineMs = performance.now() + (silenceMs ?? limits.backendSilenceMs);
   }
 
   #read(chunk: Buffer): void {

@@ -1,8 +1,9 @@
 import type { ClientHttp2Session, ClientSessionOptions, OutgoingHttpHeaders } from 'node:http2';
+import type { ConnectionOptions } from 'node:tls';
 import { messageOf } from '@trireme/base';
 import { fieldOf } from '@trireme/http1';
 import { limits } from '../limits.ts';
-import type { BackendListener, BackendRequest, BackendStream } from './backend-stream.ts';
+import { type BackendListener, type BackendRequest, type BackendStream, unsent } from './backend-stream.ts';
 import { Http2BackendStream } from './http2-stream.ts';
 
 /** Passes repeated headers on to the endpoint instead of refusing them. The types of Node.js lack this option. */
@@ -10,17 +11,26 @@ const sessionOptions: ClientSessionOptions & { readonly strictSingleValueFields:
   strictSingleValueFields: false,
 };
 
-/** A connection to an endpoint that speaks HTTP/2 without TLS, for many requests at once. */
+/** A connection to an endpoint that speaks HTTP/2, for many requests at once. */
 export class Http2Session {
   readonly #session: ClientHttp2Session;
   #isConnected = false;
   #isUsable = true;
 
-  constructor(authority: string, source: string | undefined) {
+  constructor(
+    authority: string,
+    source: string | undefined,
+    tls: ConnectionOptions | undefined,
+    connectMs: number = limits.connectMs,
+  ) {
     // Most nodes never need this module, which takes some megabytes.
     const { connect } = process.getBuiltinModule('node:http2');
-    this.#session = connect(`http://${authority}`, { ...sessionOptions, ...(source && { localAddress: source }) });
-    this.#session.setTimeout(limits.connectMs, () => {
+    this.#session = connect(`${tls ? 'https' : 'http'}://${authority}`, {
+      ...sessionOptions,
+      ...tls,
+      ...(source && { localAddress: source }),
+    });
+    this.#session.setTimeout(connectMs, () => {
       if (!this.#isConnected) this.#session.destroy(new Error('the endpoint did not answer in time'));
     });
     this.#session.on('connect', () => {
@@ -44,21 +54,19 @@ export class Http2Session {
   start(request: BackendRequest, listener: BackendListener): BackendStream {
     try {
       const stream = this.#session.request(headersOf(request), { endStream: request.body === 'none' });
-      return new Http2BackendStream(stream, { method: request.method, isConnected: () => this.#isConnected }, listener);
+      return new Http2BackendStream(
+        stream,
+        {
+          method: request.method,
+          silenceMs: request.timeouts?.readSilenceMs ?? limits.backendSilenceMs,
+          isConnected: () => this.#isConnected,
+        },
+        listener,
+      );
     } catch (error) {
       return unsent(messageOf(error), listener);
     }
   }
-}
-
-/**
- * The stream of a request that HTTP/2 cannot express, such as a CONNECT with a path. It reports its failure
- * asynchronously.
- */
-function unsent(message: string, listener: BackendListener): BackendStream {
-  const failure = setImmediate(() => listener.onFailure({ type: 'malformed', message }));
-  const ignore = (): void => undefined;
-  return { write: () => true, end: ignore, pause: ignore, resume: ignore, cancel: () => clearImmediate(failure) };
 }
 
 function headersOf({ method, target, fields }: BackendRequest): OutgoingHttpHeaders {

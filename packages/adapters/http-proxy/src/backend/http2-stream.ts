@@ -3,11 +3,11 @@ import { messageOf } from '@trireme/base';
 import type { Fields } from '@trireme/http1';
 import { responseFraming } from '@trireme/http1';
 import { errorCodes } from '@trireme/http2';
-import { limits } from '../limits.ts';
 import type { BackendFailure, BackendListener, BackendStream } from './backend-stream.ts';
 
 export interface Http2RequestFacts {
   readonly method: string;
+  readonly silenceMs: number;
   /** True once the connection has reached the endpoint. */
   isConnected(): boolean;
 }
@@ -29,7 +29,7 @@ export class Http2BackendStream implements BackendStream {
     this.#stream = stream;
     this.#request = request;
     this.#listener = listener;
-    stream.setTimeout(limits.backendSilenceMs, () => this.#fail('the endpoint did not answer in time', 'timeout'));
+    stream.setTimeout(request.silenceMs, () => this.#fail('the endpoint did not answer in time', 'timeout'));
     stream.on('response', (headers, flags) => this.#answer(headers, (flags & endStreamFlag) !== 0));
     stream.on('data', (chunk: Buffer) => {
       this.#missingBytes -= chunk.length;

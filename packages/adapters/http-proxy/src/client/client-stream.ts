@@ -1,5 +1,6 @@
 import type { Socket } from 'node:net';
 import type { Fields } from '@trireme/http1';
+import type { ClientHandshake } from '../access/client-certificate.ts';
 
 /** A request from a client, over any version of HTTP. */
 export interface ClientRequest {
@@ -29,6 +30,8 @@ export interface ClientPlace {
   readonly scheme: 'http' | 'https';
   /** The public port that it has used. */
   readonly port: number;
+  /** Undefined unless the TLS handshake has asked for a client certificate. */
+  readonly handshake?: ClientHandshake | undefined;
 }
 
 /** Answers a request. */

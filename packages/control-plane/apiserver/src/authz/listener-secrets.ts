@@ -13,7 +13,7 @@ interface SecretName {
   readonly name: string;
 }
 
-/** True if the proxy of a node asks for one Secret that an Ingress or a Gateway may use for TLS. */
+/** True if the proxy of a node asks for one Secret that an Ingress or a Gateway may use for TLS or for logins. */
 export function isListenerSecret(feed: ObjectFeed, { user, verb, resource }: Attributes): boolean {
   if (user.name !== proxyUser || resource?.resource !== 'secrets' || resource.group !== '') return false;
   const { name, namespace, subresource } = resource;
@@ -21,9 +21,21 @@ export function isListenerSecret(feed: ObjectFeed, { user, verb, resource }: Att
   return isOfIngress(feed, { namespace, name }) || isOfGateway(feed, { namespace, name });
 }
 
+const secretAnnotations = ['auth-secret', 'auth-tls-secret', 'proxy-ssl-secret'].map(
+  (name) => `nginx.ingress.kubernetes.io/${name}`,
+);
+
 function isOfIngress(feed: ObjectFeed, { namespace, name }: SecretName): boolean {
   const inNamespace = feed.cache(ingresses).list(`${resourcePrefix(ingresses)}${namespace}/`);
-  return inNamespace.some(({ object }) => (object as Ingress).spec.tls?.some((tls) => tls.secretName === name));
+  return inNamespace.some(({ object }) => {
+    const { metadata, spec } = object as Ingress;
+    const annotated = secretAnnotations.map((key) => metadata.annotations?.[key]?.trim());
+    return (
+      spec.tls?.some((tls) => tls.secretName === name) ||
+      annotated.includes(name) ||
+      annotated.includes(`${namespace}/${name}`)
+    );
+  });
 }
 
 const group = 'gateway.networking.k8s.io';

@@ -1,6 +1,13 @@
 import { objectKey, splitObjectKey } from '@trireme/api-machinery';
 import { equalJson } from '@trireme/base';
-import { aliasedService, httpService, ingressProblems, isOurs, neighboursOf } from '@trireme/http-routing';
+import {
+  aliasedService,
+  dependenciesOf,
+  httpService,
+  ingressProblems,
+  isOurs,
+  neighboursOf,
+} from '@trireme/http-routing';
 import { endpointslices, ingressclasses, ingresses, namespaces, secrets, services } from '@trireme/schema/resources';
 import type { Service } from '@trireme/schema/types/core/v1';
 import type { Ingress } from '@trireme/schema/types/networking/v1';
@@ -45,11 +52,7 @@ export function createIngressController(serves: 'on' | 'off' = 'on'): Controller
           : keysOf(view.list(ingresses).filter((each) => usesService(each, service, view))),
       ),
       watchOf(secrets, ({ metadata }, view) =>
-        keysOf(
-          view
-            .list(ingresses, metadata.namespace)
-            .filter(({ spec }) => spec.tls?.some(({ secretName }) => secretName === metadata.name)),
-        ),
+        keysOf(view.list(ingresses, metadata.namespace).filter((each) => usesSecret(each, metadata.name))),
       ),
       watchOf(endpointslices, ({ metadata }) =>
         metadata.labels?.['kubernetes.io/service-name'] === httpService.name ? [serviceKey] : [],
@@ -64,7 +67,15 @@ export function createIngressController(serves: 'on' | 'off' = 'on'): Controller
 
 const keysOf = (found: readonly Ingress[]): readonly string[] => found.map(objectKey);
 
-function usesService({ metadata, spec }: Ingress, service: Service, view: View): boolean {
+function usesSecret(ingress: Ingress, name: string): boolean {
+  const { metadata, spec } = ingress;
+  if (spec.tls?.some(({ secretName }) => secretName === name)) return true;
+  return dependenciesOf(ingress).includes(`${secrets.resource} ${metadata.namespace}/${name}`);
+}
+
+function usesService(ingress: Ingress, service: Service, view: View): boolean {
+  if (dependenciesOf(ingress).includes(`${services.resource} ${objectKey(service)}`)) return true;
+  const { metadata, spec } = ingress;
   const { defaultBackend, rules = [] } = spec;
   const backends = rules.flatMap(({ http }) => (http?.paths ?? []).map(({ backend }) => backend));
   const isIt = (name?: string, namespace?: string): boolean =>

@@ -27,7 +27,7 @@ export function* explainIngress(ingress: Ingress, inquiry: Inquiry): Reading<Fin
   if (refusals.length > 0) {
     return failing(ingress, 'ProtectionUnavailable', 'is not served, because it would lack its protection', {
       details: refusals,
-      next: 'Install the controller that the annotation is for and name its class in spec.ingressClassName, or remove the annotation.',
+      next: 'Correct the annotation or the object that it names. If Trireme cannot provide the protection, install its controller and name that class in spec.ingressClassName.',
     });
   }
   const ignored = messagesOf('SettingIgnored');

@@ -1,11 +1,13 @@
 import { objectKey } from '@trireme/api-machinery';
+import type { ApiObject, ResourceRef } from '@trireme/schema';
 import { ingressclasses, ingresses, secrets } from '@trireme/schema/resources';
 import type { Ingress, IngressTLS } from '@trireme/schema/types/networking/v1';
 import type { RoutingView } from '../routing-source.ts';
 import { ingressSettings } from './ingress-annotations.ts';
-import { hostsOf, keyPairOf } from './ingress-routing.ts';
+import { hostsOf } from './ingress-routing.ts';
 import { classNameOf, isOurs } from './our-class.ts';
 import { type IngressProblem, oldestFirst, planIngresses } from './plan-ingresses.ts';
+import { keyPairOf } from './secret-text.ts';
 
 /**
  * Everything that an Ingress asks for and does not get, refusals first. Empty for the Ingresses of other controllers. `view` need
@@ -42,6 +44,18 @@ export function neighboursOf(ingress: Ingress, view: RoutingView): readonly Ingr
     );
 }
 
+/** The Secrets and Services that the annotations of an Ingress name, whether they exist or not: 'secrets default/users'. */
+export function dependenciesOf(ingress: Ingress): readonly string[] {
+  const named: string[] = [];
+  if (!ingress.metadata.annotations) return named;
+  ingressSettings(ingress, {
+    get<T extends ApiObject>({ resource }: ResourceRef<T>, name: string, namespace?: string): undefined {
+      named.push(`${resource} ${namespace}/${name}`);
+    },
+  });
+  return named;
+}
+
 function allHostsOf({ spec: { rules = [], tls = [], defaultBackend } }: Ingress): readonly string[] {
   return [
     ...rules.map(({ host = '' }) => host),
@@ -51,18 +65,16 @@ function allHostsOf({ spec: { rules = [], tls = [], defaultBackend } }: Ingress)
 }
 
 function settingProblems(ingress: Ingress, view: RoutingView): readonly IngressProblem[] {
-  const { unmet, isCanary, rewriteTarget } = ingressSettings(ingress);
-  const ignored = unmet.filter(({ type }) => type === 'ignored').map(({ key }) => `annotation "${key}" has no effect`);
+  const { unmet, rewriteTarget } = ingressSettings(ingress, view);
+  const ignored = unmet
+    .filter(({ type }) => type === 'ignored')
+    .map(({ key, cause }) => `annotation "${key}"${cause ? `: ${cause}` : ' has no effect'}`);
   const [variable] = /\$[a-z_{][\w}]*/i.exec(rewriteTarget ?? '') ?? [];
   if (variable) ignored.push(`the variable ${variable} in rewrite-target is not replaced; only $1 to $9 are`);
   const className = classNameOf(ingress) ?? '';
   if (view.get(ingressclasses, className)?.spec.parameters)
     ignored.push(`the parameters of IngressClass "${className}" have no effect`);
-  const canary = {
-    reason: 'CanaryIgnored',
-    message: 'canaries are not supported; this Ingress gets no requests',
-  } as const;
-  return [...(isCanary ? [canary] : []), ...ignored.map((message) => ({ reason: 'SettingIgnored', message }) as const)];
+  return ignored.map((message) => ({ reason: 'SettingIgnored', message }));
 }
 
 function certificateProblems(

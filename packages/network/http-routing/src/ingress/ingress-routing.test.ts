@@ -159,6 +159,7 @@ const withPlugin: Service = {
   metadata: { name: 'kong', namespace: 'default', annotations: { 'konghq.com/plugins': 'login' } },
 };
 const canary = { ...nginx('canary', 'true'), ...nginx('canary-weight', '0') };
+const filter = nginx('whitelist-source-range', '10.0.0.0/8');
 const challenge = '/.well-known/acme-challenge/token';
 
 // Ingresses are older in the order of their names.
@@ -270,7 +271,7 @@ describe('the problems of an Ingress', () => {
     ],
     [
       'a guard and a setting',
-      at('z', '/', { ...nginx('affinity', 'cookie'), ...login }),
+      at('z', '/', { ...nginx('load-balance', 'ewma'), ...login }),
       [],
       ['ProtectionUnavailable', 'SettingIgnored'],
     ],
@@ -278,7 +279,55 @@ describe('the problems of an Ingress', () => {
     ['a guard of its host', at('z', '/'), [at('a', '/x', nginx('server-snippet', 'deny'))], ['ProtectionUnavailable']],
     ['a switch that is neither on nor off', at('z', '/', nginx('use-regex', 'yes')), [], ['SettingIgnored']],
     ['a variable', at('z', '/', nginx('rewrite-target', '/$host')), [], ['SettingIgnored']],
-    ['a canary', at('z', '/', nginx('canary', 'true')), [at('a', '/')], ['CanaryIgnored']],
+    ['a canary', at('z', '/', canary), [at('a', '/')], []],
+    ['a canary without a main path', at('z', '/x', canary), [at('a', '/')], ['CanaryIgnored']],
+    ['a second canary', at('z', '/', canary), [at('a', '/'), at('b', '/', canary)], ['CanaryIgnored']],
+    [
+      'a canary with a protection of its own',
+      at('z', '/', { ...canary, ...filter }),
+      [at('a', '/')],
+      ['CanaryIgnored'],
+    ],
+    ['a canary with the protection of its path', at('z', '/', { ...canary, ...filter }), [at('a', '/', filter)], []],
+    ['a protection with an open twin', at('z', '/', filter), [at('a', '/')], ['ProtectionUnavailable']],
+    [
+      'a protection with a wider twin',
+      at('z', '/', filter),
+      [at('a', '/', nginx('denylist-source-range', '10.0.0.1'))],
+      ['ProtectionUnavailable'],
+    ],
+    ['a protection with an equal twin', at('z', '/', filter), [at('a', '/', filter)], ['PathConflict']],
+    [
+      'a login at a host that clients choose',
+      ingress('z', { defaultBackend: toOther }, nginx('auth-url', 'https://$host/auth')),
+      [],
+      ['ProtectionUnavailable'],
+    ],
+    ['a malformed size', at('z', '/', nginx('proxy-body-size', '50Mi')), [], ['SettingIgnored']],
+    ...[
+      nginx('whitelist-source-range', '10.0.0.0/8, 10.0.0.0/33'),
+      nginx('denylist-source-range', ','),
+      nginx('auth-type', 'digest'),
+      { ...login, ...nginx('auth-secret', 'missing') },
+      { ...login, ...nginx('auth-secret', 'plain') },
+      nginx('auth-signin', 'https://sso.test'),
+      nginx('auth-url', 'sso.test/verify'),
+      nginx('auth-url', 'https://$host.test/verify'),
+      nginx('auth-url', 'https://sso.test/$cookie_a'),
+      nginx('auth-url', 'http://missing.default.svc.cluster.local'),
+      { ...nginx('auth-url', 'https://sso.test'), ...nginx('auth-snippet', 'deny all;') },
+      { ...nginx('auth-url', 'https://sso.test'), ...nginx('auth-response-headers', 'Content-Length') },
+      nginx('auth-tls-secret', 'plain'),
+      nginx('auth-tls-verify-client', 'on'),
+      nginx('proxy-ssl-verify', 'on'),
+      { ...nginx('backend-protocol', 'HTTPS'), ...nginx('proxy-ssl-verify', 'on') },
+      nginx('limit-rps', 'ten'),
+    ].map((annotations): [string, Ingress, ApiObject[], string[]] => [
+      JSON.stringify(annotations),
+      at('z', '/', annotations),
+      [secret('plain', { auth: btoa('alice:secret') })],
+      ['ProtectionUnavailable'],
+    ]),
     ['a lookahead', at('z', '/(?!x)', nginx('use-regex', 'true')), [], ['PathInvalid']],
     ['an older twin', at('z', '/x/'), [at('a', '/x')], ['PathConflict']],
     ['a newer twin', at('a', '/x'), [at('z', '/x')], []],

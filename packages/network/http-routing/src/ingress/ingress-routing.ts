@@ -1,6 +1,4 @@
-import { emptyBytes, fromBase64, fromUtf8 } from '@trireme/base';
 import { ingressclasses, ingresses, secrets, services } from '@trireme/schema/resources';
-import type { Secret } from '@trireme/schema/types/core/v1';
 import type { Ingress, IngressTLS } from '@trireme/schema/types/networking/v1';
 import { createHostTable } from '../host-table.ts';
 import type { HostPattern, HttpListener, HttpRouting, ServerCertificate } from '../routing.ts';
@@ -8,6 +6,7 @@ import type { RoutingSource, RoutingView } from '../routing-source.ts';
 import { hostRules } from './ingress-rules.ts';
 import { isOurs } from './our-class.ts';
 import { oldestFirst, type PlannedPath, planIngresses } from './plan-ingresses.ts';
+import { keyPairOf } from './secret-text.ts';
 
 type PathsByHost = ReadonlyMap<string, readonly PlannedPath[]>;
 
@@ -61,15 +60,8 @@ function certificatesOf(tls: IngressTLS, ingress: Ingress, view: RoutingView): r
   return pair ? hostsOf(tls, ingress).map((host) => ({ host: hostPattern(host), pair })) : [];
 }
 
-export function keyPairOf(secret: Secret | undefined): ServerCertificate['pair'] {
-  const [certificate, key] = ['tls.crt', 'tls.key'].map((name) => secret?.data?.[name]);
-  return certificate && key ? { certificate: textOf(certificate), key: textOf(key) } : undefined;
-}
-
 function hostPattern(host: string): HostPattern {
   if (host === '') return { type: 'any' };
   const name = host.toLowerCase();
   return name.startsWith('*.') ? { type: 'wildcard', domain: name.slice(2), labels: 'one' } : { type: 'exact', name };
 }
-
-const textOf = (base64: string): string => fromUtf8(fromBase64(base64) ?? emptyBytes);

@@ -1,3 +1,6 @@
+/** The name of the command that a worker thread of `http-proxy` runs. */
+export const checkPasswordsCommand = 'http-proxy-passwords';
+
 export interface HttpProxyOptions {
   /** The node's directory. `down` finds the processes of a cluster by it. */
   readonly directory: string;

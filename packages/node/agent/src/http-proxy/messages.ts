@@ -5,6 +5,7 @@ import type { HttpBackend, HttpRouting, PortState } from '@trireme/http-routing'
 export type HttpProxyRequest =
   | { readonly type: 'hello'; readonly revision: string }
   | { readonly type: 'access-log'; readonly isOn: boolean }
+  | { readonly type: 'egress'; readonly isOn: boolean }
   | { readonly type: 'backends'; readonly backends: readonly (readonly [key: string, backend: HttpBackend])[] }
   | { readonly type: 'route'; readonly id: number; readonly routing: HttpRouting };
 

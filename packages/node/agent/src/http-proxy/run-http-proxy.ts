@@ -3,23 +3,30 @@ import { mkdirSync, rmSync, writeSync } from 'node:fs';
 import { createServer, type Socket } from 'node:net';
 import { dirname } from 'node:path';
 import { createHttpProxy } from '@trireme/adapter-http-proxy';
-import { createSystemWorld, metricsSocket, serveMetrics, untilEndSignal } from '@trireme/adapter-machine';
+import { askWorker, createSystemWorld, metricsSocket, serveMetrics, untilEndSignal } from '@trireme/adapter-machine';
+import { thisProgram } from '@trireme/adapter-supervisor';
 import { createDeferred, messageOf } from '@trireme/base';
 import { createMetrics } from '@trireme/base/metrics';
-import type { HttpProxyOptions } from './http-proxy-options.ts';
+import { checkPasswordsCommand, type HttpProxyOptions } from './http-proxy-options.ts';
 import { type HttpProxyRequest, readMessages, writeMessage } from './messages.ts';
 
 /** Serves HTTP by the last routing that a proxy sent, until a signal arrives or a proxy with another revision connects. */
 export async function runHttpProxy(options: HttpProxyOptions): Promise<void> {
   const { logger } = createSystemWorld();
   const metrics = createMetrics();
-  const dataPath = createHttpProxy({ logger, metrics }, { host: options.nodeIp });
+  const worker = {
+    program: thisProgram().args.at(-1) ?? '',
+    argv: [checkPasswordsCommand],
+    purpose: 'check a password',
+  };
+  const dataPath = createHttpProxy({ logger, metrics, checkPassword: askWorker(worker) }, { host: options.nodeIp });
   serveMetrics(metricsSocket(options.directory, 'http'), metrics, logger);
   const outdated = createDeferred<string>();
   const follow = async (socket: Socket): Promise<void> => {
     for await (const request of readMessages<HttpProxyRequest>(socket)) {
       if (request.type === 'backends') dataPath.setBackends(request.backends);
       else if (request.type === 'access-log') dataPath.logRequests(request.isOn ? writeAccessLog : undefined);
+      else if (request.type === 'egress') dataPath.allowEgress(request.isOn);
       else if (request.type === 'route') {
         writeMessage(socket, { id: request.id, states: await dataPath.route(request.routing) });
       } else if (request.revision !== options.revision) return outdated.resolve('the proxy has another revision');

@@ -30,7 +30,8 @@ it('keeps its routing without a proxy, ends for another revision, and gets the r
     (_, index) => ({ host: { type: 'exact', name: `${index}.example` }, rules: [] }) as const,
   );
   const routing: HttpRouting = { listeners: [{ port, hosts }] };
-  const page = async (): Promise<string> => (await fetch(`http://127.0.0.1:${nodePort}/`)).text();
+  const page = async (headers = {}): Promise<string> =>
+    (await fetch(`http://127.0.0.1:${nodePort}/`, { headers })).text();
 
   const old = startProcess('1');
   const first = connect('1');
@@ -41,10 +42,19 @@ it('keeps its routing without a proxy, ends for another revision, and gets the r
 
   expect(await readMetrics(metricsSocket(directory, 'http'))).toContain('status="4xx"} 1');
 
-  const routed = connect('2', true).route(routing);
+  const second = connect('2', true);
+  const routed = second.route(routing);
   expect(await old.done).toMatchObject({ code: 0, stdout: '', stderr: expect.stringContaining('another revision') });
   const next = startProcess('2');
   expect(await routed).toEqual([{ port }]);
   await expect.poll(page).toContain('no rule');
+
+  // A thread of the process checks the password, which is "secret". Then the backend turns out to have no endpoint.
+  const users = [{ name: 'alice', hash: '$2y$05$UCq.RgAkjSg4Uynu0pL90.9kMYqPZsG1ekMfa4lXLeFhS2EyxrA0q' }];
+  const destinations = [{ weight: 1, backend: { namespace: 'default', service: 'web', port: 80 } }];
+  const rules = [{ source: 'test', match: {}, destinations, access: { basicAuth: { realm: '', users } } }];
+  await second.route({ listeners: [{ port, hosts: [{ host: { type: 'any' }, rules }] }] });
+  expect(await page({ authorization: `Basic ${btoa('alice:wrong')}` })).toContain('password are required');
+  expect(await page({ authorization: `Basic ${btoa('alice:secret')}` })).toContain('no endpoint');
   expect((await next.stop('SIGTERM')).stdout).toContain('"status":404');
 });

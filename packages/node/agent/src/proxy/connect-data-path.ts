@@ -15,6 +15,8 @@ import { type HttpProxyAnswer, type HttpProxyRequest, readMessages, writeMessage
 export interface DataPathTarget extends Pick<HttpProxyOptions, 'socket' | 'revision'> {
   /** Default false. It is no flag of the process, so that a change closes no connection. */
   readonly logsRequests?: boolean | undefined;
+  /** Whether forward authentication may ask servers outside the cluster. Default false. */
+  readonly hasEgress?: boolean | undefined;
 }
 
 const reconnectMs = 50;
@@ -40,6 +42,7 @@ export function connectDataPath(time: Time, target: DataPathTarget): HttpDataPat
     connection = socket;
     send({ type: 'hello', revision: target.revision });
     send({ type: 'access-log', isOn: target.logsRequests ?? false });
+    send({ type: 'egress', isOn: target.hasEgress ?? false });
     send({ type: 'backends', backends: [...backends] });
     if (last) send({ type: 'route', ...last });
     for await (const { id, states } of readMessages<HttpProxyAnswer>(socket)) {

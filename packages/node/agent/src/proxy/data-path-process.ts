@@ -14,7 +14,7 @@ const name = 'http-proxy';
 export function createDataPathProcess(
   world: World,
   program: ProgramCommand,
-  { directory, nodeIp, socket, logsRequests }: Omit<HttpProxyOptions & DataPathTarget, 'revision'>,
+  { directory, nodeIp, socket, logsRequests, hasEgress }: Omit<HttpProxyOptions & DataPathTarget, 'revision'>,
 ): DataPathProcess {
   const supervisor = createSupervisor(world, { tableFile: join(directory, 'run', 'proxy.json') });
   const revision = revisionOf(program, [nodeIp]);
@@ -23,7 +23,7 @@ export function createDataPathProcess(
   return {
     connect() {
       supervisor.keep({ name, command: program.node, args, logFile: join(directory, 'logs', `${name}.log`) });
-      return connectDataPath(world.time, { socket, revision, logsRequests });
+      return connectDataPath(world.time, { socket, revision, logsRequests, hasEgress });
     },
     end: () => supervisor.drop(name),
   };

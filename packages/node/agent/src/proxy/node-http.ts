@@ -21,7 +21,13 @@ export function createNodeHttp(context: NodeContext): NodePart {
   return createHttpHost(
     {
       ...context,
-      dataPathProcess: createDataPathProcess(context, thisProgram(), { directory, nodeIp: host, socket, logsRequests }),
+      dataPathProcess: createDataPathProcess(context, thisProgram(), {
+        directory,
+        nodeIp: host,
+        socket,
+        logsRequests,
+        hasEgress: options.egress !== 'off',
+      }),
       ownAddresses: createLoopbackAddresses(context),
       publish: createHttpPortsPublisher(context, { nodeName, nodeAddress: host }),
     },

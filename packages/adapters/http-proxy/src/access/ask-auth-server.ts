@@ -1,0 +1,52 @@
+import type { ForwardAuth } from '@trireme/http-routing';
+import type { Forward } from '../action.ts';
+import type { ClientPlace, ClientStream } from '../client/client-stream.ts';
+import { askOutside, type MayReach } from './ask-outside.ts';
+import type { AuthAnswer, AuthRequest } from './auth-request.ts';
+import { InnerClient } from './inner-client.ts';
+
+export interface AuthServerDeps {
+  /** Undefined while egress is off. */
+  readonly mayReach: MayReach | undefined;
+  /** Serves a request as `forward` says, or by the rules of the client's port. Returns a function that cancels it. */
+  serve(client: ClientStream, forward?: Forward): () => void;
+}
+
+/** `place` is that of the client whose login is checked. */
+export async function askAuthServer(
+  { mayReach, serve }: AuthServerDeps,
+  { server }: ForwardAuth,
+  request: AuthRequest,
+  place: ClientPlace,
+): Promise<AuthAnswer> {
+  if (server.type === 'outside') {
+    if (!mayReach) throw new Error('its server is outside the cluster, and egress is off');
+    return await askOutside(server, request, mayReach);
+  }
+  const { method, target, authority, fields, usesTls, signal } = request;
+  const forward: Forward | undefined =
+    server.type === 'service'
+      ? {
+          type: 'forward',
+          backend: server.backend,
+          protocol: undefined,
+          tls: usesTls ? { name: server.host, sendsName: true } : undefined,
+          target,
+          fields: [['host', authority], ...fields],
+          mirrors: [],
+          timeouts: undefined,
+        }
+      : undefined;
+  return await new Promise((resolve, reject) => {
+    const inner = { method, target, authority, fields, body: 'none', upgrade: undefined } as const;
+    const innerPlace = { ...place, scheme: usesTls ? 'https' : 'http', port: usesTls ? 443 : 80 } as const;
+    const cancel: () => void = serve(
+      new InnerClient(inner, innerPlace, resolve, () => queueMicrotask(() => cancel())),
+      forward,
+    );
+    signal.addEventListener('abort', () => {
+      cancel();
+      reject(new Error('its server did not answer in time'));
+    });
+  });
+}

@@ -1,0 +1,60 @@
+import { lookup } from 'node:dns/promises';
+import { BlockList, isIP } from 'node:net';
+import { networkInterfaces } from 'node:os';
+import type { Fields } from '@trireme/http1';
+import { limits } from '../limits.ts';
+import type { AuthAnswer, AuthRequest } from './auth-request.ts';
+
+/** Says whether the data path may connect to an address that the author of an Ingress has chosen. */
+export type MayReach = (address: string, port: number) => boolean;
+
+const familyOf = (address: string): 'ipv4' | 'ipv6' => (isIP(address) === 6 ? 'ipv6' : 'ipv4');
+
+/** Keeps authors of Ingresses from loopback, link-local addresses, and the node's own ports except those of the Ingress. */
+export const isBeyondNode: MayReach = (address, port) => {
+  const closed = new BlockList();
+  for (const range of ['0.0.0.0/8', '127.0.0.0/8', '169.254.0.0/16', '::/127', 'fe80::/10']) {
+    const [base = '', prefix] = range.split('/');
+    closed.addSubnet(base, Number(prefix), familyOf(base));
+  }
+  if (port !== 80 && port !== 443) {
+    for (const own of Object.values(networkInterfaces()).flat())
+      if (own) closed.addAddress(own.address, familyOf(own.address));
+  }
+  return !closed.check(address, familyOf(address));
+};
+
+/** Sends a request to a server outside the cluster, and verifies its certificate with the node's CAs. Follows no redirect. */
+export async function askOutside(
+  server: { readonly host: string; readonly port: number },
+  { method, target, authority, fields, usesTls, signal }: AuthRequest,
+  mayReach: MayReach,
+): Promise<AuthAnswer> {
+  const { port } = server;
+  const name = server.host.replace(/^\[(.*)\]$/, '$1');
+  // The connection goes to the address that was checked, so a second lookup cannot change it.
+  const found = await lookup(name, { all: true, order: 'ipv4first' });
+  const host = found.find(({ address }) => mayReach(address, port))?.address;
+  if (host === undefined) throw new Error('its address is local to the node');
+  const { request } = process.getBuiltinModule(usesTls ? 'node:https' : 'node:http') as typeof import('node:https');
+  const headers = ['host', authority, ...fields.flat()];
+  const servername = isIP(name) ? '' : name;
+  return await new Promise((resolve, reject) => {
+    request({ host, port, method, path: target, headers, servername, signal }, (answer) => {
+      // A short body is read, so that the connection can be used again.
+      let bodyBytes = 0;
+      answer.on('error', () => undefined);
+      answer.on('data', ({ length }: Buffer) => {
+        bodyBytes += length;
+        if (bodyBytes > limits.authBodyBytes) answer.destroy();
+      });
+      if (!answer.complete) answer.setTimeout(limits.connectMs, () => answer.destroy());
+      const received: Fields = Object.entries(answer.headersDistinct).flatMap(([field, values = []]) =>
+        values.map((value) => [field, value] as const),
+      );
+      resolve({ status: answer.statusCode ?? 502, fields: received });
+    })
+      .on('error', reject)
+      .end();
+  });
+}
