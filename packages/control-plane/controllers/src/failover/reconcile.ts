@@ -1,4 +1,4 @@
-import { controllerOf, objectKey, splitObjectKey } from '@trireme/api-machinery';
+import { objectKey, splitObjectKey } from '@trireme/api-machinery';
 import {
   fencingAnnotation,
   fencingMarkOf,
@@ -8,28 +8,32 @@ import {
   nodeLeaseNamespace,
   withFencing,
 } from '@trireme/node-rules';
+import type { ApiObject, ResourceRef } from '@trireme/schema';
 import {
+  deployments,
   leases,
   nodes,
   persistentvolumeclaims,
   persistentvolumes,
   pods,
+  replicasets,
   statefulsets,
 } from '@trireme/schema/resources';
-import type { StatefulSet } from '@trireme/schema/types/apps/v1';
 import type { Lease } from '@trireme/schema/types/coordination/v1';
 import type { Node, Pod } from '@trireme/schema/types/core/v1';
 import { isUsableOn } from '@trireme/volume-rules';
 import { eventAction, inOrder, unchangedTargetOf, updateAction } from '../actions.ts';
 import { volumesOf } from '../attach-detach/attachments.ts';
 import { type Action, type Controller, nothing, type Plan, type View, watchOf } from '../controller.ts';
-import { wantsFailover } from './wants-failover.ts';
+import { ownerOf, wantsFailover } from './wants-failover.ts';
 
 /** The delay until nodes and volumes are checked again for a pod of a silent node. On other nodes, each renewal causes a check. */
 const recheckMs = 5000;
 
+const workloadRefs: readonly ResourceRef<ApiObject>[] = [statefulsets, deployments];
+
 /**
- * Deletes the pods of StatefulSets with failover from nodes that have certainly killed them, so that their sets create them again.
+ * Deletes the pods of workloads with failover from nodes that have certainly killed them, so that their sets create them again.
  * It marks such pods for their kubelets, waits until a Lease has expired, revokes the pod in that Lease, and deletes the pod. Each
  * write is guarded by the version that was read, so a stale view causes only conflicts. Keys are pods.
  */
@@ -47,15 +51,18 @@ export function createFailoverController(): Controller {
 
   return {
     name: 'failover',
-    reads: [statefulsets, pods, nodes, leases, persistentvolumeclaims, persistentvolumes],
+    reads: [...workloadRefs, replicasets, pods, nodes, leases, persistentvolumeclaims, persistentvolumes],
     watches: [
-      watchOf(pods, (pod, view) => (fencingMarkOf(pod) || failoverSetOf(pod, view) ? [objectKey(pod)] : [])),
-      watchOf(statefulsets, (set, view, old) =>
-        old && wantsFailover(old) === wantsFailover(set) ? [] : podsOf(set, view).map(objectKey),
+      watchOf(pods, (pod, view) => (fencingMarkOf(pod) || failoverWorkloadOf(pod, view) ? [objectKey(pod)] : [])),
+      ...workloadRefs.map((ref) =>
+        watchOf(ref, (workload, view, old) =>
+          old && wantsFailover(old) === wantsFailover(workload) ? [] : podsOf(workload, view).map(objectKey),
+        ),
       ),
       watchOf(leases, ({ metadata }, view) =>
-        (metadata.namespace === nodeLeaseNamespace ? view.list(statefulsets).filter(wantsFailover) : [])
-          .flatMap((set) => podsOf(set, view))
+        (metadata.namespace === nodeLeaseNamespace ? workloadRefs : [])
+          .flatMap((ref) => view.list(ref).filter(wantsFailover))
+          .flatMap((workload) => podsOf(workload, view))
           .filter(({ spec }) => spec.nodeName === metadata.name)
           .map(objectKey),
       ),
@@ -73,26 +80,28 @@ export function createFailoverController(): Controller {
   };
 }
 
-function podsOf({ metadata }: StatefulSet, view: View): readonly Pod[] {
-  return view.controlledBy(pods, metadata.uid ?? '');
+function podsOf(workload: ApiObject, view: View): readonly Pod[] {
+  const owners = [workload, ...view.controlledBy(replicasets, workload.metadata.uid ?? '')];
+  return owners.flatMap(({ metadata }) => view.controlledBy(pods, metadata.uid ?? ''));
 }
 
-function failoverSetOf(pod: Pod, view: View): StatefulSet | undefined {
-  const owner = controllerOf(pod);
-  const set = owner && view.get(statefulsets, owner.name, pod.metadata.namespace);
-  return set && set.metadata.uid === owner.uid && wantsFailover(set) ? set : undefined;
+function failoverWorkloadOf(pod: Pod, view: View): ApiObject | undefined {
+  // A ReplicaSet keeps its copy of an annotation that its Deployment has lost, so only the Deployment counts.
+  const replicaSet = ownerOf(replicasets, pod, view);
+  const workload = replicaSet ? ownerOf(deployments, replicaSet, view) : ownerOf(statefulsets, pod, view);
+  return workload && wantsFailover(workload) ? workload : undefined;
 }
 
 /** A pod that cannot move loses its mark, because stopping it would gain nothing. */
 function markActions(pod: Pod, view: View): readonly Action[] {
-  const set = failoverSetOf(pod, view);
-  const isWanted = set !== undefined && otherNodesFor(pod, view).length > 0;
+  const workload = failoverWorkloadOf(pod, view);
+  const isWanted = workload !== undefined && otherNodesFor(pod, view).length > 0;
   if (pod.metadata.deletionTimestamp || isWanted === (fencingMarkOf(pod) !== undefined)) return [];
   const patch = { metadata: { annotations: { [fencingAnnotation]: isWanted ? 'added' : null } } };
   const message = `Pod ${pod.metadata.name} stays on node ${pod.spec.nodeName}: no other node can take over its volumes`;
   return inOrder([
     { type: 'patch', ref: pods, target: unchangedTargetOf(pod), patch },
-    ...(set && !isWanted ? [eventAction(set, 'Warning', 'NoFailover', message)] : []),
+    ...(workload && !isWanted ? [eventAction(workload, 'Warning', 'NoFailover', message)] : []),
   ]);
 }
 
@@ -105,7 +114,7 @@ function failOver(pod: Pod, lease: Lease, view: View, silenceMs: number): Plan {
   const message = `Deleted pod ${name}: node ${lease.metadata.name} did not renew its lease for ${fencingTimes.revokeMs / 1000} s`;
   const deletion: readonly Action[] = [
     { type: 'delete', ref: pods, target: unchangedTargetOf(pod), gracePeriodSeconds: 0 },
-    eventAction(failoverSetOf(pod, view) ?? pod, 'Warning', 'Failover', message),
+    eventAction(failoverWorkloadOf(pod, view) ?? pod, 'Warning', 'Failover', message),
   ];
   if (fencing.revoked.some((each) => each.uid === uid)) return { actions: inOrder(deletion) };
   if (silenceMs < fencingTimes.revokeMs)

@@ -1,6 +1,16 @@
-import type { StatefulSet } from '@trireme/schema/types/apps/v1';
+import { controllerOf } from '@trireme/api-machinery';
+import type { ApiObject, ResourceRef } from '@trireme/schema';
+import type { View } from '../controller.ts';
+import { optsIn } from '../workload/opt-in.ts';
 
-/** Whether the pods of the set leave a failed node by themselves. */
-export function wantsFailover({ metadata }: StatefulSet): boolean {
-  return metadata.annotations?.['trireme.dev/failover'] === 'true';
+/** Whether the pods of a StatefulSet or Deployment leave a failed node by themselves. */
+export function wantsFailover(workload: ApiObject): boolean {
+  return optsIn(workload, 'trireme.dev/failover');
+}
+
+/** The controller of the object, if it is of this resource. */
+export function ownerOf<T extends ApiObject>(ref: ResourceRef<T>, object: ApiObject, view: View): T | undefined {
+  const reference = controllerOf(object);
+  const owner = reference && view.get(ref, reference.name, object.metadata.namespace);
+  return owner && owner.metadata.uid === reference.uid ? owner : undefined;
 }

@@ -60,7 +60,8 @@ function podChanges<Owner extends ReplicaOwner>(
   const active = owned.filter(isPodActive);
   const missing = (owner.spec.replicas ?? 1) - active.length;
   if (missing > 0) {
-    const pod = podFromTemplate(kind, owner, owner.spec.template);
+    const plain = podFromTemplate(kind, owner, owner.spec.template);
+    const pod = kind.preparePod?.(plain, owner, view) ?? plain;
     return Array.from({ length: Math.min(missing, maxPodChanges) }, () => createPod(owner, pod));
   }
   if (missing === 0) return [];

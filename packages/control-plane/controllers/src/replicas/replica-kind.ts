@@ -1,6 +1,7 @@
 import type { ApiObject } from '@trireme/schema';
 import type { ReplicaSetStatus } from '@trireme/schema/types/apps/v1';
-import type { PodTemplateSpec } from '@trireme/schema/types/core/v1';
+import type { Pod, PodTemplateSpec } from '@trireme/schema/types/core/v1';
+import type { View } from '../controller.ts';
 import type { OwnerKind } from '../workload/owner-kind.ts';
 
 /** An object that asks for a number of equal pods. */
@@ -15,4 +16,6 @@ export interface ReplicaOwner extends ApiObject {
 
 export interface ReplicaKind<Owner extends ReplicaOwner> extends OwnerKind<Owner> {
   withStatus(owner: Owner, status: ReplicaSetStatus): Owner;
+  /** Changes a pod before it is created. */
+  readonly preparePod?: (pod: Pod, owner: Owner, view: View) => Pod;
 }
