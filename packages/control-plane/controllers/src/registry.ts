@@ -6,6 +6,7 @@ import { createCloudNodeController } from './cloud/reconcile-node.ts';
 import { createCloudRouteController } from './cloud/reconcile-routes.ts';
 import { createCloudServiceController } from './cloud/reconcile-service.ts';
 import { createClusterRoleAggregationController } from './cluster-role-aggregation/reconcile.ts';
+import { createConfigRolloutController } from './config-rollout/reconcile.ts';
 import type { Controller } from './controller.ts';
 import { createCronJobController } from './cronjob/reconcile.ts';
 import { createDaemonSetController } from './daemonset/reconcile.ts';
@@ -34,6 +35,7 @@ import { createPodGarbageCollector, type PodGarbageCollectorOptions } from './po
 import { createReplicaSetController } from './replicaset/reconcile.ts';
 import { createReplicationControllerController } from './replicationcontroller/reconcile.ts';
 import { createResourceQuotaController } from './resource-quota/reconcile.ts';
+import { createRollbackController } from './rollback/reconcile.ts';
 import { createRootCaController } from './root-ca/reconcile.ts';
 import type { RootCaOptions } from './root-ca/root-ca.ts';
 import { createServiceAccountController } from './service-account/reconcile.ts';
@@ -122,6 +124,8 @@ export function createOwnControllers({
   return [
     createFlowSchemaController(),
     createLocalPathProvisioner(),
+    createConfigRolloutController(),
+    createRollbackController(),
     createIngressController(ingress),
     isBalancedByCloud ? createCloudServiceController() : createServiceLoadBalancerController(loadBalancerAddresses),
     ...(cloud?.describeMachine ? [createCloudNodeController()] : []),

@@ -251,6 +251,13 @@ const permissions: Readonly<Record<string, readonly PolicyRule[]>> = {
 
 /** Controllers that a kube-controller-manager does not have. */
 const ownPermissions: typeof permissions = {
+  'config-rollout-controller': [
+    rule('apps', 'daemonsets deployments statefulsets', ['patch']),
+    // The digests of each workload's configuration are in a Secret.
+    rule('', 'secrets', ['create', 'delete', 'update']),
+    events,
+  ],
+  'rollback-controller': [rule('apps', 'deployments', ['update']), rule('apps', 'replicasets', ['patch']), events],
   'flow-schema-controller': [rule('flowcontrol.apiserver.k8s.io', 'flowschemas/status', ['update'])],
   'gateway-controller': [
     rule('apiextensions.k8s.io', 'customresourcedefinitions', ['create', 'patch']),
