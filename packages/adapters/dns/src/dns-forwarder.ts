@@ -32,8 +32,9 @@ export function createDnsForwarder(options: DnsForwarderOptions): DnsForwarder {
   let running = 0;
   // Servers that failed while another one answered. If all fail, the cause may be the name in the query.
   const down = new Map<string, { isChecking: boolean }>();
-  const askAny: DnsForwarder['forward'] = async (message, transport) => {
-    const upstreams = typeof options.upstreams === 'function' ? await options.upstreams() : options.upstreams;
+  const askAny: DnsForwarder['forward'] = async (message, transport, chosen) => {
+    const upstreams =
+      chosen ?? (typeof options.upstreams === 'function' ? await options.upstreams() : options.upstreams);
     const servers = upstreams.map(({ host, port = 53 }) => ({
       key: `${transport} ${hostPort(host, port)}`,
       ask: () => ask(senders[transport], message, host, port, timeoutMs),
@@ -65,13 +66,13 @@ export function createDnsForwarder(options: DnsForwarderOptions): DnsForwarder {
     throw new CodedError('dns-no-upstream', `forward a DNS query: ${why}`);
   };
   return {
-    async forward(message, transport) {
+    async forward(message, transport, servers) {
       if (running >= maxConcurrent)
         throw new CodedError('dns-busy', `forward a DNS query: ${maxConcurrent} others are running`);
       running++;
       try {
         // Use a random id. A client that knows the id could forge an answer, which a cache would then give to other clients.
-        const answer = await askAny(randomFillSync(new Uint8Array(message), 0, 2), transport);
+        const answer = await askAny(randomFillSync(new Uint8Array(message), 0, 2), transport, servers);
         answer.set(message.subarray(0, 2));
         return answer;
       } finally {

@@ -5,6 +5,7 @@ import type { Cloud } from './cloud/cloud.ts';
 import { createCloudNodeController } from './cloud/reconcile-node.ts';
 import { createCloudRouteController } from './cloud/reconcile-routes.ts';
 import { createCloudServiceController } from './cloud/reconcile-service.ts';
+import { createClusterDnsController } from './cluster-dns/reconcile.ts';
 import { createClusterRoleAggregationController } from './cluster-role-aggregation/reconcile.ts';
 import { createConfigRolloutController } from './config-rollout/reconcile.ts';
 import type { Controller } from './controller.ts';
@@ -126,6 +127,7 @@ export function createOwnControllers({
     createLocalPathProvisioner(),
     createConfigRolloutController(),
     createRollbackController(),
+    createClusterDnsController(),
     createIngressController(ingress),
     isBalancedByCloud ? createCloudServiceController() : createServiceLoadBalancerController(loadBalancerAddresses),
     ...(cloud?.describeMachine ? [createCloudNodeController()] : []),

@@ -58,7 +58,7 @@ export {
   type UserMappings,
 } from './container-runtime.ts';
 export { type Disk, DiskError, type DiskErrorCode, type DiskFile } from './disk.ts';
-export type { DnsAnswer, DnsForwarder, DnsTransport } from './dns.ts';
+export type { DnsAnswer, DnsForwarder, DnsServerAddress, DnsTransport } from './dns.ts';
 export {
   type Body,
   type ByteStream,

@@ -1,4 +1,5 @@
 import { decodeQuery, encodeAnswer, type Query, udpLimitBytes } from './codec.ts';
+import type { CustomDns } from './custom-dns.ts';
 import { type Answer, type DnsRecord, refusal } from './records.ts';
 import { resolve } from './resolve.ts';
 import type { DnsView } from './view.ts';
@@ -12,6 +13,8 @@ export interface AnswerOptions {
   readonly forwards?: boolean | undefined;
   /** The view is complete. Until then names of the cluster get SERVFAIL, because NXDOMAIN would be cached. Default true. */
   readonly ready?: boolean | undefined;
+  /** Hosts, zones and rewrites of the user. */
+  readonly custom?: CustomDns | undefined;
 }
 
 /** What the server must do with a message. */
@@ -49,8 +52,8 @@ export function answer(
   if (query.opcode !== 0) return reply(refusal('NOTIMP'));
   if (query.edns && query.edns.version > 0) return reply(refusal('BADVERS'));
   if (query.class !== 'IN' || query.type === 'AXFR' || query.type === 'IXFR') return reply(refusal('REFUSED'));
-  const { clusterDomain = 'cluster.local', ttlSeconds = 5, forwards = false, ready = true } = options;
-  const resolution = resolve(query, view, { clusterDomain, ttlSeconds: Math.min(ttlSeconds, maxTtlSeconds) });
+  const { clusterDomain = 'cluster.local', ttlSeconds = 5, forwards = false, ready = true, custom } = options;
+  const resolution = resolve(query, view, { clusterDomain, custom, ttlSeconds: Math.min(ttlSeconds, maxTtlSeconds) });
   if (!resolution) return forwards ? { do: 'forward', query, limitBytes } : reply(refusal('REFUSED'));
   if (!ready) return reply(refusal('SERVFAIL'));
   if (resolution.mayForward && forwards) return { do: 'forward', query, limitBytes };

@@ -12,4 +12,5 @@
  */
 export { type AnswerOptions, answer } from './answer.ts';
 export { createDnsIndex, type DnsIndex } from './create-dns-index.ts';
+export { customDnsMaps, parseCustomDns } from './custom-dns.ts';
 export type { DnsView } from './view.ts';

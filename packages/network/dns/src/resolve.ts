@@ -1,4 +1,5 @@
 import { addressOfLabel, parseReverseName, type ReverseName } from './addresses.ts';
+import { maxAliases, rewriteOf, zoneOf } from './custom-dns.ts';
 import { type Answer, type DnsRecord, refusal } from './records.ts';
 import type { DnsEndpoint, DnsService, DnsView } from './view.ts';
 import { addressRecord, type Host, hostRecords, type ResolveOptions, soa } from './zone-records.ts';
@@ -28,29 +29,41 @@ type Finding =
   | { readonly found: 'records'; readonly records: readonly DnsRecord[]; readonly additionals?: readonly DnsRecord[] };
 
 const schemaVersion = '1.1.0';
-// A limit for chains of aliases, which may be loops.
-const maxAliases = 8;
 
-/** Resolves a name of the cluster (Kubernetes DNS-Based Service Discovery 1.1.0). Undefined for other names. */
+/** Resolves a name of the cluster (Kubernetes DNS-Based Service Discovery 1.1.0), a custom host or a rewrite. Undefined for other names. */
 export function resolve(question: Question, view: DnsView, options: ResolveOptions): Resolution | undefined {
-  const { clusterDomain, ttlSeconds } = options;
+  const { ttlSeconds } = options;
   const reverse = parseReverseName(question.name);
   if (reverse) return resolveReverse(question, reverse, view, options);
   const records: DnsRecord[] = [];
   let { name } = question;
   for (let aliases = 0; aliases <= maxAliases; aliases++) {
-    const labels = labelsBelow(name, clusterDomain);
-    if (!labels) {
+    const finding = findCustom(name, options) ?? findInCluster({ ...question, name }, view, options);
+    if (!finding) {
       // The question itself is outside the cluster, or an alias points there.
       return aliases === 0 ? undefined : { answer: positive(records), leadsTo: name };
     }
-    const finding = find(labels, view, options, question.type);
     if (finding.found !== 'alias') return { answer: conclude(finding, { ...question, name }, records, view, options) };
     records.push({ name, ttl: ttlSeconds, type: 'CNAME', data: finding.target });
     if (question.type === 'CNAME') return { answer: positive(records) };
     name = finding.target;
   }
   return { answer: refusal('SERVFAIL') };
+}
+
+function findCustom(name: string, { custom }: ResolveOptions): Finding | undefined {
+  const addresses = custom?.hosts.get(name);
+  if (addresses) return hostsOf(addresses.map((address) => ({ address, name: '', ports: [] })));
+  const target = custom && rewriteOf(name, custom);
+  return target === undefined ? undefined : { found: 'alias', target };
+}
+
+/** A custom zone takes names from the cluster only if it lies within the cluster's domain. */
+function findInCluster({ name, type }: Question, view: DnsView, options: ResolveOptions): Finding | undefined {
+  const { clusterDomain, custom } = options;
+  const labels = labelsBelow(name, clusterDomain);
+  if (!labels || (custom && labelsBelow(zoneOf(name, custom) ?? '', clusterDomain))) return undefined;
+  return find(labels, view, options, type);
 }
 
 /** The labels of a name before those of the zone; undefined for a name outside the zone. */
@@ -160,7 +173,8 @@ function conclude(
   const negative = (code: 'NOERROR' | 'NXDOMAIN'): Answer => ({
     ...positive(aliases),
     code,
-    authorities: [soa(clusterDomain, view, options)],
+    // Resolvers reject the SOA record of a zone that does not contain the name, as that of a custom host.
+    authorities: [soa(labelsBelow(name, clusterDomain) ? clusterDomain : name, view, options)],
   });
   if (finding.found === 'nothing') return negative('NXDOMAIN');
   if (finding.found === 'empty') return negative('NOERROR');
@@ -177,13 +191,13 @@ function resolveReverse(
   options: ResolveOptions,
 ): Resolution {
   const { clusterDomain, ttlSeconds: ttl } = options;
-  const names = view.namesOf(address);
+  const hostName = options.custom?.hostNames.get(address);
+  const own = view.namesOf(address).map((labels) => `${labels.join('.')}.${clusterDomain}`);
+  const names = own.length === 0 && hostName ? [hostName] : own;
   const negative = { ...positive([]), authorities: [soa(zone, view, options)] };
   if (names.length === 0) return { answer: { ...negative, code: 'NXDOMAIN' }, mayForward: true };
   if (type !== 'PTR') return { answer: negative };
-  const records = names.map(
-    (labels): DnsRecord => ({ name, ttl, type: 'PTR', data: `${labels.join('.')}.${clusterDomain}` }),
-  );
+  const records = names.map((data): DnsRecord => ({ name, ttl, type: 'PTR', data }));
   return { answer: positive(records) };
 }
 

@@ -1,4 +1,5 @@
 import { isIpv4, isIpv6 } from '@trireme/base';
+import type { CustomDns } from './custom-dns.ts';
 import type { DnsRecord, SoaData, SrvData } from './records.ts';
 import type { DnsPort, DnsView } from './view.ts';
 
@@ -6,6 +7,7 @@ export interface ResolveOptions {
   /** Without dots at its ends, lower case. */
   readonly clusterDomain: string;
   readonly ttlSeconds: number;
+  readonly custom?: CustomDns | undefined;
 }
 
 /** An address to which a name resolves. */

@@ -3,11 +3,13 @@ import type { Metrics } from '@trireme/base/metrics';
 import type { Informer, InformerFactory } from '@trireme/client';
 import type { DnsAnswer, DnsForwarder, DnsTransport, Logger, Time } from '@trireme/ports';
 import type { ApiObject } from '@trireme/schema';
-import { endpointslices, services } from '@trireme/schema/resources';
+import { configmaps, endpointslices, services } from '@trireme/schema/resources';
+import type { ConfigMap } from '@trireme/schema/types/core/v1';
 import { answer, type Reaction } from '../answer.ts';
 import { decodeAnswers, encodeAnswer, encodeQuestion } from '../codec.ts';
 import { createDnsIndex } from '../create-dns-index.ts';
 import { createForwardCache } from '../create-forward-cache.ts';
+import { customDnsMaps, parseCustomDns, zoneOf } from '../custom-dns.ts';
 import { refusal } from '../records.ts';
 import { createDnsMetrics } from './dns-metrics.ts';
 
@@ -41,20 +43,38 @@ export function createDnsHost(deps: DnsHostDeps, options: DnsHostOptions = {}): 
   const { forwarder, logger, time } = deps;
   const metrics = createDnsMetrics(time, options.clusterDomain ?? 'cluster.local', deps.metrics);
   const index = createDnsIndex();
-  const cache = createForwardCache();
+  let cache = createForwardCache();
+  let { custom } = parseCustomDns();
   const unsubscribers: (() => void)[] = [];
   let ready = false;
 
+  const configure = (applied?: ConfigMap): void => {
+    const parsed = parseCustomDns(applied?.data);
+    if (parsed.problems.length > 0)
+      logger.log('warn', 'DNS ignores parts of its configuration', { problems: parsed.problems });
+    if (!forwarder && parsed.custom.zones.size > 0)
+      logger.log('warn', 'DNS refuses the names of custom zones, because egress is off');
+    custom = parsed.custom;
+    cache = createForwardCache();
+  };
   const forward = async (
+    name: string,
     message: Uint8Array,
     transport: DnsTransport,
     limitBytes: number,
   ): Promise<Uint8Array | undefined> => {
-    const known = cache.get(message, limitBytes, time.monotonic());
+    // A late answer of a former server must not enter the cache of a new configuration.
+    const answers = cache;
+    const zone = zoneOf(name, custom);
+    const known = answers.get(message, limitBytes, time.monotonic());
     if (known) return known;
     try {
-      const reply = await forwarder?.forward(message, transport);
-      if (reply) cache.set(message, reply, time.monotonic());
+      const reply = await forwarder?.forward(
+        message,
+        transport,
+        zone === undefined ? undefined : custom.zones.get(zone),
+      );
+      if (reply) answers.set(message, reply, time.monotonic());
       return reply;
     } catch (error) {
       logger.log('debug', 'a DNS query could not be forwarded', { error: messageOf(error) });
@@ -69,10 +89,13 @@ export function createDnsHost(deps: DnsHostDeps, options: DnsHostOptions = {}): 
     if (reaction.do === 'reply') return reaction.message;
     const { query, limitBytes } = reaction;
     if (reaction.do === 'forward') {
-      return (await forward(message, transport, limitBytes)) ?? encodeAnswer(query, refusal('SERVFAIL'), limitBytes);
+      return (
+        (await forward(query.name, message, transport, limitBytes)) ??
+        encodeAnswer(query, refusal('SERVFAIL'), limitBytes)
+      );
     }
     const asked = encodeQuestion(query.id, reaction.name, query.type);
-    const more = decodeAnswers((await forward(asked, transport, limitBytes)) ?? nothing);
+    const more = decodeAnswers((await forward(reaction.name, asked, transport, limitBytes)) ?? nothing);
     return encodeAnswer(query, { ...reaction.answer, answers: [...reaction.answer.answers, ...more] }, limitBytes);
   };
 
@@ -84,6 +107,13 @@ export function createDnsHost(deps: DnsHostDeps, options: DnsHostOptions = {}): 
       ];
       unsubscribers.push(follow(serviceInformer, index.setService, index.removeService));
       unsubscribers.push(follow(sliceInformer, index.setSlice, index.removeSlice));
+      const { namespace, applied } = customDnsMaps;
+      // Not awaited: servers of an older release do not let nodes read it.
+      const customInformer = deps.informers.informer(configmaps, {
+        namespace,
+        fieldSelector: `metadata.name=${applied}`,
+      });
+      unsubscribers.push(follow(customInformer, configure, () => configure()));
       await Promise.all([serviceInformer.whenSynced(), sliceInformer.whenSynced()]);
       ready = true;
     },
@@ -93,7 +123,12 @@ export function createDnsHost(deps: DnsHostDeps, options: DnsHostOptions = {}): 
     },
     async answer(message, transport) {
       const startedMs = time.monotonic();
-      const reaction = answer(message, transport, index.view, { ...options, forwards: forwarder !== undefined, ready });
+      const reaction = answer(message, transport, index.view, {
+        ...options,
+        forwards: forwarder !== undefined,
+        ready,
+        custom,
+      });
       if (reaction.do === 'ignore') return nothing;
       const reply = await react(reaction, message, transport);
       const plugin = reaction.do === 'forward' ? 'forward' : 'kubernetes';

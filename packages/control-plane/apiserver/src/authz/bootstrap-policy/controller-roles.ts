@@ -251,6 +251,11 @@ const permissions: Readonly<Record<string, readonly PolicyRule[]>> = {
 
 /** Controllers that a kube-controller-manager does not have. */
 const ownPermissions: typeof permissions = {
+  'cluster-dns-controller': [
+    rule('', 'configmaps', ['create']),
+    rule('', 'configmaps', ['delete', 'update'], ['trireme-dns-applied']),
+    events,
+  ],
   'config-rollout-controller': [
     rule('apps', 'daemonsets deployments statefulsets', ['patch']),
     // The digests of each workload's configuration are in a Secret.

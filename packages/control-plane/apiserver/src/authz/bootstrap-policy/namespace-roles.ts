@@ -41,6 +41,13 @@ export const namespaceRoles: readonly NamespaceRole[] = [
     subjects: [user('system:kube-proxy')],
   },
   {
+    // The DNS server of each node reads the custom hosts, zones and rewrites.
+    name: 'system:cluster-dns-reader',
+    namespace,
+    rules: [rule('', 'configmaps', read, ['trireme-dns-applied'])],
+    subjects: [user('system:kube-proxy')],
+  },
+  {
     // Each node publishes its HTTP data path in an EndpointSlice, while it has one.
     name: 'system:ingress-publisher',
     namespace,
