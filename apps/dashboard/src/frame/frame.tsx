@@ -103,6 +103,12 @@ export function Frame() {
   const showsNavigation = navigationFor === route.value;
   const drawer = useMemo(() => open && <Drawer target={open} />, [open]);
   const [timeBar, footer] = useMemo(() => [<TimeBar key="time" />, <Footer key="keys" />], []);
+  // Each list of the overview reports its progress, which changes neither of these.
+  const navigation = useMemo(() => <Navigation overview={overview} />, [overview.rows, overview.verdicts]);
+  const topBar = useMemo(
+    () => <TopBar onToggleNavigation={() => setNavigationFor(showsNavigation ? undefined : route.value)} />,
+    [showsNavigation],
+  );
   // New custom resources appear without a reload.
   useLoad('discovery', discover, refreshes.value);
   useKeys({ ':': showPalette, '?': showKeys });
@@ -117,8 +123,8 @@ export function Frame() {
   }, []);
   return (
     <div class={`frame ${atMs.value === undefined ? '' : 'in-past'} ${showsNavigation ? 'shows-navigation' : ''}`}>
-      <Navigation overview={overview} />
-      <TopBar onToggleNavigation={() => setNavigationFor(showsNavigation ? undefined : route.value)} />
+      {navigation}
+      {topBar}
       <main class="panel">
         {hasHistory.value && timeBar}
         <Banner lostMs={overview.lostMs} />

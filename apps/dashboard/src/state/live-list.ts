@@ -7,8 +7,8 @@ import { pause, streamLines } from '../api/stream.ts';
 import type { Kind } from '../model/kinds.ts';
 import { isoTime } from '../model/route.ts';
 import { judgedAt, type Row, rowsOf } from '../model/rows.ts';
-import { historyStatus, serverNowMs } from './cluster.ts';
-import { atMs } from './location.ts';
+import { historyStatus, kinds, serverNowMs } from './cluster.ts';
+import { atMs, route } from './location.ts';
 
 export interface ListQuery {
   readonly namespace?: string | undefined;
@@ -38,6 +38,8 @@ const accept = 'application/json;as=Table;v=v1;g=meta.k8s.io';
 const withoutContent = ['secrets', 'configmaps', 'customresourcedefinitions.apiextensions.k8s.io'];
 const pageSize = 500;
 const mostSingleReads = 24;
+/** At a new moment, the other lists wait this long, so that their requests do not delay the open list. */
+const headStartMs = 100;
 
 /** The rows of a kind at the moment shown. In the present, a watch keeps them current. */
 export function createLiveList(kind: Kind, { namespace, ...selectors }: ListQuery): LiveList {
@@ -141,6 +143,8 @@ export function createLiveList(kind: Kind, { namespace, ...selectors }: ListQuer
 
   async function follow(at: number | undefined, signal: AbortSignal): Promise<void> {
     state.value = { ...state.peek(), isLoading: true };
+    const { view, open } = route.peek();
+    if (heldMs !== undefined && !open && view !== kind.key && kinds.peek().has(view)) await pause(headStartMs);
     for (let failures = 0; !signal.aborted; ) {
       try {
         if (at !== undefined && (await step(at, signal))) return;

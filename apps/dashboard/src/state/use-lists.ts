@@ -68,7 +68,8 @@ export function useLists(keys: readonly string[], query: ListQuery = {}): Lists 
     query,
   );
   const rows = useMemo(
-    () => states.flatMap((state) => state.rows),
+    // `flatMap` takes many times longer for a long list.
+    () => ([] as ListState['rows']).concat(...states.map((state) => state.rows)),
     keys.map((_, at) => states[at]?.rows),
   );
   const { error, lostMs } = states.find((state) => state.error) ?? {};

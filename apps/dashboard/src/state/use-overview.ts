@@ -35,13 +35,14 @@ const mostExplained = 24;
 export const askWhy = (kind: Kind, target: Omit<Target, 'kind'>, options: ReadOptions): Promise<Explanation> =>
   readHost(`./why${resourcePath(kind, target.namespace, target.name)}`, options);
 
-/** Asks two at a time, because the server refuses a user's fifth concurrent question. */
+/** Asks two at a time, because the server refuses a user's fifth concurrent question. Undefined if the moment changes meanwhile. */
 async function explainAll(suspects: readonly Row[], options: ReadOptions) {
   const waiting = suspects.slice(0, mostExplained);
   const explained = new Map<Row, Explanation>();
   const unexplained = suspects.slice(mostExplained);
+  const isCurrent = (): boolean => atMs.peek() === options.atMs;
   const work = async (): Promise<void> => {
-    for (let row = waiting.shift(); row; row = waiting.shift()) {
+    for (let row = waiting.shift(); row && isCurrent(); row = waiting.shift()) {
       const kind = kindOfType(kinds.peek(), row.object);
       try {
         if (kind) explained.set(row, await askWhy(kind, row, options));
@@ -51,6 +52,7 @@ async function explainAll(suspects: readonly Row[], options: ReadOptions) {
     }
   };
   await Promise.all([work(), work()]);
+  if (!isCurrent()) return undefined;
   return {
     explained: suspects.flatMap((row) =>
       explained.has(row) ? [[row, explained.get(row) as Explanation] as const] : [],
@@ -74,7 +76,7 @@ export function useOverview(): Overview {
   const { value } = useLoad(
     namespace.value,
     async (signal) => {
-      if (!lists.isLoading) last.answers = await explainAll(suspects, { atMs: atMs.value, signal });
+      if (!lists.isLoading) last.answers = (await explainAll(suspects, { atMs: atMs.value, signal })) ?? last.answers;
       return last.answers;
     },
     `${freshness.value} ${lists.isLoading} ${suspects.length} ${states}`,

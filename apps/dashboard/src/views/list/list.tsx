@@ -1,5 +1,5 @@
 import { Columns3, ListFilter, RotateCw, SearchX, Trash } from 'lucide';
-import { useMemo, useRef, useState } from 'preact/hooks';
+import { useCallback, useMemo, useRef, useState } from 'preact/hooks';
 import { showCreate, showSeveral } from '../../dialogs/show.tsx';
 import { type Column, columnsOf } from '../../model/columns.ts';
 import { type Kind, titleOf } from '../../model/kinds.ts';
@@ -128,10 +128,11 @@ export function List({ kind, verdicts }: { readonly kind: Kind; readonly verdict
   const mayDelete = atMs.value === undefined && kind.verbs.includes('delete') && can('delete', kind, scope);
   const mayRestart = atMs.value === undefined && hasRollouts(kind) && can('patch', kind, scope);
   const selected = selectedIds.size === 0 ? [] : rows.filter(({ id }) => selectedIds.has(id));
-  const toggle = ({ id }: Row): void =>
-    setSelectedIds(
-      new Set(selectedIds.has(id) ? [...selectedIds].filter((each) => each !== id) : [...selectedIds, id]),
-    );
+  const toggle = useCallback(
+    ({ id }: Row): void =>
+      setSelectedIds((ids) => new Set(ids.has(id) ? [...ids].filter((each) => each !== id) : [...ids, id])),
+    [],
+  );
   const act = (action: 'delete' | 'restart') => (): void => {
     showSeveral(action, kind, selected);
     setSelectedIds(new Set());

@@ -10,6 +10,7 @@ import { go, href, route } from '../../state/location.ts';
 import { useKeys } from '../../state/use-keys.ts';
 import { useSize } from '../../state/use-size.ts';
 import { Cell, type UsageOfRows } from './cell.tsx';
+import { useScroll } from './use-scroll.ts';
 
 export interface Order {
   readonly label: string;
@@ -31,22 +32,13 @@ interface Props {
 }
 
 const rowHeight = matchMedia('(pointer: coarse)').matches ? 40 : 28;
-const spareRows = 8;
+const spareRows = 6;
 const glowMs = 1000;
 
-function Header({
-  label,
-  width,
-  order,
-  onOrder,
-}: Pick<Props, 'order' | 'onOrder'> & { readonly label: string; readonly width?: number }) {
+function Header({ label, order, onOrder }: Pick<Props, 'order' | 'onOrder'> & { readonly label: string }) {
   const own = order?.label === label ? order : undefined;
   return (
-    <th
-      scope="col"
-      style={{ width: width ? `${width}px` : 'auto' }}
-      aria-sort={own && (own.isDescending ? 'descending' : 'ascending')}
-    >
+    <th scope="col" aria-sort={own && (own.isDescending ? 'descending' : 'ascending')}>
       <button
         type="button"
         onClick={() => onOrder(own?.isDescending ? undefined : { label, isDescending: own !== undefined })}
@@ -72,20 +64,54 @@ function nameOf({ object, name }: Row): string {
   return involved ? `${involved.kind?.toLowerCase()}/${involved.name}` : name;
 }
 
-interface CellsProps extends Pick<Props, 'columns' | 'usage' | 'onToggle'> {
+interface LineProps extends Pick<Props, 'kind' | 'columns' | 'usage' | 'onToggle'> {
   readonly row: Row;
-  readonly link: string;
+  readonly index: number;
+  readonly isCurrent: boolean;
+  /** A row that appears meanwhile shows only its name. */
+  readonly isRacing: boolean;
   /** Undefined if rows cannot be selected. */
   readonly isSelected: boolean | undefined;
+  readonly onPoint: (id: string) => void;
 }
 
-/** A row that stays in sight while the list scrolls is not drawn again. */
-function Cells({ row, columns, usage, link, isSelected, onToggle }: CellsProps) {
-  return useMemo(
-    () => (
-      <>
+/** A row that stays in sight while the list scrolls is not drawn again. Its cells are drawn again only if they change. */
+function Line({ kind, row, index, columns, usage, isCurrent, isRacing, isSelected, onToggle, onPoint }: LineProps) {
+  const target = targetOf(kind, row.object);
+  const isComplete = useRef(false);
+  isComplete.current ||= !isRacing;
+  const name = useMemo(() => <Name text={nameOf(row)} />, [row]);
+  const cells = useMemo(
+    () =>
+      isComplete.current &&
+      columns.map((column) => (
+        <td key={column.label}>
+          <Cell row={row} column={column} usage={usage} />
+        </td>
+      )),
+    [row, columns, usage, isComplete.current],
+  );
+  return useMemo(() => {
+    const states = {
+      current: isCurrent,
+      gone: row.isGone,
+      changed: Date.now() - (row.changedMs ?? 0) < glowMs,
+      selected: isSelected,
+    };
+    const onClick = ({ target: clicked }: MouseEvent): void => {
+      onPoint(row.id);
+      if (!(clicked as Element).closest('a,.check') && getSelection()?.isCollapsed) go({ open: target });
+    };
+    return (
+      <tr
+        aria-rowindex={index + 2}
+        class={Object.entries(states)
+          .flatMap(([state, holds]) => (holds ? state : []))
+          .join(' ')}
+        onClick={onClick}
+      >
         <td class="check">
-          {isSelected !== undefined && (
+          {cells && isSelected !== undefined && (
             <input
               type="checkbox"
               tabIndex={-1}
@@ -96,25 +122,18 @@ function Cells({ row, columns, usage, link, isSelected, onToggle }: CellsProps) 
           )}
         </td>
         <th scope="row">
-          <a href={link}>
-            <Name text={nameOf(row)} />
-          </a>
+          <a href={href({ open: target })}>{name}</a>
         </th>
-        {columns.map((column) => (
-          <td key={column.label}>
-            <Cell row={row} column={column} usage={usage} />
-          </td>
-        ))}
-      </>
-    ),
-    [row, columns, usage, link, isSelected, onToggle],
-  );
+        {cells}
+      </tr>
+    );
+  }, [cells, index, isCurrent, isSelected, onToggle, route.value]);
 }
 
 /** Draws only the rows in sight, so its cost does not grow with the list. */
 export function Table({ kind, columns: wanted, usage, order, onOrder, selected, onToggle, ...props }: Props) {
   const [ref, { width, height }] = useSize<HTMLDivElement>();
-  const [top, setTop] = useState(0);
+  const [{ top, isRacing }, setTop] = useScroll();
   const [isPointedAt, setPointedAt] = useState(false);
   const [cursorId, setCursorId] = useState<string>();
   const wantsFocus = useRef(false);
@@ -161,10 +180,11 @@ export function Table({ kind, columns: wanted, usage, order, onOrder, selected, 
     wantsFocus.current = false;
     if (ref.current) ref.current.dataset.wasOpen = open ? 'true' : '';
   });
-  const columns = useMemo(() => fitColumns(wanted, width - 36, rows.slice(0, 200).map(nameOf)), [wanted, width, rows]);
+  const fitted = useMemo(() => fitColumns(wanted, width - 36, rows.slice(0, 200).map(nameOf)), [wanted, width, rows]);
+  // The same columns keep their identity, so a change of one row does not draw the others again.
+  const columns = useMemo(() => fitted, [JSON.stringify(fitted)]);
   const first = Math.max(0, Math.min(top, rows.length - Math.ceil(height / rowHeight)) - spareRows);
   const visible = rows.slice(first, first + Math.ceil(height / rowHeight) + 2 * spareRows);
-  const space = (count: number) => count > 0 && <tr inert style={{ height: `${count * rowHeight}px` }} />;
   return (
     <div
       class="table-scroll"
@@ -173,51 +193,36 @@ export function Table({ kind, columns: wanted, usage, order, onOrder, selected, 
       onPointerEnter={() => setPointedAt(true)}
       onPointerLeave={() => setPointedAt(false)}
     >
-      <table class="table" aria-rowcount={rows.length + 1}>
+      <table
+        class={`table ${selected?.size ? 'has-selection' : ''}`}
+        style={{ '--columns': columns.map((column) => `${column.width}px`).join(' ') || '0' }}
+        aria-rowcount={rows.length + 1}
+      >
         <thead>
           <tr>
             <td class="check" />
             <Header label={kind.key === 'events' ? 'Object' : 'Name'} order={order} onOrder={onOrder} />
             {columns.map((column) => (
-              <Header key={column.label} label={column.label} width={column.width} order={order} onOrder={onOrder} />
+              <Header key={column.label} label={column.label} order={order} onOrder={onOrder} />
             ))}
           </tr>
         </thead>
-        <tbody>
-          {space(first)}
-          {visible.map((row, at) => {
-            const target = targetOf(kind, row.object);
-            const states = {
-              current: row.id === currentId,
-              gone: row.isGone,
-              changed: Date.now() - (row.changedMs ?? 0) < glowMs,
-              selected: selected?.has(row.id),
-            };
-            const onClick = ({ target: clicked }: MouseEvent): void => {
-              setCursorId(row.id);
-              if (!(clicked as Element).closest('a,.check') && getSelection()?.isCollapsed) go({ open: target });
-            };
-            return (
-              <tr
-                key={row.id}
-                aria-rowindex={first + at + 2}
-                class={Object.entries(states)
-                  .flatMap(([name, holds]) => (holds ? name : []))
-                  .join(' ')}
-                onClick={onClick}
-              >
-                <Cells
-                  row={row}
-                  columns={columns}
-                  usage={usage}
-                  link={href({ open: target })}
-                  isSelected={selected?.has(row.id)}
-                  onToggle={onToggle}
-                />
-              </tr>
-            );
-          })}
-          {space(rows.length - first - visible.length)}
+        <tbody style={{ height: `${rows.length * rowHeight}px`, paddingTop: `${first * rowHeight}px` }}>
+          {visible.map((row, at) => (
+            <Line
+              key={row.id}
+              kind={kind}
+              row={row}
+              index={first + at}
+              columns={columns}
+              usage={usage}
+              isRacing={isRacing}
+              isCurrent={row.id === currentId}
+              isSelected={selected?.has(row.id)}
+              onToggle={onToggle}
+              onPoint={setCursorId}
+            />
+          ))}
         </tbody>
       </table>
     </div>
