@@ -18,6 +18,8 @@ export function launchBrowser(): Promise<Browser> {
       '--disable-breakpad',
       '--no-pings',
       '--disable-gpu',
+      '--disable-software-rasterizer',
+      '--disable-smooth-scrolling',
       '--font-render-hinting=none',
     ],
   });
@@ -29,6 +31,8 @@ export interface Visit extends AsyncDisposable {
   readonly faults: readonly string[];
   /** Changes the route, as a link does: `show('pods?namespace=shop')`. */
   show(route: string): Promise<void>;
+  /** Loads another dashboard into the same window, which costs far less than a new window. */
+  load(url: string): Promise<void>;
 }
 
 /** Opens a dashboard in a window of 1440 × 900 that shares nothing with others. */
@@ -41,9 +45,9 @@ export async function visit(browser: Browser, url: string, options: BrowserConte
   context.setDefaultTimeout(120_000);
   const page = await context.newPage();
   const faults: string[] = [];
+  const hosts = new Set<string>();
   const checkHost = (address: string): void => {
-    if (!/^(data|blob):/.test(address) && new URL(address).host !== new URL(url).host)
-      faults.push(`request to ${address}`);
+    if (!/^(data|blob):/.test(address) && !hosts.has(new URL(address).host)) faults.push(`request to ${address}`);
   };
   page.on('request', (request) => checkHost(request.url()));
   page.on('websocket', (socket) => checkHost(socket.url()));
@@ -54,10 +58,15 @@ export async function visit(browser: Browser, url: string, options: BrowserConte
     if (message.type() === 'error' && !/^(Failed to load resource|WebSocket connection)/.test(message.text()))
       faults.push(message.text());
   });
-  await page.goto(url);
+  const load = async (address: string): Promise<void> => {
+    hosts.add(new URL(address).host);
+    await page.goto(address);
+  };
+  await load(url);
   return {
     page,
     faults,
+    load,
     show: (route) => page.evaluate(`void (location.hash = ${JSON.stringify(`#/${route}`)})`),
     [Symbol.asyncDispose]: () => context.close(),
   };

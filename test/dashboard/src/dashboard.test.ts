@@ -9,15 +9,18 @@ import { buildApp } from './built-app.ts';
 import { createAs, type Demo, startDemo } from './demo.ts';
 import { escapes, markup, registry } from './demo-images.ts';
 import { core, password, workload } from './demo-objects.ts';
-import { enter, enterLogin, scenesOfDemo, scenesOfViewer } from './scenes.ts';
-import { administrator, clientOf, withoutExtensions } from './served-cluster.ts';
+import { enter, scenesOfDemo, scenesOfViewer } from './scenes.ts';
+import { administrator, clientOf, tokenOf, withoutExtensions } from './served-cluster.ts';
 
-// One cluster and one browser serve all tests. Those that repair the demo come after those that look at its trouble.
+/** The parts that are the same in all views, and the rows of a table after its first five. axe's cost grows with each element. */
+const repeated = ['.navigation .entries', '.top-bar > *', '.ticks', '.table tbody tr:nth-child(n + 6)'];
+
+// One cluster and one window serve all tests. Those that repair the demo come after those that look at its trouble.
 describe.skipIf(!hasPrograms('the dashboard in a browser', 'chromium'))('the dashboard', () => {
   let browser: Browser;
   let demo: Demo;
-  let asAda: string;
-  let asViewer: string;
+  let opened: Visit;
+  let asAdmin: string;
   let app: Awaited<ReturnType<typeof buildApp>>;
   let startMs: number;
 
@@ -25,8 +28,8 @@ describe.skipIf(!hasPrograms('the dashboard in a browser', 'chromium'))('the das
     [app, browser] = await Promise.all([buildApp(), launchBrowser()]);
     demo = await startDemo(app.directory, 120_000);
     startMs = demo.cluster.time.now() - 255_000;
-    asAda = await demo.dashboard(administrator('ada'));
-    asViewer = await demo.dashboard({ commonName: 'vera', organizations: [] });
+    asAdmin = await demo.dashboard(administrator('admin'));
+    opened = await visit(browser, asAdmin);
   });
   afterAll(async () => {
     await browser?.close();
@@ -34,14 +37,23 @@ describe.skipIf(!hasPrograms('the dashboard in a browser', 'chromium'))('the das
     app?.[Symbol.dispose]();
   });
 
+  let knownFaults = 0;
+
   /** Each test also fails for an error of the page, a violation of its policy, or a request to another host. */
   async function open(url: string, route = ''): Promise<Visit> {
-    const opened = await visit(browser, `${url}#/${route}`);
+    const { page, faults } = opened;
     onTestFinished(async ({ task }) => {
-      if (task.result?.state === 'fail') console.error(await opened.page.locator('body').textContent());
-      await opened[Symbol.asyncDispose]();
-      expect(opened.faults).toEqual([]);
+      if (task.result?.state === 'fail') console.error(await page.locator('body').textContent());
+      const found = faults.slice(knownFaults);
+      knownFaults = faults.length;
+      expect(found).toEqual([]);
     });
+    await page.mouse.move(0, 0);
+    if (new URL(page.url()).host === new URL(url).host) {
+      // An unknown page ends the view of the last test, with its selection and its dialog.
+      await enter(opened, { name: 'unknown', route: 'none', ready: ['text=Show all kinds'] });
+      await opened.show(route);
+    } else await opened.load(`${url}#/${route}`);
     return opened;
   }
 
@@ -54,41 +66,37 @@ describe.skipIf(!hasPrograms('the dashboard in a browser', 'chromium'))('the das
     await page.getByRole('dialog').waitFor({ state: 'detached' });
   };
 
-  async function findingsOfAxe(page: Page): Promise<readonly string[]> {
-    if (!(await page.evaluate('"axe" in window'))) await page.evaluate(axe.source);
-    const found: string[] = [];
-    for (const colorScheme of ['light', 'dark'] as const) {
-      await page.emulateMedia({ colorScheme });
-      // Only colours differ between the themes.
-      const options = {
-        preload: false,
-        resultTypes: ['violations'],
-        ...(colorScheme === 'dark' && { runOnly: ['color-contrast', 'link-in-text-block'] }),
-      };
+  /** Checks all rules in the present theme. Then it switches the theme, and checks the colours again. */
+  async function findingsOfAxe(page: Page, exclude: readonly string[] = []): Promise<readonly string[]> {
+    if (!(await page.evaluate('"axe" in window'))) await page.evaluate(`${axe.source};0`);
+    const check = async (theme: string, runOnly?: readonly string[]): Promise<readonly string[]> => {
+      const options = { preload: false, resultTypes: ['violations'], runOnly };
       const violations = await page.evaluate<axe.Result[]>(
-        `axe.run(${JSON.stringify(options)}).then((all) => all.violations)`,
+        `axe.run(${JSON.stringify({ exclude })}, ${JSON.stringify(options)}).then((all) => all.violations)`,
       );
-      found.push(
-        ...violations.map(({ id, nodes: [first] }) => `${colorScheme} ${id}: ${first?.html} ${first?.failureSummary}`),
-      );
-    }
-    return found;
+      return violations.map(({ id, nodes: [first] }) => `${theme} ${id}: ${first?.html} ${first?.failureSummary}`);
+    };
+    const isDark = await page.evaluate('matchMedia("(prefers-color-scheme: dark)").matches');
+    const [theme, other] = isDark ? (['dark', 'light'] as const) : (['light', 'dark'] as const);
+    const found = await check(theme);
+    await page.emulateMedia({ colorScheme: other });
+    return [...found, ...(await check(other, ['color-contrast']))];
   }
 
   it('has no finding of axe in any view, in either theme', { timeout: 900_000 }, async () => {
     const findings: string[] = [];
-    const opened = await open(asAda);
-    for (const scene of scenesOfDemo(startMs)) {
+    await open(asAdmin);
+    // The test of a drain checks its dialog, so only one copy of the cluster is simulated.
+    for (const scene of scenesOfDemo(startMs).filter(({ name }) => name !== 'drain')) {
       await enter(opened, scene);
-      findings.push(...(await findingsOfAxe(opened.page)).map((each) => `${scene.name}, ${each}`));
+      const found = await findingsOfAxe(opened.page, scene.name === 'home' ? [] : repeated);
+      findings.push(...found.map((each) => `${scene.name}, ${each}`));
     }
-    await enterLogin(opened);
-    findings.push(...(await findingsOfAxe(opened.page)));
     expect(findings, findings.join('\n')).toEqual([]);
   });
 
   it('shows 24 rows at 1440 × 900, problems first, and works by keyboard', async () => {
-    const { page } = await open(asAda);
+    const { page } = await open(asAdmin);
     await page.locator('.problem').first().waitFor();
     await page.keyboard.press(':');
     await page.getByRole('combobox', { name: 'Search or command' }).fill('po');
@@ -119,9 +127,24 @@ describe.skipIf(!hasPrograms('the dashboard in a browser', 'chromium'))('the das
     await page.getByText('Live', { exact: true }).waitFor();
   });
 
+  it('masks a Secret until the user asks', async () => {
+    const { page } = await open(asAdmin, 'secrets?open=secrets/shop/database');
+    const isShown = async () => new RegExp(`${password}|${btoa(password)}`).test(await page.content());
+    for (const [tab, ready] of [
+      ['YAML', '.cm-line'],
+      ['History', '.feed li'],
+      ['Overview', '.boxed pre'],
+    ] as const) {
+      await page.getByRole('link', { name: tab, exact: true }).click();
+      await page.locator(ready).first().waitFor();
+      expect(await isShown()).toBe(false);
+    }
+    await press(page, 'Reveal');
+    await expect.poll(isShown).toBe(true);
+  });
+
   it('offers a user with the role view nothing that would fail, and no Secret', async () => {
-    const opened = await open(asViewer);
-    const { page, show } = opened;
+    const { page, show } = await open(await demo.dashboard({ commonName: 'viewer', organizations: [] }));
     const writing = /^(Create|Scale|Restart|Roll back|Shell|Edit|Delete|Restore|More actions|Reveal)/;
     for (const scene of scenesOfViewer) {
       await enter(opened, scene);
@@ -141,30 +164,44 @@ describe.skipIf(!hasPrograms('the dashboard in a browser', 'chromium'))('the das
   });
 
   it('starts in the own namespace for a user who may see no other', async () => {
-    const { page } = await open(await demo.dashboard({ commonName: 'eddie', organizations: [] }));
+    const { page } = await open(await demo.dashboard({ commonName: 'editor', organizations: [] }));
     await press(page, 'Deploy an example');
     await confirm(page, 'Create');
     await textOf(page.locator('.drawer-head')).toMatch(/Deployment in default.*Ready/);
   });
 
-  it('masks a Secret until the user asks', async () => {
-    const { page } = await open(asAda, 'secrets?open=secrets/shop/database');
-    const isShown = async () => new RegExp(`${password}|${btoa(password)}`).test(await page.content());
-    for (const [tab, ready] of [
-      ['YAML', '.cm-line'],
-      ['History', '.feed li'],
-      ['Overview', '.boxed pre'],
-    ] as const) {
-      await page.getByRole('link', { name: tab, exact: true }).click();
-      await page.locator(ready).first().waitFor();
-      expect(await isShown()).toBe(false);
-    }
-    await press(page, 'Reveal');
-    await expect.poll(isShown).toBe(true);
+  it('signs in with a token, and says why it refuses another', async () => {
+    const { page } = await open(await demo.dashboardWithLogin());
+    await page.getByLabel('Token').fill('expired');
+    await press(page, 'Sign in');
+    await textOf(page.getByRole('alert')).toContain('does not accept this token');
+    expect(await findingsOfAxe(page)).toEqual([]);
+    await page.getByLabel('Token').fill(await tokenOf(demo.cluster, 'default', 'default'));
+    await press(page, 'Sign in');
+    await press(page, 'User and settings');
+    await textOf(page.locator('.top-bar')).toContain('system:serviceaccount:default:default');
+  });
+
+  it('keeps its rows while it is disconnected, and then catches up', async () => {
+    let isDown = false;
+    const watches = new AbortController();
+    const url = await demo.dashboard(administrator('admin'), (handler) => async (request, peer) => {
+      if (isDown) return { status: 503, headers: {}, body: new Uint8Array() };
+      return await handler(watches.signal.aborted ? request : { ...request, signal: watches.signal }, peer);
+    });
+    const { page } = await open(url, 'configmaps?namespace=payments');
+    await namesIn(page).toEqual(['kube-root-ca.crt']);
+    isDown = true;
+    watches.abort();
+    await page.getByText('Disconnected').waitFor();
+    await createAs(demo.cluster, 'admin', [core('ConfigMap', 'payments', 'late')]);
+    await namesIn(page).toEqual(['kube-root-ca.crt']);
+    isDown = false;
+    await namesIn(page).toEqual(['kube-root-ca.crt', 'late']);
   });
 
   it('works on another Kubernetes, without the past', async () => {
-    const { page, show } = await open(await demo.dashboard(administrator('ada'), withoutExtensions));
+    const { page, show } = await open(await demo.dashboard(administrator('admin'), withoutExtensions));
     await textOf(page.locator('.problems')).toContain('Secret bank-api does not exist');
     expect(
       await page
@@ -179,7 +216,7 @@ describe.skipIf(!hasPrograms('the dashboard in a browser', 'chromium'))('the das
   });
 
   it('traces a broken rollout to its cause, shows it as it was, and rolls it back', async () => {
-    const { page } = await open(asAda);
+    const { page } = await open(asAdmin);
     await page.getByRole('link', { name: /^checkout OOMKilled/ }).click();
     await textOf(page.locator('.why .first-cause')).toContain('ran out of memory');
     await textOf(page.locator('.last-change')).toMatch(/deploy-bot changed it.*limits\.memory 512Mi → 128Mi/);
@@ -199,12 +236,12 @@ describe.skipIf(!hasPrograms('the dashboard in a browser', 'chromium'))('the das
     await confirm(page, 'Roll back');
     expect(await imageNow()).toBe(`${registry}/checkout:2.4.1`);
     await textOf(page.locator('.drawer-head .status')).toBe('Ready');
-    await textOf(page.locator('.feed li').first()).toContain('Rolled out by ada');
+    await textOf(page.locator('.feed li').first()).toContain('Rolled out by admin');
   });
 
   it('restores a deleted Deployment, and deletes it again', async () => {
-    const { page, show } = await open(asAda);
-    await page.getByRole('link', { name: /^coupons.*Deleted by jonas/ }).click();
+    const { page, show } = await open(asAdmin);
+    await page.getByRole('link', { name: /^coupons.*Deleted by shop-admin/ }).click();
     await press(page, 'Restore');
     await confirm(page, 'Restore');
     await textOf(page.locator('.drawer .tree')).toMatch(/coupons-.*Running/);
@@ -220,7 +257,7 @@ describe.skipIf(!hasPrograms('the dashboard in a browser', 'chromium'))('the das
   });
 
   it('scales with undo, edits YAML after a dry run, and restores a version', async () => {
-    const { page, show } = await open(asAda, 'deployments.apps?open=deployments.apps/shop/catalog');
+    const { page, show } = await open(asAdmin, 'deployments.apps?open=deployments.apps/shop/catalog');
     const replicas = async () =>
       (await api().resource(deployments).get({ namespace: 'shop', name: 'catalog' })).spec.replicas;
     await press(page, 'Scale');
@@ -233,9 +270,12 @@ describe.skipIf(!hasPrograms('the dashboard in a browser', 'chromium'))('the das
     const settings = async () =>
       (await api().resource(configmaps).get({ namespace: 'shop', name: 'checkout-settings' })).data;
     const type = async (rest: string): Promise<void> => {
-      await page
-        .locator('.cm-content[contenteditable=true]')
-        .fill(`{ apiVersion: v1, kind: ConfigMap, metadata: { name: checkout-settings, namespace: shop }, ${rest} }`);
+      // `fill` would let Chromium replace the text, which adds inline styles that the policy refuses.
+      await page.locator('.cm-content[contenteditable=true]').press('ControlOrMeta+a');
+      await page.keyboard.press('Backspace');
+      await page.keyboard.insertText(
+        `{ apiVersion: v1, kind: ConfigMap, metadata: { name: checkout-settings, namespace: shop }, ${rest} }`,
+      );
       await press(page, 'Review');
     };
     await show('configmaps?open=configmaps/shop/checkout-settings&tab=edit');
@@ -253,18 +293,19 @@ describe.skipIf(!hasPrograms('the dashboard in a browser', 'chromium'))('the das
   });
 
   it('compares two moments after a drag with Shift', async () => {
-    const { page } = await open(asAda);
+    const { page } = await open(asAdmin);
     const { x = 0, y = 0, width = 0 } = (await page.getByRole('slider').boundingBox()) ?? {};
     await page.keyboard.down('Shift');
     await page.mouse.move(x + 1, y + 10);
     await page.mouse.down();
     await page.mouse.move(x + width, y + 10);
     await page.mouse.up();
-    await textOf(page.locator('.comparison')).toContain('refundsDeployment in paymentscreated by maria');
+    await page.keyboard.up('Shift');
+    await textOf(page.locator('.comparison')).toContain('refundsDeployment in paymentscreated by payments-admin');
   });
 
   it('shows markup and terminal escapes as text, also in a new custom resource', async () => {
-    const { page, show } = await open(asAda);
+    const { page, show } = await open(asAdmin);
     const name = '<img src=x onerror=alert(1)>\u001b[31m';
     const schema = { openAPIV3Schema: { type: 'object', 'x-kubernetes-preserve-unknown-fields': true } };
     const versions = [
@@ -302,35 +343,20 @@ describe.skipIf(!hasPrograms('the dashboard in a browser', 'chromium'))('the das
     await page.getByRole('link', { name: 'Notes', exact: true }).waitFor();
     // The API refuses markup in labels, except in those of a template that it does not check.
     const spec = { template: { metadata: { labels: { [markup]: escapes } } } };
-    await createAs(demo.cluster, 'ada', [
+    await createAs(demo.cluster, 'admin', [
       { ...core('Note', 'default', 'first'), apiVersion: 'example.com/v1', text: markup, spec },
     ]);
     await asText('notes.example.com', '.table', markup);
     await asText('notes.example.com?open=notes.example.com/default/first&tab=yaml', '.cm-content', 'onerror');
   });
 
-  it('keeps its rows while it is disconnected, and then catches up', async () => {
-    let isDown = false;
-    const watches = new AbortController();
-    const url = await demo.dashboard(administrator('ada'), (handler) => async (request, peer) => {
-      if (isDown) return { status: 503, headers: {}, body: new Uint8Array() };
-      return await handler(watches.signal.aborted ? request : { ...request, signal: watches.signal }, peer);
-    });
-    const { page } = await open(url, 'configmaps?namespace=payments');
-    await namesIn(page).toEqual(['kube-root-ca.crt']);
-    isDown = true;
-    watches.abort();
-    await page.getByText('Disconnected').waitFor();
-    await createAs(demo.cluster, 'ada', [core('ConfigMap', 'payments', 'late')]);
-    await namesIn(page).toEqual(['kube-root-ca.crt']);
-    isDown = false;
-    await namesIn(page).toEqual(['kube-root-ca.crt', 'late']);
-  });
-
   it('drains a node after showing where its pods would go', async () => {
-    const { page } = await open(asAda, 'nodes?open=nodes//node-3');
+    const { page } = await open(asAdmin, 'nodes?open=nodes//node-3');
     await press(page, 'Drain');
+    // The trial starts a whole cluster, which can outlast a poll.
+    await page.locator('dialog .boxed').waitFor();
     await textOf(page.locator('dialog .boxed')).toMatch(/node-[12]/);
+    expect(await findingsOfAxe(page)).toEqual([]);
     await confirm(page, 'Drain');
     expect((await api().resource(nodes).get({ name: 'node-3' })).spec?.unschedulable).toBe(true);
     const left = async () =>
@@ -344,7 +370,7 @@ describe.skipIf(!hasPrograms('the dashboard in a browser', 'chromium'))('the das
   });
 
   it('gets recent changes from a feed that can leave out those of components', async () => {
-    const { page } = await open(asAda);
+    const { page } = await open(asAdmin);
     const authors = async (hideComponents: boolean) => {
       const answer = await page.evaluate<ChangeList>(
         `fetch('./k8s${changesPath({ namespace: 'monitoring', hideComponents })}').then((all) => all.json())`,

@@ -121,13 +121,13 @@ export const firstObjects: readonly object[] = [
     ...core('ClusterRoleBinding', undefined, 'viewers'),
     apiVersion: 'rbac.authorization.k8s.io/v1',
     roleRef: { apiGroup: 'rbac.authorization.k8s.io', kind: 'ClusterRole', name: 'view' },
-    subjects: [{ kind: 'User', name: 'vera' }],
+    subjects: [{ kind: 'User', name: 'viewer' }],
   },
   {
     ...core('RoleBinding', 'default', 'editors'),
     apiVersion: 'rbac.authorization.k8s.io/v1',
     roleRef: { apiGroup: 'rbac.authorization.k8s.io', kind: 'ClusterRole', name: 'edit' },
-    subjects: [{ kind: 'User', name: 'eddie' }],
+    subjects: [{ kind: 'User', name: 'editor' }],
   },
 ];
 

@@ -37,15 +37,18 @@ function storyOf(cluster: SimulatedCluster): readonly (readonly [share: number, 
   const settings = { type: 'merge', body: { data: { FREE_SHIPPING_FROM: '35' } } } as const;
   return [
     [0, () => createAs(cluster, 'deploy-bot', firstObjects)],
-    [0.2, change('maria', 'payments', 'ledger', { replicas: 3 })],
+    [0.2, change('payments-admin', 'payments', 'ledger', { replicas: 3 })],
     [
       0.16,
       change('deploy-bot', 'shop', 'storefront', container('storefront', { image: `${registry}/storefront:3.2.0` })),
     ],
-    [0.16, () => as('jonas').resource(configmaps).patch({ namespace: 'shop', name: 'checkout-settings' }, settings)],
-    [0.1, change('maria', 'shop', 'storefront', { replicas: 5 })],
-    [0.14, () => as('jonas').resource(deployments).delete({ namespace: 'shop', name: 'coupons' })],
-    [0.1, () => createAs(cluster, 'maria', refunds)],
+    [
+      0.16,
+      () => as('shop-admin').resource(configmaps).patch({ namespace: 'shop', name: 'checkout-settings' }, settings),
+    ],
+    [0.1, change('shop-admin', 'shop', 'storefront', { replicas: 5 })],
+    [0.14, () => as('shop-admin').resource(deployments).delete({ namespace: 'shop', name: 'coupons' })],
+    [0.1, () => createAs(cluster, 'payments-admin', refunds)],
     [
       0.09,
       change(

@@ -82,19 +82,12 @@ export const scenesOfViewer: readonly Scene[] = [
   { name: 'forbidden', route: 'secrets', ready: ['text=You may not see this'] },
 ];
 
+export const loginScene: Scene = { name: 'login', route: '', ready: ['#token'] };
+
 export async function enter({ page, show }: Visit, { route, clicks = [], typed, ready }: Scene): Promise<void> {
   if (await page.locator('dialog[open]').count()) await page.keyboard.press('Escape');
   await show(route);
   for (const selector of clicks) await page.locator(selector).first().click();
   if (typed) await page.locator('dialog input').fill(typed);
   for (const selector of ready) await page.locator(selector).first().waitFor({ state: 'attached' });
-}
-
-/** Shows the page that a dashboard inside a cluster has for a user who has not signed in. */
-export async function enterLogin({ page }: Visit): Promise<void> {
-  await page.route('**/session', (route) =>
-    route.fulfill({ json: { cluster: 'production', namespace: 'default', login: 'token', isSignedIn: false } }),
-  );
-  await page.reload();
-  await page.getByLabel('Token').waitFor();
 }

@@ -5,7 +5,7 @@ import type { BrowserContextOptions } from 'playwright-core';
 import { launchBrowser, visit } from './browser.ts';
 import { buildApp } from './built-app.ts';
 import { startDemo, startEmpty } from './demo.ts';
-import { enter, enterLogin, type Scene, scenesOfDemo, scenesOfEmptyCluster, scenesOfViewer } from './scenes.ts';
+import { enter, loginScene, type Scene, scenesOfDemo, scenesOfEmptyCluster, scenesOfViewer } from './scenes.ts';
 import { administrator } from './served-cluster.ts';
 
 // Takes a picture of every view into dist/screenshots, and the pictures of the docs into docs/images.
@@ -34,27 +34,26 @@ mkdirSync(output, { recursive: true });
 using app = await buildApp();
 await using browser = await launchBrowser();
 
-async function takePictures(url: string, scenes: readonly Scene[], hasLogin = false): Promise<void> {
+async function takePictures(url: string, scenes: readonly Scene[]): Promise<void> {
   for (const [look, options] of Object.entries(looks)) {
+    const wanted = scenes.filter(({ name }) => !values['docs-only'] || inDocs[`${name}-${look}`]);
+    if (wanted.length === 0) continue;
     await using opened = await visit(browser, url, options);
     const { page } = opened;
-    for (const scene of scenes) {
+    for (const scene of wanted) {
       const name = `${scene.name}-${look}`;
-      if (values['docs-only'] && !inDocs[name]) continue;
       // A phone has no room for sparklines.
       await enter(opened, {
         ...scene,
         ready: scene.ready.map((each) => (look === 'phone' ? each.replace('.table .spark', '.table') : each)),
       });
+      // Between their crashes, the pods of the broken rollout look healthy.
+      if (scene.name === 'object') await page.locator('.tree .status.failing:has-text("CrashLoop")').nth(2).waitFor();
       await page.mouse.move(0, 0);
       await page.waitForTimeout(600);
       await page.screenshot({ path: join(output, `${name}.png`) });
       if (inDocs[name]) await page.screenshot({ path: join(root, 'docs/images', inDocs[name]) });
       console.log(name);
-    }
-    if (hasLogin) {
-      await enterLogin(opened);
-      await page.screenshot({ path: join(output, `login-${look}.png`) });
     }
     if (opened.faults.length > 0) throw new Error(`the page failed: ${opened.faults.join('\n')}`);
   }
@@ -64,16 +63,17 @@ console.log(`Simulating ${values.hours} hours of a shop.`);
 const demo = await startDemo(app.directory, historyMs);
 try {
   await takePictures(
-    await demo.dashboard(administrator('ada')),
+    await demo.dashboard(administrator('admin')),
     scenesOfDemo(demo.cluster.time.now() - historyMs * 0.9),
   );
-  await takePictures(await demo.dashboard({ commonName: 'vera', organizations: [] }), scenesOfViewer);
+  await takePictures(await demo.dashboard({ commonName: 'viewer', organizations: [] }), scenesOfViewer);
 } finally {
   await demo.close();
 }
 const empty = await startEmpty(app.directory);
 try {
-  await takePictures(await empty.dashboard(administrator('ada')), scenesOfEmptyCluster, true);
+  await takePictures(await empty.dashboard(administrator('admin')), scenesOfEmptyCluster);
+  await takePictures(await empty.dashboardWithLogin(), [loginScene]);
 } finally {
   await empty.close();
 }

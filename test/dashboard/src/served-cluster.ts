@@ -5,7 +5,8 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { createHttpsServer } from '@trireme/adapter-http';
 import { type ApiClient, createApiClient } from '@trireme/client';
 import type { SimulatedCluster } from '@trireme/cluster/node';
-import { startDashboard } from '@trireme/dashboard-host';
+import { serviceaccounts } from '@trireme/cluster/resources';
+import { serveDashboard, startDashboard } from '@trireme/dashboard-host';
 import { createCa, issue, kubeconfig } from '@trireme/pki';
 import { type HttpHandler, silentLogger } from '@trireme/ports';
 import type { VirtualTime } from '@trireme/testkit';
@@ -23,9 +24,22 @@ export function clientOf(cluster: SimulatedCluster, user: User): ApiClient {
   return createApiClient({ request: (request) => cluster.handler(request, peer) }, { time: cluster.time });
 }
 
+export async function tokenOf(cluster: SimulatedCluster, namespace: string, name: string): Promise<string> {
+  const request = { apiVersion: 'authentication.k8s.io/v1', kind: 'TokenRequest', spec: {} };
+  const accounts = clientOf(cluster, administrator('test')).resource(serviceaccounts);
+  const { status } = await accounts.createSubresource<object, { status: { token: string } }>(
+    { namespace, name },
+    'token',
+    request,
+  );
+  return status.token;
+}
+
 export interface ServedCluster {
   /** Starts a dashboard for a user, and returns its address. `wrap` changes the answers of the API. */
   dashboard(user: User, wrap?: (handler: HttpHandler) => HttpHandler): Promise<string>;
+  /** Starts the dashboard that runs inside a cluster, where users sign in, and returns its address. */
+  dashboardWithLogin(): Promise<string>;
   close(): Promise<void>;
 }
 
@@ -46,40 +60,47 @@ export async function serveCluster(cluster: SimulatedCluster, time: VirtualTime,
   let isRunning = true;
   const keepPace = async (): Promise<void> => {
     for (let lastMs = performance.now(); isRunning; ) {
-      await delay(4);
+      await delay(15);
       const passedMs = Math.floor(performance.now() - lastMs);
       lastMs += passedMs;
       await time.advance(passedMs);
     }
   };
   const pace = keepPace();
+  const listen = { host: '127.0.0.1', port: 0 };
+  const serveApi = async (handler: HttpHandler): Promise<string> => {
+    const server = await createHttpsServer({ handler, listen: [listen], tls, logger: silentLogger });
+    closers.push(() => server.close(0));
+    return `https://127.0.0.1:${server.addresses[0]?.port}`;
+  };
   return {
     async dashboard(user, wrap = (handler) => handler) {
-      const server = await createHttpsServer({
-        handler: wrap(cluster.handler),
-        listen: [{ host: '127.0.0.1', port: 0 }],
-        tls,
-        logger: silentLogger,
-      });
+      const server = await serveApi(wrap(cluster.handler));
       const credentials = await issue(ca, { subject: user, usages: ['client'], ...validity });
-      const { port } = server.addresses[0] ?? {};
-      const file = join(directory, `${port}.yaml`);
+      const file = join(directory, `${new URL(server).port}.yaml`);
       writeFileSync(
         file,
         kubeconfig({
           clusterName: 'production',
           userName: user.commonName,
-          server: `https://127.0.0.1:${port}`,
+          server,
           caPem: ca.certificatePem,
           credentials,
         }),
       );
       const host = await startDashboard({ kubeconfig: file, directory: app });
-      closers.push(host.close, () => server.close(0));
+      closers.push(host.close);
       return host.url;
     },
+    async dashboardWithLogin() {
+      const [server, caFile] = [await serveApi(cluster.handler), join(directory, 'ca.crt')];
+      writeFileSync(caFile, ca.certificatePem);
+      const host = await serveDashboard({ cluster: 'production', server, caFile, listen, directory: app });
+      closers.push(() => host.close(0));
+      return `http://127.0.0.1:${host.addresses[0]?.port}/`;
+    },
     async close() {
-      for (const close of closers) await close();
+      for (const close of closers.toReversed()) await close();
       isRunning = false;
       await pace;
       await cluster.stop();
