@@ -31,7 +31,7 @@ export function RecentChanges() {
     <Card title="Recent changes" aside={<a href={href(toView('timeline'))}>Timeline</a>}>
       {error && <Failure error={error} />}
       {!value && !error && <Loading />}
-      {value?.length === 0 && <Empty icon={History} title="Nobody has changed anything yet" />}
+      {value?.length === 0 && <Empty icon={History} title="No recent changes that you may see" />}
       <ol class="feed">
         {value?.map((change) => (
           <li key={change.revision}>
