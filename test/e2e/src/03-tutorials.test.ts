@@ -511,6 +511,14 @@ describe.skipIf(process.env.E2E_SKIP).concurrent('tutorials', () => {
     const pageAtPath = (path: string) => eventually(path, 60_000, () => requestPage({ ...to, path }));
     expect(await pageAtPath('/')).toBe('Hello from web\n');
     expect(await pageAtPath('/v2/')).toBe('Hello from web2\n');
+
+    // The output of `htpasswd -B` for the password "secret".
+    const users = 'alice:$2y$05$3ujEpnVGfHr1UoU35kFphONQDDyhyUuRokbYRI7JGRzIt7eIK0E8.';
+    await space.kubectl(['create', 'secret', 'generic', 'users', `--from-literal=auth=${users}`]);
+    const prefix = 'nginx.ingress.kubernetes.io';
+    await space.kubectl(`annotate ingress example ${prefix}/auth-type=basic ${prefix}/auth-secret=users`);
+    await expect.poll(() => requestPage(to).catch(String), { timeout: 60_000 }).toContain('401');
+    expect(await requestPage({ ...to, auth: 'alice:secret' })).toBe('Hello from web\n');
     await space.kubectl('delete ingress example');
   });
 
