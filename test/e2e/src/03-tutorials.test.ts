@@ -490,7 +490,7 @@ describe.skipIf(process.env.E2E_SKIP).concurrent('tutorials', () => {
     expect(await eventually('the value', 60_000, read)).toBe('world\n');
   });
 
-  it('set up Ingress', async ({ space }) => {
+  it('set up Ingress', async ({ space, expect }) => {
     const page = (path: string, text: string) =>
       webServer(`mkdir -p /www${path}; echo "${text}" > /www${path}/index.html`);
     const pods = (name: string, path: string) => ({ containers: [page(path, `Hello from ${name}`)] });
@@ -522,7 +522,7 @@ describe.skipIf(process.env.E2E_SKIP).concurrent('tutorials', () => {
     await space.kubectl('delete ingress example');
   });
 
-  it('deploy and access the dashboard, also as in hello minikube', async ({ space, onTestFinished }) => {
+  it('deploy and access the dashboard, also as in hello minikube', async ({ space, onTestFinished, expect }) => {
     const local = startTrireme(['dashboard', '--name', clusterName, '--no-open']);
     onTestFinished(async () => void (await local.stop()));
     const [address] = await local.printed(/http:\S+secret=\S+/);
