@@ -64,7 +64,10 @@ function OpenObject({ kind, target }: { readonly kind: Kind; readonly target: Ta
     `${version} ${freshness.value}`,
   );
   const object = whole.value ?? row?.object;
-  const actions = useActions(kind, object);
+  // After a step in time, the former object stays in view until the new one arrives. No action may start from it.
+  const loaded = whole.value?.metadata.resourceVersion === version ? whole.value : undefined;
+  const listed = row && 'spec' in row.object ? row.object : undefined;
+  const actions = useActions(kind, list.isLoading ? undefined : (loaded ?? listed));
   const shell = actions.find(({ label }) => label === 'Shell');
   const { tab } = route.value;
   const tabs = tabsOf(object, namespace);
