@@ -1,3 +1,4 @@
+import { saveMemoryAtRest } from '@trireme/adapter-system';
 import { TaskGroup, withTimeout } from '@trireme/async';
 import { createDeferred, messageOf } from '@trireme/base';
 import { untilEndSignal, type World } from './world.ts';
@@ -12,7 +13,9 @@ export interface ProcessTasks extends Pick<TaskGroup, 'start' | 'signal'> {
 
 const stopMs = 5000;
 
+/** Call it once in a process that runs for long. The process then also gives back memory at rest. */
 export function createProcessTasks({ time, logger }: Pick<World, 'time' | 'logger'>): ProcessTasks {
+  saveMemoryAtRest();
   const failed = createDeferred<string>();
   const group = new TaskGroup((task, error) => {
     logger.log('error', `cannot ${task}`, { error: messageOf(error) });

@@ -5,6 +5,7 @@ import { dirname } from 'node:path';
 import { createHttpProxy } from '@trireme/adapter-http-proxy';
 import { askWorker, createSystemWorld, metricsSocket, serveMetrics, untilEndSignal } from '@trireme/adapter-machine';
 import { thisProgram } from '@trireme/adapter-supervisor';
+import { saveMemoryAtRest } from '@trireme/adapter-system';
 import { createDeferred, messageOf } from '@trireme/base';
 import { createMetrics } from '@trireme/base/metrics';
 import { checkPasswordsCommand, type HttpProxyOptions } from './http-proxy-options.ts';
@@ -13,6 +14,7 @@ import { type HttpProxyRequest, readMessages, writeMessage } from './messages.ts
 /** Serves HTTP by the last routing that a proxy sent, until a signal arrives or a proxy with another revision connects. */
 export async function runHttpProxy(options: HttpProxyOptions): Promise<void> {
   const { logger } = createSystemWorld();
+  saveMemoryAtRest();
   const metrics = createMetrics();
   const worker = {
     program: thisProgram().args.at(-1) ?? '',
