@@ -1,3 +1,4 @@
+import type { DiscoveryDocument } from '@trireme/client';
 import type { ApiObject } from '@trireme/schema';
 import type { Target } from './route.ts';
 
@@ -13,24 +14,6 @@ export interface Kind {
   readonly verbs: readonly string[];
   readonly shortNames: readonly string[];
   readonly isScalable: boolean;
-}
-
-/** The parts of an APIGroupDiscoveryList that are read here. */
-export interface DiscoveryDocument {
-  readonly items?: readonly {
-    readonly metadata?: { readonly name?: string };
-    readonly versions?: readonly {
-      readonly version: string;
-      readonly resources?: readonly {
-        readonly resource: string;
-        readonly responseKind?: { readonly kind: string };
-        readonly scope: string;
-        readonly verbs: readonly string[];
-        readonly shortNames?: readonly string[];
-        readonly subresources?: readonly { readonly subresource: string }[];
-      }[];
-    }[];
-  }[];
 }
 
 export const kindKey = (group: string, resource: string): string => (group ? `${resource}.${group}` : resource);

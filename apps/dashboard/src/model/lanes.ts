@@ -40,7 +40,7 @@ export function lanesOf(changes: readonly Change[]): readonly Lane[] {
     .flatMap(({ lanes }) => lanes);
 }
 
-/** One change for each slot of `slotMs`, so that marks do not cover each other: the one that matters most. */
+/** Keeps the most important change of each interval of `slotMs`, so that marks do not overlap. */
 export function thinOut(changes: readonly Change[], slotMs: number): readonly Change[] {
   const weight = ({ mark, part, type }: Change): number =>
     mark ? 3 : type !== 'updated' ? 2 : part === 'status' ? 0 : 1;

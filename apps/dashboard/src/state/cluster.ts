@@ -1,8 +1,9 @@
 import { computed, signal } from '@preact/signals';
+import type { DiscoveryDocument } from '@trireme/client';
 import { type HistoryStatus, historyPath } from '@trireme/records';
 import type { ApiObject } from '@trireme/schema';
 import { asRequestError, read } from '../api/request.ts';
-import { type DiscoveryDocument, type Kind, kindOfType, kindsOf } from '../model/kinds.ts';
+import { type Kind, kindOfType, kindsOf } from '../model/kinds.ts';
 import type { Target } from '../model/route.ts';
 import { atMs } from './location.ts';
 

@@ -12,7 +12,7 @@ import { atMs, namespace } from './location.ts';
 import { type Lists, useLists } from './use-lists.ts';
 import { useLoad } from './use-load.ts';
 
-/** The main kinds of the chosen namespace, and what is wrong with them. */
+/** The objects that the overview lists for the selected namespace, and their problems. */
 export interface Overview extends Lists {
   /** Undefined until `why` has answered. */
   readonly problems: readonly Problem[] | undefined;

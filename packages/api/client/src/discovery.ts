@@ -45,7 +45,7 @@ export function createDiscovery(client: Pick<ApiClient, 'raw'>): Discovery {
     if (response.status === 304 && known) return known;
     const body = (await readBody(response.body, maxDocumentBytes)) ?? new Uint8Array(0);
     if (response.status !== 200) throw errorOfResponse(response.status, body, request);
-    const document = JSON.parse(fromUtf8(body)) as GroupList;
+    const document = JSON.parse(fromUtf8(body)) as DiscoveryDocument;
     if (document.kind !== 'APIGroupDiscoveryList') {
       throw errorOfTransport(
         request,
@@ -67,9 +67,9 @@ export function createDiscovery(client: Pick<ApiClient, 'raw'>): Discovery {
   };
 }
 
-/** The parts of an APIGroupDiscoveryList that are read here. */
-interface GroupList {
-  readonly kind: string;
+/** The parts of an APIGroupDiscoveryList that clients read. */
+export interface DiscoveryDocument {
+  readonly kind?: string;
   readonly items?: readonly {
     readonly metadata?: { readonly name?: string };
     readonly versions?: readonly {
@@ -77,15 +77,16 @@ interface GroupList {
       readonly resources?: readonly {
         readonly resource: string;
         readonly responseKind?: { readonly kind: string };
-        readonly scope: 'Namespaced' | 'Cluster';
+        readonly scope: string;
         readonly verbs: readonly string[];
         readonly shortNames?: readonly string[];
+        readonly subresources?: readonly { readonly subresource: string }[];
       }[];
     }[];
   }[];
 }
 
-function resourcesIn({ items = [] }: GroupList): readonly DiscoveredResource[] {
+function resourcesIn({ items = [] }: DiscoveryDocument): readonly DiscoveredResource[] {
   return items.flatMap(({ metadata, versions = [] }) =>
     versions.flatMap(({ version, resources = [] }) =>
       resources.map(({ resource, responseKind, scope, verbs, shortNames }) => {

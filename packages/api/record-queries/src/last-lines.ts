@@ -4,7 +4,7 @@ import { byTime } from './merge-logs.ts';
 
 /** Collects the newest lines, in bounded memory. */
 export interface LastLines {
-  /** Of two lines with the same time, the one with the higher `rank` is newer, and else the one that was added later. */
+  /** Lines are sorted by time, then by `rank`, then by the order in which they were added. */
   add(lines: readonly LogLine[], rank?: number): void;
   /** Older lines are not wanted any more. Undefined while there is room. */
   readonly oldest: string | undefined;

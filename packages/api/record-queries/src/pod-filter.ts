@@ -8,7 +8,7 @@ export interface PodDescription {
   readonly uid: string;
   readonly labels: Labels;
   readonly createdAtMs: number;
-  /** Any resourceVersion of the pod. Absent for a static pod, and for one that was deleted while its kubelet did not run. */
+  /** A revision at which the pod existed. Undefined for static pods, and for pods deleted while their kubelet was down. */
   readonly revision?: number | undefined;
 }
 

@@ -176,8 +176,8 @@ const idleMs = 30_000;
 const maxKeptBytes = 64 * 2 ** 20;
 
 /**
- * Gives the objects of rows. Most objects of the past are those of the present or of the previous step in time, whose decoded forms
- * are shared. The objects of the last reads are kept until nobody reads.
+ * Decodes rows of history into objects. It reuses decoded objects from the watch cache and from earlier reads, because most objects
+ * do not change between two moments. Its own cache is cleared after an idle period.
  */
 class PastObjects {
   readonly #core: PastDeps;

@@ -24,7 +24,7 @@ export interface MergedLogsDeps {
 /** The lines of all nodes, oldest first. Yields empty batches while it waits. */
 export async function* mergedLogs(deps: MergedLogsDeps, filter: LogFilter): AsyncGenerator<readonly LogItem[]> {
   const now = logTimeAt(deps.time.now());
-  // A node that returns later adds what it wrote since the request.
+  // When an unreachable node comes back, it sends its lines from this time on.
   const since = [filter.since, now].sort()[1] as string;
   const notices: LogItem[] = [];
   const readers = deps.nodes().map((node) => new NodeReader(deps.ask(node), since, notices));

@@ -3,7 +3,7 @@ import type { Time, Timer } from '@trireme/ports';
 const maxBytes = 64 * 2 ** 20;
 const idleMs = 30_000;
 
-/** Keeps the decoded parts that were used last, for the next step in time. It empties itself when nobody reads. */
+/** A least-recently-used cache of decoded parts, cleared after `idleMs` without a read. */
 export class ReadCache {
   readonly #time: Time;
   /** In the order of their last use. */

@@ -19,8 +19,9 @@ export interface UndeleteSubject {
 
 /** What the steps of one preparation share. */
 interface Search extends PastDeps {
-  /** The change that began the deletion, and the one that ended it. */
+  /** The delete request. */
   readonly start: Change;
+  /** The removal of the object. With finalizers or a grace period it comes after `start`. */
   readonly end: Change;
   readonly served: readonly DiscoveredResource[];
   readonly today: ApiClient;
