@@ -4,6 +4,8 @@ on:
   push:
     branches: [main]
   pull_request:
+  schedule:
+    - cron: '17 2 * * *'
 
 permissions:
   contents: read
@@ -26,4 +28,4 @@ jobs:
       - name: Run all checks and tests
         run: |
           sudo chown -R root:root .
-          sudo env "PATH=$PATH" .ci/run
+          sudo env "PATH=$PATH" .ci/run ${{ github.event_name == 'schedule' && '--long' || '' }}

@@ -6,25 +6,27 @@ import { compileCacheOf } from './compile-cache.ts';
 import { createProgress } from './progress.ts';
 import { runSteps, type Step } from './run-steps.ts';
 import { readProgress, readReport } from './test-report.ts';
-import { endToEndTasksOf, quickTaskOf, type TestTask, unitTask } from './test-tasks.ts';
+import { endToEndTasksOf, longFiles, quickTaskOf, type TestTask, unitTask } from './test-tasks.ts';
 import { closingLine, judge, type Repeat, type Reports, repeatsOf, unstableOf, withRepeat } from './verdict.ts';
 
-// ./trireme test runs every check and test, also on a new checkout. It continues after a failure, so that one run shows all
+// ./trireme test runs the checks and tests, also on a new checkout. It continues after a failure, so that one run shows all
 // of them, and ends with a line that adds up all test runners.
 const { values } = parseArgs({
   options: {
     quick: { type: 'boolean', default: false },
+    long: { type: 'boolean', default: false },
     'no-e2e': { type: 'boolean', default: false },
     'no-install': { type: 'boolean', default: false },
     help: { type: 'boolean', short: 'h', default: false },
   },
 });
 if (values.help) {
-  console.log(`Runs every check and test of this checkout.
+  console.log(`Runs the checks and tests of this checkout.
 
-Usage: ./trireme test [--quick] [--no-e2e] [--no-install]
+Usage: ./trireme test [--quick | --long] [--no-e2e] [--no-install]
 
   --quick       only the tests that need neither root nor system packages, in about three minutes
+  --long        also the longer tests on machines, and more seeds of the simulations
   --no-e2e      leave out the end-to-end tests on a real cluster
   --no-install  do not install missing system packages; tests that need them are skipped
 
@@ -65,13 +67,16 @@ if (!values['no-install'] && !values.quick)
   failedSteps.push(...(await runSteps([install], { ...options, parallel: 1 })));
 
 rmSync(results, { recursive: true, force: true });
-const tasks = values.quick ? [quickTaskOf(root)] : [...(values['no-e2e'] ? [] : endToEndTasksOf(root)), unitTask];
+const tasks = values.quick
+  ? [quickTaskOf(root)]
+  : [...(values['no-e2e'] ? [] : endToEndTasksOf(root, values)), unitTask];
 // The unit tests keep the processors busy while the end-to-end tests wait. They start second, because they take long too.
 if (tasks.length > 1) tasks.splice(1, 0, ...tasks.splice(-1));
 const stepOf = (task: TestTask, file?: string): Step => ({
   name: file === undefined ? `tests: ${task.project}` : `once more, alone: ${file}`,
   command: [...task.command, ...(file === undefined ? (task.files ?? []) : [file]).map((path) => join(root, path))],
   cwd: join(root, task.directory),
+  env: { ...task.env, TRIREME_TEST_REPORT: join(results, `${task.project}.json`) },
   ...(file === undefined && { progress: () => readProgress(results, task.project) }),
 });
 await runSteps(
@@ -104,6 +109,7 @@ if (values.quick) {
   console.log(`
 --quick left out the tests of adapters, the command and the tools, those in each package's test/ directory,
 the simulations and the end-to-end tests. ./trireme test runs them.`);
-}
+} else if (!values.long)
+  console.log(`\n./trireme test --long also runs ${longFiles.length} longer tests on machines, and more seeds.`);
 console.log(`\n${closingLine({ ...verdict, failed })}`);
 process.exit(failed === 0 ? 0 : 1);

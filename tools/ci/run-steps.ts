@@ -4,6 +4,8 @@ export interface Step {
   readonly name: string;
   readonly command: readonly string[];
   readonly cwd: string;
+  /** Added to the variables of all steps. */
+  readonly env?: NodeJS.ProcessEnv;
   /** How far the step is, while it runs. */
   readonly progress?: () => string;
 }
@@ -37,11 +39,11 @@ export async function runSteps(steps: readonly Step[], options: RunStepsOptions)
   return failed;
 }
 
-function runStep({ name, command, cwd }: Step, { env, print }: RunStepsOptions): Promise<boolean> {
+function runStep({ name, command, cwd, env: own }: Step, { env, print }: RunStepsOptions): Promise<boolean> {
   const [program = '', ...args] = command;
   const startedMs = performance.now();
   return new Promise((resolve) => {
-    const child = spawn(program, args, { cwd, env, stdio: ['ignore', 'pipe', 'pipe'] });
+    const child = spawn(program, args, { cwd, env: { ...env, ...own }, stdio: ['ignore', 'pipe', 'pipe'] });
     const output: Buffer[] = [];
     const end = (outcome: string): void => {
       const seconds = ((performance.now() - startedMs) / 1000).toFixed(1);

@@ -1,8 +1,8 @@
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { globSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
+import { dirname, join, relative } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { quickTaskOf } from './test-tasks.ts';
+import { endToEndTasksOf, longFiles, quickTaskOf } from './test-tasks.ts';
 
 it('a quick run takes the tests beside code that cannot reach the machine, and the example', () => {
   const root = mkdtempSync(join(tmpdir(), 'trireme-quick-'));
@@ -21,3 +21,17 @@ it('a quick run takes the tests beside code that cannot reach the machine, and t
     'packages/sdk/cluster/test/example.test.ts',
   ]);
 });
+
+it.each([true, false])(
+  'runs each test on machines at most once, and leaves out only the long ones (--long: %s)',
+  (long) => {
+    const root = join(import.meta.dirname, '../..');
+    const all = globSync('test/machines/src/*.test.ts', { cwd: root }).sort();
+    const run = endToEndTasksOf(root, { long })
+      .filter(({ directory }) => directory === 'test/machines')
+      .flatMap(({ directory, command, files = all }) =>
+        files.filter((file) => !command.includes(`--exclude=${relative(directory, file)}`)),
+      );
+    expect([...run, ...(long ? [] : longFiles)].sort()).toEqual(all);
+  },
+);

@@ -1,5 +1,5 @@
 import { globSync, readFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { basename, dirname, join, relative } from 'node:path';
 
 /** One run of vitest. */
 export interface TestTask {
@@ -11,6 +11,7 @@ export interface TestTask {
   readonly command: readonly string[];
   /** Relative to the workspace's root. Default: all files of the command. */
   readonly files?: readonly string[];
+  readonly env?: Readonly<Record<string, string>>;
 }
 
 /** The unit tests of all packages in one run, so that it loads the product once. */
@@ -27,19 +28,41 @@ export function quickTaskOf(root: string): TestTask {
   return { ...unitTask, files: [...files.sort(), 'packages/sdk/cluster/test/example.test.ts'] };
 }
 
+/** Only `--long` runs these files, so that the usual run ends within 20 minutes on two cores. Each takes a minute or more. */
+export const longFiles: readonly string[] = [
+  'test/machines/src/backup.test.ts',
+  'test/machines/src/egress-by-hand.test.ts',
+  'test/machines/src/firewalls.test.ts',
+  'test/machines/src/healing.test.ts',
+  'test/machines/src/setup.test.ts',
+  'test/machines/src/status.test.ts',
+];
+
+/** The files of a directory run one after another. This one takes as long as all others of its directory, so it runs beside them. */
+const upgradeFile = 'test/machines/src/upgrade.test.ts';
+
 /** Tests that start real processes or take minutes, the longest first. */
-export function endToEndTasksOf(root: string): readonly TestTask[] {
-  const order = ['machines', 'e2e', 'fault-injection', 'simulation', 'tools', 'etcd-compatibility', 'store-backup'];
+export function endToEndTasksOf(root: string, { long }: { readonly long: boolean }): readonly TestTask[] {
+  const order = ['machines', 'e2e', 'upgrades', 'fault-injection', 'simulation', 'tools', 'dashboard', 'store-backup'];
   const rank = (project: string): number => (order.includes(project) ? order.indexOf(project) : order.length);
+  const command = ['npm', 'run', 'e2e', '--'];
+  const leftOut = [upgradeFile, ...(long ? [] : longFiles)];
+  const taskOf = (directory: string): TestTask => ({
+    project: basename(directory),
+    directory,
+    command: [
+      ...command,
+      ...leftOut
+        .filter((file) => file.startsWith(`${directory}/`))
+        .map((file) => `--exclude=${relative(directory, file)}`),
+    ],
+    ...(directory === 'test/simulation' && !long && { env: { TRIREME_SEEDS: '80' } }),
+  });
   return globSync('{apps,packages/*,test}/*/package.json', { cwd: root })
     .concat('tools/package.json')
     .filter((manifest) => readManifest(join(root, manifest)).scripts?.e2e !== undefined)
-    .map(dirname)
-    .map((directory) => ({
-      project: directory.split('/').at(-1) ?? directory,
-      directory,
-      command: ['npm', 'run', 'e2e', '--'],
-    }))
+    .map((manifest) => taskOf(dirname(manifest)))
+    .concat({ project: 'upgrades', directory: 'test/machines', command, files: [upgradeFile] })
     .sort((a, b) => rank(a.project) - rank(b.project) || a.project.localeCompare(b.project));
 }
 
