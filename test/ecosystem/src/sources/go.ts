@@ -1,0 +1,63 @@
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join, resolve } from 'node:path';
+import { outputOf } from '../output-of.ts';
+import { cached } from './cached.ts';
+import { download } from './download.ts';
+
+interface GoProgram {
+  /** With its version, like `github.com/fluxcd/source-controller@v1.9.6`. */
+  readonly module: string;
+  /** Relative to the module, like `./cmd/manager`. */
+  readonly package: string;
+  /** Build the package's tests as a program. */
+  readonly test?: boolean;
+  readonly tags?: readonly string[];
+  /** Values for the linker to set, such as the program's version, by the full name of the variable. */
+  readonly variables?: Readonly<Record<string, string>>;
+  /** More arguments for `go mod edit`, like `-replace=OLD=NEW@VERSION`. */
+  readonly edits?: readonly string[];
+}
+
+const env = { CGO_ENABLED: '0', GOWORK: 'off' };
+/** Without optimization a build takes half the time. */
+const buildFlags = ['-trimpath', '-buildvcs=false', '-gcflags=all=-N -l -dwarf=false'];
+const buildMs = 3_600_000;
+
+/** The read-only directory of a module at a version. Many modules hold their project's manifests. */
+export async function goModule(module: string): Promise<string> {
+  const answer = await download(module, 'go', ['mod', 'download', '-json', module], { cwd: tmpdir(), env });
+  return (JSON.parse(answer) as { Dir: string }).Dir;
+}
+
+/** Builds a static program with the dependencies that its module pins, and returns its path. */
+export async function goProgram(program: GoProgram): Promise<string> {
+  const { module, test = false, tags = [], variables = {}, edits = [] } = program;
+  const directory = await cached(module.slice(module.lastIndexOf('/') + 1), program, async (target) => {
+    const cwd = await goModule(module);
+    const modFile = await writableModFile(cwd, target, edits);
+    const flags = ['-mod=mod', `-modfile=${modFile}`, `-tags=${tags.join(',')}`];
+    const list = ['list', ...flags, '-deps', ...(test ? ['-test'] : []), program.package];
+    await download(`the dependencies of ${module}`, 'go', list, { cwd, env });
+    const linker = ['-s', '-w', ...Object.entries(variables).map(([name, value]) => `-X ${name}=${value}`)].join(' ');
+    const build = [...(test ? ['test', '-c', '-vet=off'] : ['build']), ...flags, ...buildFlags, `-ldflags=${linker}`];
+    await outputOf('go', [...build, '-o', join(target, 'program'), program.package], { cwd, env, timeoutMs: buildMs });
+  });
+  return join(directory, 'program');
+}
+
+/** Copies go.mod without its replacements by directories: a module lacks the other modules of its repository. */
+async function writableModFile(source: string, target: string, edits: readonly string[]): Promise<string> {
+  for (const file of ['go.mod', 'go.sum'].filter((file) => existsSync(join(source, file))))
+    writeFileSync(join(target, file), readFileSync(join(source, file)));
+  const modFile = join(target, 'go.mod');
+  const edit = (...args: readonly string[]): Promise<string> => outputOf('go', ['mod', 'edit', ...args, modFile]);
+  const { Replace } = JSON.parse(await edit('-json')) as { Replace?: readonly Replacement[] | null };
+  const drops = (Replace ?? [])
+    .filter(({ New }) => !New.Version && !existsSync(resolve(source, New.Path, 'go.mod')))
+    .map(({ Old }) => `-dropreplace=${Old.Path}`);
+  await edit('-fmt', ...drops, ...edits);
+  return modFile;
+}
+
+type Replacement = Readonly<Record<'Old' | 'New', { readonly Path: string; readonly Version?: string }>>;
