@@ -10,6 +10,7 @@ import { registerDaemon } from './daemon/command.ts';
 import { registerDashboard } from './dashboard/command.ts';
 import { registerDown } from './down/command.ts';
 import { registerEncryption } from './encryption/command.ts';
+import { registerEnvtest } from './envtest/command.ts';
 import { registerHelp } from './help/command.ts';
 import { registerHttpProxy } from './http-proxy/command.ts';
 import { registerInstall } from './install/command.ts';
@@ -47,6 +48,7 @@ export const commands: readonly ((program: Command) => void)[] = [
   registerDashboard,
   registerWhy,
   registerWhatIf,
+  registerEnvtest,
   registerHistory,
   registerDiff,
   registerGet,

@@ -76,6 +76,10 @@ export interface MemberAccess {
   /** Absent: certificates and service account tokens only. */
   readonly authentication?: (() => AuthenticationSettings) | undefined;
   readonly tokenWebhook?: TokenWebhook | undefined;
+  /** The issuer of service account tokens. Default 'https://kubernetes.default.svc.cluster.local'. */
+  readonly tokenIssuer?: string | undefined;
+  /** The audiences that the API accepts in tokens. Default: the issuer. */
+  readonly audiences?: readonly string[] | undefined;
   /** True: Secrets of the type bootstrap.kubernetes.io/token in kube-system are credentials. */
   readonly bootstrapTokens?: boolean | undefined;
   /** Absent: no authenticating proxy may name the users of requests. */
@@ -145,6 +149,8 @@ export async function startMember(ports: MemberPorts, settings: MemberSettings):
     types: builtinTypes,
     auth: {
       signer: ports.tokens,
+      issuer: access.tokenIssuer,
+      audiences: access.audiences,
       verifySignature: ports.verifySignature,
       configuration: access.authentication,
       tokenWebhook: access.tokenWebhook,

@@ -99,11 +99,11 @@ export async function composeCluster<R extends ContainerRuntime>(
   const cluster = assembleCluster(world, members, nodes, { addNode, serve: servers.serve });
   try {
     await Promise.all(members.map((member) => member.restart()));
-    if (options.from) {
-      await removeAddedStorageClass(cluster.client, options.from);
-      await Promise.all(objectsOf(options.from, nodeResource).map(pool.adopt));
-    }
+    if (!wantsStandardClass(options))
+      await cluster.client.resource(storageclasses).delete({ name: standardStorageClass.metadata.name });
+    if (options.from) await Promise.all(objectsOf(options.from, nodeResource).map(pool.adopt));
     await Promise.all(Array.from({ length: options.nodes }, () => addNode()));
+    if (options.controllers === 'off') return cluster;
     await cluster.waitFor('a cluster that is ready', () => isClusterReady(cluster.client, options.nodes), {
       timeoutMs: 60_000,
     });
@@ -199,9 +199,11 @@ async function isClusterReady(client: ApiClient, nodeCount: number): Promise<boo
   return true;
 }
 
-/** A new API server creates a default storage class. In a copy, it would take over from the default of the real cluster. */
-async function removeAddedStorageClass(client: ApiClient, snapshot: ClusterSnapshot): Promise<void> {
-  const { name } = standardStorageClass.metadata;
-  if (objectsOf(snapshot, storageclasses).some(({ metadata }) => metadata.name === name)) return;
-  await client.resource(storageclasses).delete({ name });
+/**
+ * A new API server creates a default storage class. In a copy, it would take over from the default of the real cluster. Without
+ * controllers, nothing would provision its volumes.
+ */
+function wantsStandardClass({ from, controllers }: ClusterOptions): boolean {
+  if (!from) return controllers !== 'off';
+  return objectsOf(from, storageclasses).some(({ metadata }) => metadata.name === standardStorageClass.metadata.name);
 }

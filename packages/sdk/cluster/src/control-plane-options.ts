@@ -1,4 +1,4 @@
-import type { Audit, FrontProxy } from '@trireme/apiserver';
+import type { AdmissionControl, Audit, FrontProxy } from '@trireme/apiserver';
 import type { Cloud, LoadBalancerAddresses } from '@trireme/controllers';
 import type { MemberAccess } from '@trireme/member';
 import type { CertificateIssuer } from '@trireme/ports';
@@ -15,6 +15,10 @@ export interface ControlPlaneOptions {
   /** Signs certificates for approved requests. Absent: the cluster does not sign any. */
   readonly certificates?: CertificateIssuer | undefined;
   readonly access?: MemberAccess | undefined;
+  readonly admission?: AdmissionControl | undefined;
+  readonly runtimeConfig?: string | undefined;
+  /** 'off': neither controllers nor the scheduler run. */
+  readonly controllers?: 'on' | 'off' | undefined;
   /** Absent: requests are not recorded. */
   readonly audit?: Audit | undefined;
   readonly cloud?: Cloud | undefined;

@@ -100,6 +100,8 @@ export async function startMemberProcess(
       prepareStore: options.prepareStore,
       serviceCidr,
       access: options.access,
+      admissionControl: options.admission,
+      runtimeConfig: options.runtimeConfig,
       advertise: { ip: memberIp(options.position), port: memberPort },
     },
   );
@@ -119,7 +121,7 @@ export async function startMemberProcess(
     while (!member.api.ready() && !stopping.signal.aborted) await sleep(time, pollMs, stopping.signal);
     await loops.run(stopping.signal);
   };
-  const working = work();
+  const working = options.controllers === 'off' ? undefined : work();
   return {
     store: member.store,
     handler,

@@ -15,9 +15,10 @@ export function withAdmission(command: Command): Command {
     );
 }
 
-function pluginNames(text: string): readonly string[] {
+/** A repeated flag adds to the list, as in kube-apiserver. */
+function pluginNames(text: string, before: readonly string[] = []): readonly string[] {
   const names = text.split(',').map((name) => name.trim());
   const unknown = names.find((name) => !admissionPluginNames.includes(name));
-  if (unknown === undefined) return names;
+  if (unknown === undefined) return [...before, ...names];
   throw new InvalidArgumentError(`There is no plugin '${unknown}'. Choose from ${admissionPluginNames.join(', ')}.`);
 }

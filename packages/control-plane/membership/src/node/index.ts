@@ -18,5 +18,5 @@ export {
 } from './member-files.ts';
 export { podCas } from './pod-cas.ts';
 export { hideToken, readOptionalToken, readToken, type TokenSource } from './read-token.ts';
-export { createRsaTokenSigner } from './rsa-token-signer.ts';
+export { createRsaTokenSigner, rsaTokenSignerOf } from './rsa-token-signer.ts';
 export { createSecrets, nodeKeyOf, systemPki } from './system-pki.ts';

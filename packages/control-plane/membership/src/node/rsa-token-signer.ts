@@ -3,7 +3,7 @@ import { promisify } from 'node:util';
 import type { TokenSigner } from '@trireme/apiserver';
 import type { JsonObject } from '@trireme/base';
 import type { HeldSecrets } from '../host/secrets/held-secrets.ts';
-import { type ClusterSecrets, trustedTokenKeys } from '../secrets/cluster-secrets.ts';
+import { trustedTokenKeys } from '../secrets/cluster-secrets.ts';
 import { type KeyPair, tokenKeyId } from '../secrets/pem.ts';
 
 const signAsync = promisify(sign) as unknown as (algorithm: string, data: Uint8Array, key: object) => Promise<Buffer>;
@@ -18,26 +18,42 @@ interface TrustedKey {
  * are valid.
  */
 export function createRsaTokenSigner(held: HeldSecrets): TokenSigner {
-  let keys = keysOf(held.current());
+  const read = (): Keys => keysOf(held.current().serviceAccountKey, trustedTokenKeys(held.current()));
+  let keys = read();
   held.onChange(() => {
-    keys = keysOf(held.current());
+    keys = read();
   });
+  return signerOf(() => keys);
+}
+
+/** Signs with one RSA key that never changes. */
+export function rsaTokenSignerOf(privateKeyPem: string): TokenSigner {
+  const publicKey = createPublicKey(privateKeyPem);
+  if (publicKey.asymmetricKeyType !== 'rsa')
+    throw new Error(`sign service account tokens: the key is of type ${publicKey.asymmetricKeyType}. Give an RSA key.`);
+  const pair = { privateKeyPem, publicKeyPem: publicKey.export({ type: 'spki', format: 'pem' }).toString() };
+  const keys = keysOf(pair, [pair]);
+  return signerOf(() => keys);
+}
+
+type Keys = ReturnType<typeof keysOf>;
+
+function signerOf(keys: () => Keys): TokenSigner {
   return {
     get keyId() {
-      return keys.id;
+      return keys().id;
     },
-    sign: async (data) => new Uint8Array(await signAsync('sha256', data, keys.privateKey)),
+    sign: async (data) => new Uint8Array(await signAsync('sha256', data, keys().privateKey)),
     verify: async (data, signature, wanted) =>
-      keys.trusted.some(
+      keys().trusted.some(
         ({ id, publicKey }) => (wanted === undefined || wanted === id) && verify('sha256', data, publicKey, signature),
       ),
-    publicKeys: () => keys.published,
+    publicKeys: () => keys().published,
   };
 }
 
-function keysOf(secrets: ClusterSecrets) {
-  const { serviceAccountKey } = secrets;
-  const trusted = trustedTokenKeys(secrets).map(trustedKey);
+function keysOf(serviceAccountKey: KeyPair, trustedPairs: readonly KeyPair[]) {
+  const trusted = trustedPairs.map(trustedKey);
   return {
     id: tokenKeyId(serviceAccountKey.publicKeyPem),
     privateKey: createPrivateKey(serviceAccountKey.privateKeyPem),

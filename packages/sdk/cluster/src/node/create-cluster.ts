@@ -1,4 +1,4 @@
-import type { AuditEvent, AuditPolicy } from '@trireme/apiserver';
+import type { AdmissionControl, AuditEvent, AuditPolicy, TokenSigner } from '@trireme/apiserver';
 import { CodedError } from '@trireme/base';
 import type { Cloud } from '@trireme/controllers';
 import type { MemberAccess } from '@trireme/member';
@@ -13,14 +13,16 @@ import type { NodeCapacity } from '../world.ts';
 import { copyOptions } from './copy/copy-options.ts';
 import { copyWorld } from './copy/copy-world.ts';
 import { createDrive } from './drive.ts';
-import type { HttpsEndpoint } from './https-endpoint.ts';
+import type { HttpsEndpoint, HttpsOptions } from './https-endpoint.ts';
 import { createRealWorld, createVirtualWorld, type SimulatedWorld } from './worlds.ts';
 
 export interface CreateClusterOptions {
   /** Members of the control plane. Default 1. With 3, the cluster survives the loss of one. */
   readonly members?: number;
-  /** Default 1. With `from`: nodes beside those of the snapshot, default 0. */
+  /** Default 1; 0 without controllers. With `from`: nodes beside those of the snapshot, default 0. */
   readonly nodes?: number;
+  /** 'off': only the API server runs, as in envtest. Nothing schedules pods, collects garbage or deletes namespaces. Default 'on'. */
+  readonly controllers?: 'on' | 'off';
   /**
    * Makes a copy of another cluster, with its objects and nodes. Running pods go on, and failing ones keep failing. The copy has
    * no webhooks and opens no connections. A virtual clock starts at the time of the snapshot.
@@ -36,7 +38,7 @@ export interface CreateClusterOptions {
   /** On a virtual clock, the same seed gives the same history, byte for byte. Default 1. */
   readonly seed?: number;
   /** True: also serves the API on a free loopback port, with a `kubeconfig` for any client. Needs the real clock. */
-  readonly https?: boolean | { readonly port: number };
+  readonly https?: boolean | HttpsOptions;
   /** How containers of these images behave. Containers of other images run until they are stopped, and pass every probe. */
   readonly images?: Readonly<Record<string, ImageBehaviour>>;
   /** How long the runtime's operations take. */
@@ -58,6 +60,12 @@ export interface CreateClusterOptions {
   readonly serviceCidr?: string;
   /** Users of other issuers, and authorizers beside RBAC. Serve the issuers and webhooks with `cluster.serve`. */
   readonly access?: MemberAccess;
+  /** Admission plugins to enable or disable, by kube-apiserver's names, and their configurations. */
+  readonly admission?: AdmissionControl;
+  /** Versions of the built-in API to switch on or off, as kube-apiserver's `--runtime-config`. */
+  readonly runtimeConfig?: string;
+  /** Signs service account tokens. Default: a signer whose tokens only this cluster can verify. */
+  readonly tokenSigner?: TokenSigner;
   /** Creates the kinds of the Gateway API and the GatewayClass 'trireme', as real clusters do. Default 'off'. */
   readonly gatewayApi?: 'on' | 'off';
   /** Options of the store's members, such as a small `checkpointEntries`. */
@@ -89,7 +97,7 @@ export interface ServedCluster extends SimulatedCluster {
 
 /** Starts a cluster in this process. Resolves when its nodes are ready and pods can be created. */
 export function createCluster(
-  options: CreateClusterOptions & { readonly https: true | { readonly port: number } },
+  options: CreateClusterOptions & { readonly https: true | HttpsOptions },
 ): Promise<ServedCluster>;
 export function createCluster(options?: CreateClusterOptions): Promise<SimulatedCluster>;
 export async function createCluster(options: CreateClusterOptions = {}): Promise<SimulatedCluster> {
@@ -104,30 +112,39 @@ export async function createCluster(options: CreateClusterOptions = {}): Promise
 /** Starts a cluster in a world of the caller. The world ends with the cluster. */
 export async function startCluster(world: SimulatedWorld, options: CreateClusterOptions): Promise<SimulatedCluster> {
   const { https = false, time = 'real' } = options;
+  const listening: HttpsOptions = typeof https === 'object' ? https : { port: 0 };
   try {
     // Certificates and sockets would double the import time, and few tests need them.
     const sockets = https ? await import('./https-endpoint.ts') : undefined;
     const ca = await sockets?.createClusterCa(world.time.now());
     const frontProxy = ca && (await sockets?.createFrontProxy(ca, world.time.now()));
-    const cluster = await composeCluster(world, {
-      members: options.members ?? 1,
-      nodes: options.nodes ?? 1,
-      capacity: { cpus: 8, memoryBytes: 32 * 2 ** 30, maxPods: 110, ...options.capacity },
-      addresses: createAddressPlan(options),
-      rootCa: ca?.certificatePem ?? '# This cluster has no sockets, so there is nothing to verify.\n',
-      frontProxy,
-      from: options.from,
-      access: options.access,
-      cloud: options.cloud,
-      loadBalancerAddresses: options.loadBalancerAddresses,
-      gatewayApi: options.gatewayApi,
-      certificates: ca && sockets?.issuerOf(ca),
-      audit: options.onRequest && { policy: everyAnswer, sink: { write: options.onRequest } },
-      store: { ...(time === 'real' ? quickStore : smallStore), ...options.store },
-    });
-    const port = typeof https === 'object' ? https.port : 0;
+    const cluster = await composeCluster(
+      { ...world, tokens: options.tokenSigner ?? world.tokens },
+      {
+        members: options.members ?? 1,
+        nodes: options.nodes ?? (options.controllers === 'off' ? 0 : 1),
+        controllers: options.controllers,
+        admission: options.admission,
+        runtimeConfig: options.runtimeConfig,
+        capacity: { cpus: 8, memoryBytes: 32 * 2 ** 30, maxPods: 110, ...options.capacity },
+        addresses: createAddressPlan(options),
+        rootCa:
+          listening.certificate?.cert ??
+          ca?.certificatePem ??
+          '# This cluster has no sockets, so there is nothing to verify.\n',
+        frontProxy,
+        from: options.from,
+        access: options.access,
+        cloud: options.cloud,
+        loadBalancerAddresses: options.loadBalancerAddresses,
+        gatewayApi: options.gatewayApi,
+        certificates: ca && sockets?.issuerOf(ca),
+        audit: options.onRequest && { policy: everyAnswer, sink: { write: options.onRequest } },
+        store: { ...(time === 'real' ? quickStore : smallStore), ...options.store },
+      },
+    );
     const { time: clock, logger } = world;
-    const endpoint = ca && sockets?.openHttpsEndpoint({ ca, handler: cluster.handler, time: clock, logger }, port);
+    const endpoint = ca && sockets?.openHttpsEndpoint({ ca, handler: cluster.handler, time: clock, logger }, listening);
     return withHttps(world, cluster, endpoint && (await endpoint));
   } catch (error) {
     world.end();

@@ -1,6 +1,7 @@
+import { isIP } from 'node:net';
 import { createHttpsServer, createRemoteConnector, type HttpsServer } from '@trireme/adapter-http';
 import { type FrontProxy, frontProxyName } from '@trireme/apiserver';
-import { messageOf, utf8 } from '@trireme/base';
+import { hostPort, messageOf, utf8 } from '@trireme/base';
 import { type Ca, createCa, createCertificateIssuer, issue, kubeconfig } from '@trireme/pki';
 import type { CertificateIssuer, HttpHandler, Logger, Time } from '@trireme/ports';
 
@@ -10,6 +11,19 @@ export interface HttpsEndpoint {
   /** An administrator's kubeconfig, with embedded certificates. */
   readonly kubeconfig: string;
   close(): Promise<void>;
+}
+
+export interface HttpsOptions {
+  /** 0: a free one. */
+  readonly port: number;
+  /** Default '127.0.0.1'. */
+  readonly host?: string | undefined;
+  /** The server's certificate and key, in PEM. Default: a certificate of the cluster's CA. */
+  readonly certificate?: { readonly cert: string; readonly key: string } | undefined;
+  /** Further CAs whose client certificates are accepted, in PEM. */
+  readonly clientCa?: string | undefined;
+  /** The CAs of the authenticating proxies of `access.requestHeader`, in PEM. */
+  readonly proxyCa?: string | undefined;
 }
 
 export interface HttpsEndpointDeps {
@@ -41,14 +55,16 @@ export function issuerOf(ca: Ca): CertificateIssuer {
 }
 
 /** Serves the whole cluster at one loopback address, which stays when a member fails. */
-export async function openHttpsEndpoint(deps: HttpsEndpointDeps, port: number): Promise<HttpsEndpoint> {
+export async function openHttpsEndpoint(deps: HttpsEndpointDeps, options: HttpsOptions): Promise<HttpsEndpoint> {
+  const { port, host = '127.0.0.1', certificate, clientCa = '', proxyCa } = options;
+  const reachable = host === '0.0.0.0' || host === '::' ? '127.0.0.1' : host;
   const { ca, handler, logger, time } = deps;
   const nowMs = time.now();
   const [serving, admin] = await Promise.all([
     issue(ca, {
       subject: { commonName: 'kube-apiserver' },
       usages: ['server'],
-      names: { dns: ['localhost'], ips: ['127.0.0.1'] },
+      names: isIP(reachable) ? { dns: ['localhost'], ips: [reachable] } : { dns: [reachable], ips: [] },
       validDays,
       nowMs,
     }),
@@ -61,18 +77,24 @@ export async function openHttpsEndpoint(deps: HttpsEndpointDeps, port: number): 
   ]);
   const server: HttpsServer = await createHttpsServer({
     handler: answering(handler),
-    listen: [{ host: '127.0.0.1', port }],
-    tls: { cert: serving.certificatePem, key: serving.privateKeyPem, clientCa: ca.certificatePem },
+    listen: [{ host, port }],
+    tls: {
+      cert: serving.certificatePem,
+      key: serving.privateKeyPem,
+      ...certificate,
+      clientCa: `${ca.certificatePem}\n${clientCa}`,
+      proxyCa,
+    },
     logger,
   });
-  const url = `https://127.0.0.1:${server.addresses[0]?.port}`;
+  const url = `https://${hostPort(reachable, server.addresses[0]?.port ?? port)}`;
   return {
     url,
     kubeconfig: kubeconfig({
       clusterName: 'from-code',
       userName: 'kubernetes-admin',
       server: url,
-      caPem: ca.certificatePem,
+      caPem: certificate?.cert ?? ca.certificatePem,
       credentials: admin,
     }),
     close: () => server.close(0),

@@ -19,7 +19,7 @@
  * });
  * console.log(pod.spec.nodeName);
  */
-export type { AuditEvent } from '@trireme/apiserver';
+export type { AdmissionControl, AuditEvent, TokenSigner } from '@trireme/apiserver';
 export type { Cloud, CloudMachine, CloudRoute } from '@trireme/controllers';
 export type { MemberAccess } from '@trireme/member';
 export { execTable, exitAfter, type ImageBehaviour, logLines, type SimulatedRuntime } from '@trireme/simulated-runtime';
@@ -45,3 +45,4 @@ export {
   type ServedCluster,
   type SimulatedCluster,
 } from './create-cluster.ts';
+export type { HttpsOptions } from './https-endpoint.ts';
