@@ -25,14 +25,17 @@ async function startDriver(node: Node): Promise<string> {
   await mkdir(join(directory, 'disk-1'));
   // The kubelet's directories are side by side.
   const kubelet = dirname(node.metadata.annotations?.['trireme.dev/volumes-directory'] ?? '');
+  const { pid } = JSON.parse(await readFile(join(kubelet, '../run/agent.json'), 'utf8')).supervisor;
+  const inNode = (...words: readonly string[]) => mustRun('nsenter', `--mount=/proc/${pid}/ns/mnt`, ...words);
   const server = await startPathDriver({
     name: driver,
     nodeId: 'host-7',
     socketPath: join(directory, 'csi.sock'),
     registrationSocket: join(kubelet, 'plugins_registry', `${driver}-reg.sock`),
     directory,
-    mount: (source, target) => mustRun('mount', '--bind', source, target),
-    unmount: (target) => mustRun('umount', target),
+    root: `/proc/${pid}/root`,
+    mount: (source, target) => inNode('mount', '--bind', source, target),
+    unmount: (target) => inNode('umount', target),
     onCall: (method) => calls.push(method),
   });
   cleanups.unshift(() => server.stop());

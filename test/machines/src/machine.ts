@@ -83,6 +83,8 @@ done
 mount --bind "$1.system/log" /var/log
 mount --bind "$disk" /var/lib
 [ -z "$2" ] || mount --bind "$2" /usr/local/bin/node
+# As systemd does. These mounts are private to the machine until here, so it shares nothing with others.
+mount --make-rshared /
 hostname "$0"
 echo up
 cat

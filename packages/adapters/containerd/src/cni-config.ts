@@ -1,6 +1,8 @@
 import { splitRanges } from '@trireme/base';
 import { podBridge } from '@trireme/ports';
 
+export const cniConfigName = '10-trireme.conflist';
+
 export interface CniConfigOptions {
   /** The name of the network. It must be unique for each node, because CNI uses it as the key for cached results. */
   readonly network: string;

@@ -38,7 +38,8 @@ export interface HostFacts {
 /** On a machine that has just started, a large program can take many seconds to print its version. */
 const answerLimitMs = 60_000;
 
-const cniDirectories = ['/usr/lib/cni', '/opt/cni/bin', '/usr/libexec/cni'];
+/** Packages come first, because the last directory may have only a node's copies. */
+const cniDirectories = ['/usr/lib/cni', '/usr/libexec/cni', '/opt/cni/bin'];
 
 /** Inspects the host. `probeDirectory`: where overlayfs is tested. Default: a temporary directory. */
 export async function detectHost(options: { readonly probeDirectory?: string | undefined } = {}): Promise<HostFacts> {

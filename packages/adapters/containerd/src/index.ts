@@ -21,4 +21,14 @@ export { cgroupObstacle, type HostVerdict, judgeHost, selinuxWarning } from './j
 export { type NodeSetup, nodeCommand, prepareNode, startContainerd, waitForContainerd } from './node.ts';
 export { type NodePaths, nodePaths, shortTag } from './node-paths.ts';
 export { containerdOf, shimsOf } from './node-processes.ts';
+export { changeNodeRecord, type PathChoice, readNodeRecord } from './node-record.ts';
 export { removeNode, stopContainerd } from './remove-node.ts';
+export {
+  earlierCniConfig,
+  findMountNamespace,
+  mountStandardPaths,
+  prepareStandardPaths,
+  releaseStandardPaths,
+  type StandardSetup,
+  standardPaths,
+} from './standard-paths.ts';

@@ -8,6 +8,7 @@ export interface NodePaths {
   readonly node: string;
   readonly root: string;
   readonly state: string;
+  readonly kubelet: string;
   readonly containerdRoot: string;
   readonly containerdState: string;
   readonly containerdConfig: string;
@@ -15,6 +16,8 @@ export interface NodePaths {
   readonly containerdLog: string;
   readonly socket: string;
   readonly cniConf: string;
+  /** Only for a node with a mount namespace. */
+  readonly cniBin: string;
   readonly cniIpam: string;
   readonly registryConfig: string;
   /** The name of the network namespace in /var/run/netns. */
@@ -52,12 +55,14 @@ export function nodePaths(options: {
     node,
     root,
     state,
+    kubelet: join(root, 'kubelet'),
     containerdRoot: join(root, 'containerd'),
     containerdState: join(state, 'containerd'),
     containerdConfig: join(root, 'containerd.toml'),
     containerdLog: join(root, 'logs', 'containerd.log'),
     socket: join(state, 'containerd.sock'),
     cniConf: join(root, 'cni', 'net.d'),
+    cniBin: join(root, 'cni', 'bin'),
     cniIpam: join(root, 'cni', 'ipam'),
     registryConfig: join(root, 'registries'),
     netns,

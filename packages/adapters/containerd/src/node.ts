@@ -5,7 +5,7 @@ import { dirname, join } from 'node:path';
 import { ensureCgroup, isAlive, listProcesses, pause, readCgroupHierarchies } from '@trireme/adapter-node-os';
 import { commandEnvironment } from '@trireme/adapter-system';
 import { CodedError } from '@trireme/base';
-import { cniConfig } from './cni-config.ts';
+import { cniConfig, cniConfigName } from './cni-config.ts';
 import { removeTornCniResults } from './cni-results.ts';
 import { containerdConfig } from './containerd-config.ts';
 import type { HostFacts } from './detect-host.ts';
@@ -13,11 +13,14 @@ import { localSandboxImage } from './image/busybox-images.ts';
 import type { NodePaths } from './node-paths.ts';
 import { containerdOf } from './node-processes.ts';
 import { releaseLostAddresses } from './pod-sandboxes.ts';
+import { findMountNamespace, standardPaths } from './standard-paths.ts';
 
 export interface NodeSetup {
   readonly paths: NodePaths;
   readonly host: HostFacts;
   readonly podCidr: string;
+  /** Call `mountStandardPaths` first. Default false. */
+  readonly hasStandardPaths?: boolean | undefined;
   /** Default: the local image if the machine has a busybox to build it, else the official image. */
   readonly sandboxImage?: string | undefined;
   readonly mtu?: number | undefined;
@@ -41,7 +44,8 @@ export async function prepareNode(setup: NodeSetup): Promise<void> {
   if (host.containerdVersion === undefined || host.cniBin === undefined) {
     throw new CodedError('not-installed', `prepare node ${paths.node}: install containerd and the CNI plugins first`);
   }
-  const { containerdRoot, containerdLog, state, cniConf, cniIpam, registryConfig } = paths;
+  const { containerdRoot, containerdLog, state, cniIpam, registryConfig } = paths;
+  const { cniConf, cniBin } = setup.hasStandardPaths ? standardPaths : { ...paths, cniBin: host.cniBin };
   const directories = [containerdRoot, dirname(containerdLog), state, cniConf, cniIpam, registryConfig];
   for (const directory of directories) await mkdir(directory, { recursive: true, mode: 0o711 });
   // The CNI plugin creates files there that every user could read.
@@ -52,8 +56,8 @@ export async function prepareNode(setup: NodeSetup): Promise<void> {
     state: paths.containerdState,
     socket: paths.socket,
     sandboxImage: setup.sandboxImage ?? (host.busybox ? localSandboxImage : undefined),
-    cniBin: host.cniBin,
-    cniConf: paths.cniConf,
+    cniBin,
+    cniConf,
     registryConfig: paths.registryConfig,
     restrictOomScoreAdj: host.restrictOomScoreAdj,
     selinux: host.selinux === 'enforcing',
@@ -67,7 +71,7 @@ export async function prepareNode(setup: NodeSetup): Promise<void> {
     mtu: setup.mtu,
   });
   await writePrivateFile(paths.containerdConfig, config);
-  await writePrivateFile(join(paths.cniConf, '10-trireme.conflist'), network);
+  await writePrivateFile(join(cniConf, cniConfigName), network);
   await ensureCgroup(await readCgroupHierarchies(), paths.cgroupParent);
   if (containerdOf(await listProcesses(), paths).length > 0) return;
   await releaseLostAddresses(paths);
@@ -89,11 +93,16 @@ export function nodeCommand(paths: NodePaths, command: string, args: readonly st
 }
 
 /** The command to start containerd. It gets our proxy and certificate settings, because it pulls images itself. */
-function containerdCommand(paths: NodePaths): NodeCommand {
-  const { env, ...command } = nodeCommand(paths, 'containerd', ['--config', paths.containerdConfig]);
+async function containerdCommand(paths: NodePaths): Promise<NodeCommand> {
+  const { env, args, command } = nodeCommand(paths, 'containerd', ['--config', paths.containerdConfig]);
+  const mounts = await findMountNamespace(paths);
   const passed = /^(https?_proxy|no_proxy|ssl_cert_(file|dir))$/i;
   const kept = Object.entries(process.env).filter(([name]) => passed.test(name));
-  return { ...command, env: { ...env, ...Object.fromEntries(kept) } };
+  return {
+    command,
+    args: [...(mounts ? [`--mount=${mounts}`] : []), ...args],
+    env: { ...env, ...Object.fromEntries(kept) },
+  };
 }
 
 export interface StartedContainerd {
@@ -111,7 +120,7 @@ export async function startContainerd(paths: NodePaths, limitMs = 15_000): Promi
   }
   // A killed containerd leaves its socket.
   await rm(paths.socket, { force: true });
-  const { command, args, env } = containerdCommand(paths);
+  const { command, args, env } = await containerdCommand(paths);
   const log = await open(paths.containerdLog, 'a');
   try {
     const child = spawn(command, args, { env, detached: true, stdio: ['ignore', log.fd, log.fd] });

@@ -16,6 +16,7 @@ import { removeCniResults } from './cni-results.ts';
 import type { NodePaths } from './node-paths.ts';
 import { containerdOf, shimsOf } from './node-processes.ts';
 import { sandboxIds } from './pod-sandboxes.ts';
+import { releaseStandardPaths } from './standard-paths.ts';
 
 /** Stops the node's containerd. Its containers keep running. */
 export async function stopContainerd(paths: NodePaths, graceMs = 5000): Promise<void> {
@@ -37,6 +38,7 @@ export async function removeNode(paths: NodePaths, options: { readonly purge?: b
     () => stopContainerd(paths),
     () => killContainers(paths),
     () => removeShimSockets(paths),
+    () => releaseStandardPaths(paths),
     () => unmountBelow(paths.state),
     () => unmountBelow(paths.root),
     async () => removeCgroup(await readCgroupHierarchies(), paths.cgroupParent),

@@ -18,7 +18,15 @@ export {
   readCgroupHierarchies,
   removeCgroup,
 } from './cgroup-tree.ts';
-export { mountPoints, parseMountPoints, removeDirectory, unmountBelow } from './mounts.ts';
+export {
+  bindShared,
+  isMountPoint,
+  isSameFile,
+  mountPoints,
+  parseMountPoints,
+  removeDirectory,
+  unmountBelow,
+} from './mounts.ts';
 export { type ResolvConf, readMachineFacts, readResolvConf } from './node-facts.ts';
 export { createNodeFiles } from './node-files.ts';
 export { createNodePrograms } from './node-programs.ts';

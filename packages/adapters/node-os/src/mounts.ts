@@ -1,6 +1,6 @@
-import { readFile, realpath, rm } from 'node:fs/promises';
+import { readFile, realpath, rm, stat } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
-import { runCommand } from '@trireme/adapter-system';
+import { mustRun, runCommand } from '@trireme/adapter-system';
 import { CodedError } from '@trireme/base';
 
 /** The mount points of this process, in mount order. Empty on systems without /proc. */
@@ -44,4 +44,23 @@ export async function unmountBelow(directory: string): Promise<void> {
     // A process still uses it. A lazy unmount hides it now, and the kernel unmounts it after its last user.
     if (code !== 0) await runCommand('umount', ['-l', point]);
   }
+}
+
+/** Whether both paths lead to one file or directory. False if one is missing. */
+export async function isSameFile(one: string, other: string): Promise<boolean> {
+  const [a, b] = await Promise.all([one, other].map((path) => stat(path, { bigint: true }).catch(() => undefined)));
+  return a !== undefined && a.dev === b?.dev && a.ino === b.ino;
+}
+
+export async function isMountPoint(path: string): Promise<boolean> {
+  return (await mountedBelow(path)).includes(path);
+}
+
+/**
+ * Shows `source` at `target` too, unless it is there. Mounts below the target propagate to and from containers that ask for that,
+ * but do not appear below the source.
+ */
+export async function bindShared(source: string, target: string): Promise<void> {
+  if (!(await isSameFile(source, target))) await mustRun('mount', ['--bind', '--make-private', source, target]);
+  await mustRun('mount', ['--make-shared', target]);
 }

@@ -1,3 +1,4 @@
+import type { PathChoice } from '@trireme/adapter-containerd';
 import type { Egress } from '@trireme/membership';
 import type { TokenSource } from '@trireme/membership/node';
 import type { CloudNode } from '@trireme/node-rules';
@@ -51,16 +52,19 @@ export interface ContainerOptions {
   /** In bytes; 0: off. */
   readonly usageMaxSize?: number;
   readonly logsMaxSize?: number;
+  /** Absent: those that the node had. A new node takes the standard ones if they are free. */
+  readonly nodePaths?: PathChoice;
 }
 
 /** The same options as flags of another process. */
 export function containerFlags(options: ContainerOptions): readonly string[] {
-  const { seccompDefault, podMaxPids, usageMaxSize, logsMaxSize } = options;
+  const { seccompDefault, podMaxPids, usageMaxSize, logsMaxSize, nodePaths } = options;
   return [
     ...(seccompDefault === undefined ? [] : [`--seccomp-default=${seccompDefault}`]),
     ...(podMaxPids === undefined ? [] : [`--pod-max-pids=${podMaxPids}`]),
     ...(usageMaxSize === undefined ? [] : [`--usage-max-size=${usageMaxSize}`]),
     ...(logsMaxSize === undefined ? [] : [`--logs-max-size=${logsMaxSize}`]),
+    ...(nodePaths === undefined ? [] : [`--node-paths=${nodePaths}`]),
   ];
 }
 
@@ -85,3 +89,6 @@ export interface NetworkOptions {
 
 /** POST of a tar archive to /images?name=IMAGE at a kubelet imports its images. */
 export const imagesRoot = 'images';
+
+/** `up` sets it to 'wanted' for a node that needs a mount namespace. Inside that, it is 'entered'. */
+export const mountNamespaceVariable = 'TRIREME_MOUNT_NAMESPACE';

@@ -8,6 +8,7 @@ export {
   type ContainerOptions,
   containerFlags,
   imagesRoot,
+  mountNamespaceVariable,
   type ReservedResources,
 } from './agent-options.ts';
 export { type BySignal, type EvictionOptions, evictionPolicy, imageDiskLimits } from './eviction-policy.ts';

@@ -35,7 +35,7 @@ import { connectNode } from './identity/connect-node.ts';
 import { type HeldIdentity, holdIdentity } from './identity/held-identity.ts';
 import { holdName } from './identity/hold-name.ts';
 import { identifyNode } from './identity/identify-node.ts';
-import type { NodeIdentity } from './identity/node-identity.ts';
+import { type NodeIdentity, readNodeIdentity } from './identity/node-identity.ts';
 import { noteRemoval } from './identity/removal.ts';
 import { checkKernelParameters } from './kernel-parameters.ts';
 import { readMachineResolvConf } from './machine-resolv-conf.ts';
@@ -47,6 +47,7 @@ import { rootCgroupOf } from './process-watchdog.ts';
 import { pullEnvironment } from './pull-environment.ts';
 import { labelsOf, maxPodsOf, taintsOf } from './registration.ts';
 import { isMachineStopping, shutdownGrace } from './shutdown-grace.ts';
+import { enterMountNamespace, type KubeletPaths, ownPaths, takePaths } from './take-paths.ts';
 import { createVolumeBackups, type VolumeBackups } from './volume-backups/volume-backups.ts';
 import { withVolumeCommands } from './volume-backups/with-volume-commands.ts';
 
@@ -61,11 +62,14 @@ export async function runAgent(flags: AgentOptions): Promise<void> {
   const grace = shutdownGrace(options);
   const world = createSystemWorld(options.logLevel);
   const { time, logger } = world;
-  hideToken();
   const nodeName = options.nodeName ?? hostname().toLowerCase();
   const [address = firstAddress()] = options.nodeIp?.split(',') ?? [];
   // Checks the name before the cluster creates a Node with it.
-  const { root } = nodePaths({ cluster: 'any', node: nodeName, home: options.dataDir });
+  const pathsIn = (cluster = 'any'): NodePaths => nodePaths({ cluster, node: nodeName, home: options.dataDir });
+  const { root } = pathsIn();
+  if (options.runtime === 'containerd')
+    await enterMountNamespace(pathsIn(readNodeIdentity(root)?.clusterName), options);
+  hideToken();
   await checkKernelParameters(logger, options.protectKernelDefaults ?? false);
   const host = options.runtime === 'containerd' ? await requireContainerHost(root) : undefined;
   mkdirSync(root, { recursive: true, mode: 0o711 });
@@ -83,7 +87,8 @@ export async function runAgent(flags: AgentOptions): Promise<void> {
     noteIfRemoved(error);
     throw error;
   });
-  const paths = nodePaths({ cluster: identity.clusterName, node: nodeName, home: options.dataDir });
+  const paths = pathsIn(identity.clusterName);
+  const seen = host ? await takePaths(logger, paths, host, options) : ownPaths(paths, options);
   const podCidr =
     options.podCidr ?? (await podRangeOf({ client, time, logger }, nodeName, cloudNodeOf(options), taintsOf(options)));
   const registration = { labels: labelsOf(options), taints: taintsOf(options), maxPods: maxPodsOf(options, podCidr) };
@@ -94,11 +99,17 @@ export async function runAgent(flags: AgentOptions): Promise<void> {
   const streamIdleTimeoutMs = options.streamingConnectionIdleTimeout;
   const network = host && (await readNodeNetwork(logger, options, addresses, podCidr));
   const runtime = host
-    ? await startRealRuntime(world, supervisor, { paths, host, podCidr, mtu: network?.mtu, streamIdleTimeoutMs }, pulls)
+    ? await startRealRuntime(
+        world,
+        supervisor,
+        { paths, host, podCidr, mtu: network?.mtu, streamIdleTimeoutMs, hasStandardPaths: seen.choice === 'standard' },
+        pulls,
+      )
     : startSimulatedRuntime(world, podCidr);
   const proxyFlags = ['--node-ip', addresses.join(), '--pod-cidr', podCidr, '--egress', egress];
   if (host) keepProxy(supervisor, root, [...proxyFlags, '--http-access-log', options.httpAccessLog ?? 'off']);
-  const volumesDirectory = persistentVolumesDirectory({ rootDirectory: join(root, 'kubelet') });
+  // PersistentVolumes name this path, so it is the same with either choice of paths.
+  const volumesDirectory = persistentVolumesDirectory({ rootDirectory: paths.kubelet });
   const backups = createVolumeBackups(
     { time, logger, random: world.random, transport, client, metrics },
     { root, nodeName, volumesDirectory },
@@ -106,7 +117,17 @@ export async function runAgent(flags: AgentOptions): Promise<void> {
   );
   tasks.start('back up volumes', backups.keep);
   const routes = nodeRoutes(paths, !host, tasks.signal);
-  const place = { held, paths, addresses, podCidr, annotations: network?.annotations, routes, health };
+  const place = {
+    held,
+    paths,
+    seen,
+    volumesDirectory,
+    addresses,
+    podCidr,
+    annotations: network?.annotations,
+    routes,
+    health,
+  };
   const kubelet = await startKubelet(
     world,
     { client, metrics, runtime, backups },
@@ -158,7 +179,6 @@ function kubeletSettings(options: AgentOptions) {
     port: options.kubeletPort,
     cloud: cloudNodeOf(options),
     externalIps: options.nodeExternalIp?.split(','),
-    logDir: options.logDir,
     staticPodPath: options.podManifestPath,
     reserved: options.systemReserved,
     seccompDefault: options.seccompDefault,
@@ -195,7 +215,8 @@ interface KubeletPlace {
   readonly taints: readonly Taint[];
   readonly maxPods: number;
   readonly externalIps: readonly string[] | undefined;
-  readonly logDir: string;
+  readonly seen: KubeletPaths;
+  readonly volumesDirectory: string;
   readonly routes: ReturnType<typeof nodeRoutes>;
   readonly staticPodPath: string | undefined;
   readonly reserved: ReservedResources | undefined;
@@ -243,8 +264,9 @@ async function startKubelet(
     routes: place.routes,
     labels: place.labels,
     taints: place.taints,
-    rootDirectory: join(root, 'kubelet'),
-    logDirectory: join(place.logDir, 'pods'),
+    rootDirectory: place.seen.rootDirectory,
+    volumesDirectory: place.volumesDirectory,
+    logDirectory: place.seen.logDirectory,
     staticPodPath: place.staticPodPath,
     ...place.health,
     seccompDefault: place.seccompDefault,

@@ -6,6 +6,8 @@ import { volumeKindOf } from './volumes/volume-kind.ts';
 export interface PodPaths {
   readonly rootDirectory: string;
   readonly logDirectory: string;
+  /** Default: below `rootDirectory`. */
+  readonly volumesDirectory?: string | undefined;
 }
 
 export function podDirectory({ rootDirectory }: Pick<PodPaths, 'rootDirectory'>, uid: string): string {
@@ -76,8 +78,8 @@ export function pluginRegistryDirectory({ rootDirectory }: Pick<PodPaths, 'rootD
 }
 
 /** Has the directories of the built-in provisioner. They outlive pods. */
-export function persistentVolumesDirectory({ rootDirectory }: Pick<PodPaths, 'rootDirectory'>): string {
-  return `${rootDirectory}/persistent-volumes`;
+export function persistentVolumesDirectory(paths: Pick<PodPaths, 'rootDirectory' | 'volumesDirectory'>): string {
+  return paths.volumesDirectory ?? `${paths.rootDirectory}/persistent-volumes`;
 }
 
 /** Has the past usage of the node, and the logs of removed containers. */

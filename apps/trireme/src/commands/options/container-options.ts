@@ -21,6 +21,12 @@ export function withContainers(command: Command): Command {
       '--logs-max-size <size>',
       'the disk space of a node for the logs of deleted pods and earlier restarts; 0: keep none (default: 256Mi)',
       recordSize,
+    )
+    .addOption(
+      new Option(
+        '--node-paths <which>',
+        "where pods find the node's files: /var/lib/kubelet and so on, or in its own directory (default: as before; for a new node, standard if free)",
+      ).choices(['standard', 'own']),
     );
 }
 

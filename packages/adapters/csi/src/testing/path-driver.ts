@@ -13,6 +13,8 @@ export interface PathDriverOptions {
   readonly directory: string;
   /** In `plugins_registry` of a kubelet. Absent: another program registers the driver. */
   readonly registrationSocket?: string | undefined;
+  /** The root directory of the kubelet's mount namespace, such as /proc/PID/root. Default: that of this process. */
+  readonly root?: string | undefined;
   readonly mount: (source: string, target: string) => Promise<void>;
   readonly unmount: (target: string) => Promise<void>;
   /** Called with each method, before it acts. It can throw `{ code, details }`. */
@@ -59,7 +61,7 @@ export async function startPathDriver(options: PathDriverOptions): Promise<GrpcS
   };
 }
 
-function volumeServices({ nodeId, directory, mount, unmount }: PathDriverOptions) {
+function volumeServices({ nodeId, directory, root = '', mount, unmount }: PathDriverOptions) {
   const directoryOf = (id: unknown): string => join(directory, String(id));
   const staged = new Set<string>();
   const published = new Set<string>();
@@ -97,14 +99,14 @@ function volumeServices({ nodeId, directory, mount, unmount }: PathDriverOptions
     async NodePublishVolume({ stagingTargetPath, targetPath }) {
       if (!staged.has(String(stagingTargetPath))) throw failedPrecondition('not staged');
       await once(published, targetPath, async (path) => {
-        await mkdir(path, { recursive: true });
+        await mkdir(root + path, { recursive: true });
         await mount(String(stagingTargetPath), path);
       });
       return {};
     },
     async NodeUnpublishVolume({ targetPath }) {
       if (published.delete(String(targetPath))) await unmount(String(targetPath));
-      await rm(String(targetPath), { recursive: true, force: true });
+      await rm(root + String(targetPath), { recursive: true, force: true });
       return {};
     },
     NodeExpandVolume: ({ capacityRange }) => ({ capacityBytes: bytesOf(capacityRange) }),

@@ -67,6 +67,8 @@ export interface KubeletOptions {
   readonly model?: Node | undefined;
   /** Default /var/lib/kubelet. */
   readonly rootDirectory?: string | undefined;
+  /** For the volumes of the built-in provisioner. Default: `persistent-volumes` in `rootDirectory`. */
+  readonly volumesDirectory?: string | undefined;
   /** Default /var/log/pods. The directory `containers` beside it has links to the logs, for log collectors. */
   readonly logDirectory?: string | undefined;
   /** Default /kubepods. Nodes that share a host need different ones. */
@@ -147,6 +149,7 @@ export function podSettings({ facts, ...options }: PodOptions): PodSettings {
   const { rootDirectory = defaultRoot, podPidsLimit = defaultPodPidsLimit } = options;
   return {
     rootDirectory,
+    volumesDirectory: options.volumesDirectory,
     podPidsLimit: podPidsLimit > 0 ? podPidsLimit : undefined,
     seccomp: { profileRoot: `${rootDirectory}/seccomp`, confinesByDefault: options.seccompDefault ?? true },
     logDirectory: options.logDirectory ?? '/var/log/pods',
@@ -174,7 +177,10 @@ export function nodeSettings(options: KubeletOptions): NodeSettings {
     annotations: {
       ...options.annotations,
       ...(options.cloud && { [providedNodeIpAnnotation]: options.facts.internalIps.join() }),
-      [volumesDirectoryAnnotation]: persistentVolumesDirectory({ rootDirectory: options.rootDirectory ?? defaultRoot }),
+      [volumesDirectoryAnnotation]: persistentVolumesDirectory({
+        ...options,
+        rootDirectory: options.rootDirectory ?? defaultRoot,
+      }),
     },
     taints: options.taints ?? [],
     cloud: options.cloud,

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import type { ProcessSpec } from '@trireme/adapter-supervisor';
 import { type ProgramCommand, serverArgs } from '@trireme/adapter-supervisor';
-import { containerFlags } from '@trireme/agent';
+import { containerFlags, mountNamespaceVariable } from '@trireme/agent';
 import { hostPort } from '@trireme/base';
 import { dnsUpstreamVariable, egressVariable, pullProxyVariable } from '@trireme/membership';
 import { readNextStart } from '@trireme/membership/node';
@@ -139,7 +139,12 @@ function agentSpec(
     name,
     command,
     args: rest,
-    env: { ...egressOf(spec), ...pullProxyOf(spec, pullProxyPassword), ...pinned?.env },
+    env: {
+      ...(node.namespace && { [mountNamespaceVariable]: 'wanted' }),
+      ...egressOf(spec),
+      ...pullProxyOf(spec, pullProxyPassword),
+      ...pinned?.env,
+    },
     logFile: join(home.logs, `${name}.log`),
   };
 }

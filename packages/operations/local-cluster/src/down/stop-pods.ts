@@ -1,5 +1,4 @@
 import { once } from 'node:events';
-import { join } from 'node:path';
 import { type NodePaths, nodeCommand, shimsOf, startContainerd } from '@trireme/adapter-containerd';
 import { type CriRuntime, createCriRuntime } from '@trireme/adapter-cri';
 import { createNodeFiles, listProcesses } from '@trireme/adapter-node-os';
@@ -33,7 +32,7 @@ export async function stopPods(
     if (shimsOf(processes, paths).length === 0) return;
     try {
       const runtime = await openRuntime(time, paths);
-      const place = { address: address.split(',')[0] ?? '', rootDirectory: join(paths.root, 'kubelet') };
+      const place = { address: address.split(',')[0] ?? '', rootDirectory: paths.kubelet };
       opened.push({ name, ...place, runtime, files, prober: proberOf(paths) });
     } catch (error) {
       problems.push(`stop the pods of ${name}, which are killed instead: ${messageOf(error)}`);

@@ -46,6 +46,7 @@ export function withSettings(spec: ClusterSpec, options: UpOptions): ClusterSpec
       podMaxPids,
       usageMaxSize: options.usageMaxSize,
       logsMaxSize: options.logsMaxSize,
+      nodePaths: options.nodePaths,
       encryptionProviderConfig,
     }),
     ...(Object.keys(admission).length > 0 && { admission: { ...spec.admission, ...admission } }),

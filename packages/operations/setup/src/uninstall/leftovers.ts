@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { containerdOf, shimsOf } from '@trireme/adapter-containerd';
-import { listProcesses, mountPoints, readCgroupHierarchies } from '@trireme/adapter-node-os';
+import { containerdOf, shimsOf, standardPaths } from '@trireme/adapter-containerd';
+import { isMountPoint, isSameFile, listProcesses, mountPoints, readCgroupHierarchies } from '@trireme/adapter-node-os';
 import { serviceFiles } from '@trireme/service';
 import type { Installation } from './find-installation.ts';
 import { networkItems } from './node-network.ts';
@@ -26,6 +26,9 @@ export async function findLeftovers({ server, agent, nodes }: Installation): Pro
   const ofPods = (await mountPoints()).filter((point) =>
     nodes.some(({ paths }) => [paths.root, paths.state].some((each) => point.startsWith(`${each}/`))),
   );
+  for (const { paths } of nodes)
+    if ((await isSameFile(paths.kubelet, standardPaths.kubelet)) && (await isMountPoint(standardPaths.kubelet)))
+      ofPods.push(standardPaths.kubelet);
   const network = await Promise.all(nodes.filter(({ isReal }) => isReal).map(networkItems));
   return [
     ...[...units, ...cgroups, ...nodes.map(({ paths }) => paths.state)].filter(existsSync),

@@ -1,6 +1,6 @@
 import { lstatSync, rmdirSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { unpackedBusyboxPath } from '@trireme/adapter-containerd';
+import { standardPaths, unpackedBusyboxPath } from '@trireme/adapter-containerd';
 import { linkTarget, namesIn } from '@trireme/adapter-machine';
 import { removeDirectory } from '@trireme/adapter-node-os';
 import { cacheDirectory, homeRoot } from '@trireme/adapter-supervisor';
@@ -36,8 +36,7 @@ export function dataPaths(installation: Installation): readonly string[] {
 /** The installed program and its caches. Clusters of `up` share the cache and busybox, so these stay while such a cluster exists. */
 export function programPaths(): readonly string[] {
   const { directory, userCommand, serviceCommand } = installationPaths();
-  const hasOtherClusters = namesIn(homeRoot()).some((name) => !name.startsWith('.'));
-  const shared = hasOtherClusters ? [] : [cacheDirectory(), dirname(unpackedBusyboxPath)];
+  const shared = hasOtherClusters() ? [] : [cacheDirectory(), dirname(unpackedBusyboxPath)];
   return [...shared, ...(linkTarget(userCommand) === serviceCommand ? [userCommand] : []), directory].filter(isPresent);
 }
 
@@ -48,13 +47,20 @@ export async function removePaths(paths: readonly string[]): Promise<void> {
 
 export function removeEmptyParents({ server, agent }: Installation): void {
   const logs = ['pods', 'containers'].map((name) => join(agent.logDir, name));
-  for (const directory of [server.dataDir, agent.dataDir, dataRoot, ...logs, '/run/trireme', homeRoot()]) {
+  const { kubelet, state, cniBin } = standardPaths;
+  // The removal of a directory would unmount it in the namespaces of the nodes of `up`.
+  const mountPoints = hasOtherClusters() ? [] : [...logs, kubelet, state, cniBin, dirname(cniBin)];
+  for (const directory of [server.dataDir, agent.dataDir, dataRoot, ...mountPoints, '/run/trireme', homeRoot()]) {
     try {
       rmdirSync(directory);
     } catch {
       // It is missing, or has files of others.
     }
   }
+}
+
+function hasOtherClusters(): boolean {
+  return namesIn(homeRoot()).some((name) => !name.startsWith('.'));
 }
 
 function isPresent(path: string): boolean {

@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { dirname } from 'node:path';
 import { type NodePaths, shimsOf, startContainerd } from '@trireme/adapter-containerd';
 import { createCriRuntime } from '@trireme/adapter-cri';
 import { firstAddress, pathsIn } from '@trireme/adapter-machine';
@@ -54,7 +54,7 @@ export async function stopPods(time: Time, paths: NodePaths): Promise<void> {
   const runtime = createCriRuntime({ socketPath: paths.socket });
   try {
     const ports = { runtime, files: createNodeFiles({ logger: silentLogger }), prober: createProber() };
-    const node = { name: paths.node, address: firstAddress(), rootDirectory: join(paths.root, 'kubelet'), ...ports };
+    const node = { name: paths.node, address: firstAddress(), rootDirectory: paths.kubelet, ...ports };
     await suspendPods(time, [node], { limitMs: podLimitMs });
     for (const { id } of await runtime.listPodSandboxes()) await runtime.stopPodSandbox(id);
   } finally {

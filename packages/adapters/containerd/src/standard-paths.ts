@@ -1,0 +1,118 @@
+import { lstat, mkdir, readdir, readFile, rm } from 'node:fs/promises';
+import { join } from 'node:path';
+import { bindShared, isMountPoint, isSameFile, listProcesses, unmountBelow } from '@trireme/adapter-node-os';
+import { mustRun } from '@trireme/adapter-system';
+import { messageOf } from '@trireme/base';
+import { cniConfigName } from './cni-config.ts';
+import { copyCniPlugins, removeCniPlugins } from './cni-plugins.ts';
+import type { NodePaths } from './node-paths.ts';
+import { isRuntimeProcess } from './node-processes.ts';
+
+/** Where manifests expect the files of a node. The data stays below the node's own directories, which are mounted here. */
+export const standardPaths = {
+  kubelet: '/var/lib/kubelet',
+  cniConf: '/etc/cni/net.d',
+  cniBin: '/opt/cni/bin',
+  /** Has containerd.sock. /run/containerd belongs to the machine's own containerd. */
+  state: '/run/trireme-node',
+  logs: '/var/log',
+} as const;
+
+/** 'machine': the node takes the machine's directories. 'namespace': it has a mount namespace, in which it hides them. */
+export type PathScope = 'machine' | 'namespace';
+
+export interface StandardSetup {
+  readonly paths: NodePaths;
+  readonly scope: PathScope;
+  /** Has the directories `pods` and `containers`. */
+  readonly logDirectory: string;
+}
+
+type Bind = readonly [source: string, target: string];
+
+function machineBinds({ kubelet, state }: NodePaths): readonly Bind[] {
+  return [
+    [kubelet, standardPaths.kubelet],
+    [state, standardPaths.state],
+  ];
+}
+
+function bindsOf({ paths, scope, logDirectory }: StandardSetup): readonly Bind[] {
+  if (scope === 'machine') return machineBinds(paths);
+  const logs = logDirectory === standardPaths.logs ? [] : ['pods', 'containers'];
+  return [
+    ...machineBinds(paths),
+    [paths.cniConf, standardPaths.cniConf],
+    [paths.cniBin, standardPaths.cniBin],
+    ...logs.map((name): Bind => [join(logDirectory, name), join(standardPaths.logs, name)]),
+  ];
+}
+
+/** Creates the mount points. Returns why the node cannot have the standard paths, if it cannot. */
+export async function prepareStandardPaths(setup: StandardSetup): Promise<string | undefined> {
+  const { paths, scope } = setup;
+  const link = await lstat(standardPaths.kubelet).catch(() => undefined);
+  if (link?.isSymbolicLink()) return `${standardPaths.kubelet} is a symbolic link`;
+  if (scope === 'machine' && !(await isSameFile(paths.kubelet, standardPaths.kubelet))) {
+    // Without links: the directory of a node that was deleted while it was mounted here.
+    if (link?.nlink === 0) for (const [, target] of machineBinds(paths)) await unmountBelow(target);
+    if (await isMountPoint(standardPaths.kubelet))
+      return `another node or a disk is mounted at ${standardPaths.kubelet}`;
+    const file = await firstFile(standardPaths.kubelet);
+    if (file) return `${standardPaths.kubelet} has files of another kubelet, such as ${file}`;
+  }
+  const targets = [...bindsOf(setup).map(([, target]) => target), standardPaths.cniConf, standardPaths.cniBin];
+  try {
+    for (const target of targets) await mkdir(target, { recursive: true });
+  } catch (error) {
+    return messageOf(error);
+  }
+  return undefined;
+}
+
+async function firstFile(directory: string): Promise<string | undefined> {
+  for (const entry of await readdir(directory, { withFileTypes: true }).catch(() => [])) {
+    const path = join(directory, entry.name);
+    const found = entry.isDirectory() ? await firstFile(path) : path;
+    if (found) return found;
+  }
+  return undefined;
+}
+
+/** The file in the standard directory that the runtime would use instead of the built-in network's: it takes the first by name. */
+export async function earlierCniConfig(directory: string = standardPaths.cniConf): Promise<string | undefined> {
+  const names = await readdir(directory).catch(() => []);
+  const first = names.sort().find((name) => /\.(conf|conflist|json)$/.test(name) && name < cniConfigName);
+  return first && join(directory, first);
+}
+
+/** Call it after `prepareStandardPaths`. `cniPlugins`: the directory with the machine's plugins. Can be repeated. */
+export async function mountStandardPaths(setup: StandardSetup, cniPlugins: string | undefined): Promise<void> {
+  const { paths, scope } = setup;
+  // Before the mounts, which may hide the machine's plugins.
+  if (cniPlugins) await copyCniPlugins(paths, cniPlugins, scope === 'machine' ? standardPaths.cniBin : paths.cniBin);
+  for (const [source, target] of bindsOf(setup)) {
+    await mkdir(source, { recursive: true, mode: target.startsWith(standardPaths.logs) ? 0o755 : 0o711 });
+    // A new namespace has copies of the machine's mounts, which the kubelet would take for its own.
+    if (!(await isSameFile(source, target))) await unmountBelow(target);
+    await bindShared(source, target);
+  }
+  // Volumes with mountPropagation need a shared mount. Those of a namespace still do not reach the machine.
+  if (scope === 'namespace') await mustRun('mount', ['--make-rshared', '/']);
+}
+
+/** Frees the machine's standard paths, as far as this node has them. A namespace ends with its last process. */
+export async function releaseStandardPaths(paths: NodePaths): Promise<void> {
+  for (const [source, target] of machineBinds(paths))
+    if ((await isSameFile(source, target)) && (await isMountPoint(target))) await unmountBelow(target);
+  const network = join(standardPaths.cniConf, cniConfigName);
+  if ((await readFile(network, 'utf8').catch(() => '')).includes(JSON.stringify(paths.cniIpam))) await rm(network);
+  await removeCniPlugins(paths, standardPaths.cniBin);
+}
+
+/** The file of the node's mount namespace, if its containerd or one of its containers runs in one. */
+export async function findMountNamespace({ kubelet }: Pick<NodePaths, 'kubelet'>): Promise<string | undefined> {
+  for (const { pid } of (await listProcesses()).filter(isRuntimeProcess))
+    if (await isSameFile(kubelet, `/proc/${pid}/root${standardPaths.kubelet}`)) return `/proc/${pid}/ns/mnt`;
+  return undefined;
+}
