@@ -16,6 +16,21 @@ export function awaitsNodeResize({ status }: PersistentVolumeClaim): boolean {
   return step === 'NodeResizePending' || step === 'NodeResizeInProgress';
 }
 
+/** The status of a claim whose volume has grown, and whose node must follow. */
+export function pendingResizeStatus({ status = {} }: PersistentVolumeClaim, time: string): ClaimStatus {
+  const condition: PersistentVolumeClaimCondition = {
+    type: 'FileSystemResizePending',
+    status: 'True',
+    lastTransitionTime: time,
+    message: 'The node raises the limit of the volume when a pod uses it.',
+  };
+  return {
+    ...status,
+    conditions: [...(status.conditions ?? []).filter(({ type }) => type !== condition.type), condition],
+    allocatedResourceStatuses: { ...status.allocatedResourceStatuses, storage: 'NodeResizePending' },
+  };
+}
+
 /** The status of a claim whose resize to `storage` is complete. */
 export function resizedStatus({ status = {} }: PersistentVolumeClaim, storage: string): ClaimStatus {
   const { allocatedResourceStatuses, conditions = [], ...rest } = status;

@@ -1,6 +1,6 @@
 import type { Node, PersistentVolume, PersistentVolumeClaim } from '@trireme/schema/types/core/v1';
 import type { StorageClass } from '@trireme/schema/types/storage/v1';
-import { bindingAnnotations, localPathProvisioner, reserveVolume } from '@trireme/volume-rules';
+import { bindingAnnotations, enforceSizeAnnotation, localPathProvisioner, reserveVolume } from '@trireme/volume-rules';
 
 /** Why a directory cannot be what the claim asks for. */
 export function provisioningProblem(
@@ -27,7 +27,10 @@ export function localVolume(
   const volume: PersistentVolume = {
     apiVersion: 'v1',
     kind: 'PersistentVolume',
-    metadata: { name, annotations: { [bindingAnnotations.provisionedBy]: localPathProvisioner } },
+    metadata: {
+      name,
+      annotations: { [bindingAnnotations.provisionedBy]: localPathProvisioner, [enforceSizeAnnotation]: 'true' },
+    },
     spec: {
       accessModes: claim.spec.accessModes,
       capacity: { storage: claim.spec.resources?.requests?.storage ?? '0' },

@@ -18,6 +18,24 @@ const volume = (size: string, provisioner: string): PersistentVolume => ({
 });
 const builtIn = 'trireme.dev/local-path';
 
+it('leaves the last step to the node if the directory has a limit', () => {
+  const reconcile = (...objects: [PersistentVolumeClaim, PersistentVolume]) =>
+    createVolumeExpandController().reconcile('a/data', createView(objects), 0);
+  const wanted = claim('2Gi');
+  const conditions = [{ type: 'SizeEnforced', status: 'True' }];
+  const [, reported] = reconcile(
+    { ...wanted, status: { ...wanted.status, conditions } },
+    volume('1Gi', builtIn),
+  ).actions;
+  const pending = (reported?.type === 'update-status' ? reported.object : wanted) as PersistentVolumeClaim;
+  expect(pending.status).toMatchObject({
+    capacity: { storage: '1Gi' },
+    allocatedResourceStatuses: { storage: 'NodeResizePending' },
+    conditions: [{ type: 'SizeEnforced' }, { type: 'FileSystemResizePending' }],
+  });
+  expect(reconcile(pending, volume('2Gi', builtIn)).actions).toEqual([]);
+});
+
 it.each([
   ['leaves a claim that has its size', '1Gi', volume('1Gi', builtIn), []],
   [

@@ -1,28 +1,35 @@
-import { compareQuantities, splitObjectKey, tryParseQuantity } from '@trireme/api-machinery';
+import { compareQuantities, splitObjectKey, timeText, tryParseQuantity } from '@trireme/api-machinery';
 import { persistentvolumeclaims, persistentvolumes } from '@trireme/schema/resources';
 import type { PersistentVolume, PersistentVolumeClaim } from '@trireme/schema/types/core/v1';
-import { bindingAnnotations, localPathProvisioner, resizedStatus } from '@trireme/volume-rules';
+import {
+  awaitsNodeResize,
+  bindingAnnotations,
+  localPathProvisioner,
+  pendingResizeStatus,
+  resizedStatus,
+  sizeEnforcedCondition,
+} from '@trireme/volume-rules';
 import { eventAction, inOrder, updateAction, updateStatusAction } from '../actions.ts';
 import { type Controller, nothing, type Plan, type View, watchSelf } from '../controller.ts';
 
 /**
- * Gives claims the larger size that their users ask for. A directory of the built-in provisioner has no limit, so its new size
- * holds at once. Other volumes are resized by a program of their driver.
+ * Gives claims the larger size that their users ask for. For a directory of the built-in provisioner, the new size holds at once,
+ * or when its node has raised the limit. Other volumes are resized by a program of their driver.
  */
 export function createVolumeExpandController(): Controller {
   return {
     name: 'volume-expand',
     reads: [persistentvolumeclaims, persistentvolumes],
     watches: [watchSelf(persistentvolumeclaims)],
-    reconcile(key, view) {
+    reconcile(key, view, nowMs) {
       const { name, namespace } = splitObjectKey(key);
       const claim = view.get(persistentvolumeclaims, name, namespace);
-      return claim ? expand(claim, view) : nothing;
+      return claim ? expand(claim, view, nowMs) : nothing;
     },
   };
 }
 
-function expand(claim: PersistentVolumeClaim, view: View): Plan {
+function expand(claim: PersistentVolumeClaim, view: View, nowMs: number): Plan {
   const wanted = claim.spec.resources?.requests?.storage;
   const volume = view.get(persistentvolumes, claim.spec.volumeName ?? '');
   if (!wanted || !volume || volume.spec.claimRef?.uid !== claim.metadata.uid) return nothing;
@@ -34,13 +41,20 @@ function expand(claim: PersistentVolumeClaim, view: View): Plan {
   const grown = isLarger(wanted, volume.spec.capacity?.storage)
     ? [updateAction(persistentvolumes, withSize(volume, wanted))]
     : [];
-  const status = resizedStatus(claim, wanted);
+  if (awaitsNodeResize(claim)) return { actions: grown };
+  const status = mayHaveLimit(claim) ? pendingResizeStatus(claim, timeText(nowMs)) : resizedStatus(claim, wanted);
   return {
     actions: inOrder([
       ...grown,
       updateStatusAction<PersistentVolumeClaim>(persistentvolumeclaims, { ...claim, status }),
     ]),
   };
+}
+
+/** After a failure, the former limit can still hold. */
+function mayHaveLimit({ status }: PersistentVolumeClaim): boolean {
+  const condition = status?.conditions?.find(({ type }) => type === sizeEnforcedCondition);
+  return condition?.status === 'True' || condition?.reason === 'QuotaFailed';
 }
 
 function isLarger(wanted: string, present: string | undefined): boolean {

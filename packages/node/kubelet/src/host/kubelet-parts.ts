@@ -29,6 +29,7 @@ import { createStaticPodFiles } from './static-pods/static-pod-files.ts';
 import { createUsageMeter } from './stats/usage-meter.ts';
 import { createVolumeMeter } from './stats/volume-meter.ts';
 import { createClaimGrowth } from './volumes/claim-growth.ts';
+import { createClaimLimits } from './volumes/claim-limits.ts';
 import { createNodeStorage } from './volumes/csi/node-storage.ts';
 import { createTokenSource } from './volumes/token-source.ts';
 import { createVolumeGauge } from './volumes/volume-gauge.ts';
@@ -107,6 +108,7 @@ export function createVolumeParts(ports: NodePorts, nodeParts: NodeParts) {
   );
   const drivers = storage.volumes;
   const growth = createClaimGrowth({ client, drivers, time, recorder });
+  const limits = createClaimLimits({ client, files, programs, time, logger }, node.name);
   const plugins = createVolumePlugins({
     files,
     programs,
@@ -116,12 +118,14 @@ export function createVolumeParts(ports: NodePorts, nodeParts: NodeParts) {
     tokens,
     drivers,
     growth,
+    limits,
     features,
     currentNode,
     restoreVolume: ports.restoreVolume,
   });
   return {
     storage,
+    limits,
     volumes: withSimulatedMounts(createVolumeManager(files, paths, plugins), ports.imitation),
     volumeGauge: createVolumeGauge({ files, drivers }, paths, registry),
     volumeUsage: createVolumeMeter(files, time, paths),

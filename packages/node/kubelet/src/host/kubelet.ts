@@ -47,7 +47,7 @@ export function createKubelet(ports: NodePorts, informers: InformerFactory, opti
   const records = createNodeRecords(ports, options, nodeParts, volumeParts, podParts);
   const periodicTasks = nodeTasks(ports, options, nodeParts, volumeParts, podParts, records);
   const { settings, registry, runtime, apiPods, apiServices, view, fencing, node, usage } = nodeParts;
-  const { storage, volumeGauge, volumeUsage } = volumeParts;
+  const { storage, limits, volumeGauge, volumeUsage } = volumeParts;
   const { pods, nodePods, allocatedPods, cgroups, statuses, probeMetrics } = podParts;
   const tasks = new TaskGroup((name, error) => logger.log('error', `${name} failed`, { error: messageOf(error) }));
   const { signal } = tasks;
@@ -108,6 +108,7 @@ export function createKubelet(ports: NodePorts, informers: InformerFactory, opti
         usage,
         volumeUsage,
         volumeGauge,
+        limits,
         probeMetrics,
         registry,
         nodeName,

@@ -7,6 +7,7 @@ import type { PodSettings } from '../../sandbox/sandbox-config.ts';
 import type { PodManager } from '../pods/pod-manager.ts';
 import type { PodWorker } from '../pods/pod-worker.ts';
 import type { NodeRecords } from '../records/node-records.ts';
+import type { ClaimLimits } from '../volumes/claim-limits.ts';
 import type { CheckAccess } from './client-access.ts';
 import { HttpRefusal, jsonAnswer, notFound, parsePath, textAnswer } from './http-answers.ts';
 import { answerLogFiles } from './log-files.ts';
@@ -17,6 +18,7 @@ import { answerMetrics, answerStats, type UsageDeps } from './usage-request.ts';
 
 export interface HandlerDeps extends LogDeps, StreamDeps, TunnelDeps, UsageDeps {
   readonly settings: PodSettings;
+  readonly limits: Pick<ClaimLimits, 'release'>;
   readonly records: Pick<NodeRecords, 'answerUsage' | 'answerLogs'>;
   readonly routes?: ReadonlyMap<string, (request: HttpRequest) => Promise<HttpResponse>> | undefined;
   /** The settings of the kubelet as upstream's KubeletConfiguration. */
@@ -81,14 +83,16 @@ async function route(deps: HandlerDeps, request: HttpRequest): Promise<HttpRespo
 
 /** Handles POST /removeVolume/{name}, by which the built-in provisioner deletes the data of a volume. */
 async function removeVolume(
-  { files, settings }: HandlerDeps,
+  { files, settings, limits }: HandlerDeps,
   [name = '', ...more]: readonly string[],
   { method }: HttpRequest,
 ): Promise<HttpResponse> {
   if (method !== 'POST') throw new HttpRefusal(405, 'use POST');
   if (more.length > 0 || dnsSubdomainErrors(name).length > 0)
     throw new HttpRefusal(400, `invalid volume name "${name}"`);
-  await files.remove(`${persistentVolumesDirectory(settings)}/${name}`);
+  const path = `${persistentVolumesDirectory(settings)}/${name}`;
+  await limits.release(path);
+  await files.remove(path);
   return jsonAnswer({ apiVersion: 'v1', kind: 'Status', metadata: {}, status: 'Success' });
 }
 

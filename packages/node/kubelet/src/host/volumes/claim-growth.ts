@@ -22,19 +22,24 @@ export interface ClaimGrowthDeps {
   readonly recorder: EventRecorder;
 }
 
-export function createClaimGrowth({ client, drivers, time, recorder }: ClaimGrowthDeps): ClaimGrowth {
-  const report = async (claim: PersistentVolumeClaim, status: PersistentVolumeClaim['status']): Promise<void> => {
-    const { name, namespace, resourceVersion } = claim.metadata;
-    // A merge patch removes a field only if it is null.
-    const absent = { allocatedResourceStatuses: null, conditions: null };
-    const body = { metadata: { resourceVersion }, status: { ...absent, ...status } } as unknown as JsonObject;
-    await callApi(time, 'report the size of a claim', (signal) =>
-      client
-        .resource(persistentvolumeclaims)
-        .patch({ name, namespace }, { type: 'merge', body }, { subresource: 'status', signal }),
-    );
-  };
+/** Replaces the size, the steps of a resize and the conditions of a claim. Fails if the claim has changed meanwhile. */
+export async function reportClaimStatus(
+  { client, time }: Pick<ClaimGrowthDeps, 'client' | 'time'>,
+  { metadata: { name, namespace, resourceVersion } }: PersistentVolumeClaim,
+  status: PersistentVolumeClaim['status'],
+): Promise<void> {
+  // A merge patch removes a field only if it is null.
+  const absent = { allocatedResourceStatuses: null, conditions: null };
+  const body = { metadata: { resourceVersion }, status: { ...absent, ...status } } as unknown as JsonObject;
+  await callApi(time, 'report the size of a claim', (signal) =>
+    client
+      .resource(persistentvolumeclaims)
+      .patch({ name, namespace }, { type: 'merge', body }, { subresource: 'status', signal }),
+  );
+}
 
+export function createClaimGrowth(deps: ClaimGrowthDeps): ClaimGrowth {
+  const { drivers, time, recorder } = deps;
   return {
     async apply(pod, claim, volume, ofDriver) {
       const storage = volume.spec.capacity?.storage;
@@ -51,10 +56,14 @@ export function createClaimGrowth({ client, drivers, time, recorder }: ClaimGrow
           'VolumeResizeFailed',
           `NodeExpandVolume.NodeExpandVolume failed for volume "${name}" : Expander.NodeExpand failed to expand the volume : ${message}`,
         );
-        await report(claim, failedResizeStatus(claim, { message, isFinal, time: timeText(time.now()) }));
+        await reportClaimStatus(
+          deps,
+          claim,
+          failedResizeStatus(claim, { message, isFinal, time: timeText(time.now()) }),
+        );
         return;
       }
-      await report(claim, resizedStatus(claim, storage));
+      await reportClaimStatus(deps, claim, resizedStatus(claim, storage));
       const message = `MountVolume.NodeExpandVolume succeeded for volume "${name}" ${pod.spec.nodeName ?? ''}`;
       recorder.event(pod, 'Normal', 'FileSystemResizeSuccessful', message);
       recorder.event(claim, 'Normal', 'FileSystemResizeSuccessful', message);

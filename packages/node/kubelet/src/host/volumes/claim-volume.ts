@@ -6,6 +6,7 @@ import type { Node, PersistentVolume, PersistentVolumeClaim, Pod } from '@trirem
 import { bindingAnnotations, isUsableOn, localPathProvisioner } from '@trireme/volume-rules';
 import type { ObjectReader } from '../object-reader.ts';
 import type { ClaimGrowth } from './claim-growth.ts';
+import type { ClaimLimits } from './claim-limits.ts';
 import { volumeOfClaim } from './csi/driver-volume.ts';
 import type { DriverVolumes } from './csi/driver-volumes.ts';
 import { checkHostPath } from './host-path.ts';
@@ -22,6 +23,7 @@ export interface ClaimVolumeDeps {
   /** Mounts the volumes of storage drivers. */
   readonly drivers: DriverVolumes;
   readonly growth: ClaimGrowth;
+  readonly limits: ClaimLimits;
   /** See `NodePorts`. */
   readonly restoreVolume?: ((name: string) => Promise<void>) | undefined;
 }
@@ -31,9 +33,9 @@ export interface ClaimVolumeDeps {
  * a link to the path, so removing the directory cannot remove data.
  */
 export function createClaimPlugin(deps: ClaimVolumeDeps, remote: RemoteVolumes): VolumePlugin {
-  const { files, objects, currentNode, drivers, growth } = deps;
-  /** The directories of volumes that drivers mount. Only these can change while a pod uses them. */
-  const ofDrivers = new Set<string>();
+  const { files, objects, currentNode, drivers, growth, limits } = deps;
+  /** The directories of volumes that can change while a pod uses them: those of drivers, and those with a limit. */
+  const changing = new Set<string>();
 
   const find = async ({ pod, volume }: VolumeRequest): Promise<BoundClaim> => {
     const claimName = claimNameOf(volume, pod.metadata.name) ?? '';
@@ -41,6 +43,12 @@ export function createClaimPlugin(deps: ClaimVolumeDeps, remote: RemoteVolumes):
       const message = `error processing PVC ${pod.metadata.namespace}/${claimName}: ${messageOf(error)}`;
       throw unprocessed(volume.name, message);
     });
+  };
+
+  const limit = async (directory: string, claim: PersistentVolumeClaim, bound: PersistentVolume): Promise<void> => {
+    const path = isProvisioned(bound) ? bound.spec.local?.path : undefined;
+    if (path !== undefined && (await limits.apply(claim, bound, path))) changing.add(directory);
+    else changing.delete(directory);
   };
 
   return {
@@ -55,7 +63,7 @@ export function createClaimPlugin(deps: ClaimVolumeDeps, remote: RemoteVolumes):
         throw new VolumeError('FailedMount', message);
       }
       const ofDriver = volumeOfClaim(bound, volume.persistentVolumeClaim?.readOnly ?? false);
-      if (ofDriver) ofDrivers.add(directory);
+      if (ofDriver) changing.add(directory);
       const withoutDriver = async (): Promise<string> =>
         (await remote.mountClaim(request, claim, bound.spec)) ?? preparePath(deps, bound, pod.spec.securityContext);
       const path = ofDriver
@@ -64,20 +72,21 @@ export function createClaimPlugin(deps: ClaimVolumeDeps, remote: RemoteVolumes):
             throw mountFailed(name, messageOf(error), error);
           });
       if (ofDriver) await growth.apply(pod, claim, bound, ofDriver);
+      else await limit(directory, claim, bound);
       await files.makeDirectory(directory.slice(0, directory.lastIndexOf('/')), { mode: 0o750 });
       await files.symlink(path, directory);
     },
     async refresh(request) {
       const { pod, volume, directory } = request;
-      if (!ofDrivers.has(directory)) return;
+      if (!changing.has(directory)) return;
       const { claim, volume: bound } = await find(request);
       const ofDriver = volumeOfClaim(bound, volume.persistentVolumeClaim?.readOnly ?? false);
-      if (!ofDriver) return;
+      if (!ofDriver) return limit(directory, claim, bound);
       await drivers.refresh(pod, ofDriver);
       await growth.apply(pod, claim, bound, ofDriver);
     },
     async unmount({ directory }) {
-      ofDrivers.delete(directory);
+      changing.delete(directory);
       await files.remove(directory);
     },
   };
@@ -143,12 +152,16 @@ function claimProblem(claim: PersistentVolumeClaim | undefined, name: string): s
   return claim.spec.volumeName ? undefined : 'PVC has empty pvc.Spec.VolumeName';
 }
 
+const isProvisioned = ({ metadata }: PersistentVolume): boolean =>
+  metadata.annotations?.[bindingAnnotations.provisionedBy] === localPathProvisioner;
+
 /** Returns the path of the volume on the node. Creates the directory of a volume of the built-in provisioner. */
 async function preparePath(
   { files, restoreVolume }: ClaimVolumeDeps,
-  { metadata, spec }: PersistentVolume,
+  volume: PersistentVolume,
   { fsGroup, fsGroupChangePolicy }: NonNullable<Pod['spec']['securityContext']> = {},
 ): Promise<string> {
+  const { metadata, spec } = volume;
   if (spec.hostPath) {
     const problem = await checkHostPath(files, spec.hostPath);
     if (problem !== undefined) throw new Error(problem);
@@ -156,15 +169,14 @@ async function preparePath(
   }
   if (!spec.local) throw new Error('this kubelet does not mount volumes of this kind');
   const { path } = spec.local;
-  const isProvisioned = metadata.annotations?.[bindingAnnotations.provisionedBy] === localPathProvisioner;
-  if (isProvisioned && (await files.realPath(path)) === undefined) await restoreVolume?.(metadata.name);
+  if (isProvisioned(volume) && (await files.realPath(path)) === undefined) await restoreVolume?.(metadata.name);
   const real = await files.realPath(path);
   if (real !== undefined) {
     const hasGroup = fsGroup !== undefined && spec.volumeMode !== 'Block';
     if (hasGroup) await shareWithGroup(files, real, fsGroup, fsGroupChangePolicy);
     return path;
   }
-  if (!isProvisioned) throw new Error(`path "${path}" does not exist`);
+  if (!isProvisioned(volume)) throw new Error(`path "${path}" does not exist`);
   // Containers of any user can write. A program may restrict its directory later, so only a new one gets a mode.
   await files.makeDirectory(path, fsGroup === undefined ? { mode: 0o777 } : { mode: 0o2777, gid: fsGroup });
   return path;
