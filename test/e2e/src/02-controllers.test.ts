@@ -3,7 +3,7 @@ import type { Job } from '@trireme/schema/types/batch/v1';
 import type { Pod, Service } from '@trireme/schema/types/core/v1';
 import { describe, expect } from 'vitest';
 import { nodeAddresses } from './cluster-state.ts';
-import { claim, idle, workload } from './manifests.ts';
+import { claim, idle, shell, workload } from './manifests.ts';
 import { requestPage } from './page-requests.ts';
 import { kubectl } from './run.ts';
 import { it, type Space } from './space.ts';
@@ -60,6 +60,29 @@ describe.skipIf(process.env.E2E_SKIP).concurrent('controllers', () => {
     expect(await space.kubectl('rollout undo daemonset/cache --to-revision=1')).toContain('rolled back');
     await space.kubectl('rollout status daemonset/cache');
     expect(await space.kubectl('get pods -o jsonpath={..spec.containers[0].image}')).toBe('busybox:1.36');
+  });
+
+  it('annotated deployments roll with their configuration, and back after a failure', async ({ space }) => {
+    await space.kubectl('create configmap greeting --from-literal=TEXT=hello');
+    const container = shell('sleep 3600', { envFrom: [{ configMapRef: { name: 'greeting' } }] });
+    await space.apply(workload('Deployment', 'web', { containers: [container] }));
+    const annotations = 'trireme.dev/roll-on-config-change=true trireme.dev/rollback-on-failure=true';
+    await space.kubectl(`annotate deployment web ${annotations}`);
+    await space.kubectl('rollout status deployment/web');
+    const until = (what: string, command: string, text: string) =>
+      eventually(what, 120_000, async () => (await space.kubectl(command)).includes(text) || undefined);
+    await until('the digests are stored', 'get secrets', 'config-digests-');
+    await space.kubectl('patch configmap greeting -p {"data":{"TEXT":"goodbye"}}');
+    await until('the pod has the new text', 'exec deployment/web -- env', 'TEXT=goodbye');
+    await space.kubectl('rollout status deployment/web');
+
+    const containers = [{ name: 'c', image: 'missing:1', imagePullPolicy: 'Never' }];
+    const spec = { progressDeadlineSeconds: 2, template: { spec: { containers } } };
+    await space.kubectl(`patch deployment web -p ${JSON.stringify({ spec })}`);
+    await until('the rollback', 'get events --field-selector reason=RolledBack', 'deployment/web');
+    await space.until('jsonpath={.status.replicas}=1', 'deployment/web');
+    expect(await space.kubectl('get deployment web -o jsonpath={..image}')).toBe('busybox:1.36');
+    await until('the pod of the last good revision serves', 'exec deployment/web -- env', 'TEXT=goodbye');
   });
 
   it('an indexed job reports the indexes that succeeded and failed', async ({ space }) => {
