@@ -92,6 +92,7 @@ function classicTables(options: ContainerdConfigOptions): readonly string[] {
     table(cri, {
       sandbox_image: options.sandboxImage ?? defaultSandboxImage,
       ...runtimeTable(options),
+      ...(isAtLeast(options.version, 1, 7) && { enable_cdi: true }),
       ...streamServer(options),
     }),
     table([...cri, 'containerd'], { snapshotter: options.snapshotter, default_runtime_name: 'runc' }),

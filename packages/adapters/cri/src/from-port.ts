@@ -146,6 +146,7 @@ export function containerConfigMessage(config: ContainerConfig): object {
     envs: config.envs.map(({ key, value }) => ({ key, value: utf8(value) })),
     mounts: config.mounts.map(mountMessage),
     devices: config.devices,
+    cdiDevices: config.cdiDevices?.map((name) => ({ name })),
     labels: config.labels,
     annotations: config.annotations,
     logPath: config.logPath,

@@ -125,10 +125,27 @@ test('returns the features of the runtime, and none for older runtimes', async (
     ],
     supplementalGroupsPolicy: true,
     imageVolumes: true,
+    cdiDevices: true,
   });
   const old = await runtimeWith({
     Status: () => ({ status: { conditions: [] } }),
     Version: () => ({ runtimeName: 'containerd', runtimeVersion: 'v2.0.5' }),
   });
-  expect(await old.features?.()).toEqual({ handlers: [], supplementalGroupsPolicy: false, imageVolumes: false });
+  expect(await old.features?.()).toMatchObject({ handlers: [], supplementalGroupsPolicy: false, imageVolumes: false });
+});
+
+test.each([
+  ['containerd', '1.6.20~ds1', '{}', false],
+  ['containerd', '1.7.1', '{"enableCDI":true}', false],
+  ['containerd', 'v1.7.24', '{"enableCDI":true}', true],
+  ['containerd', 'v1.7.24', '{"enableCDI":false}', false],
+  ['containerd', '2.0.0', '{"enableCDI":false}', false],
+  ['cri-o', '1.34.1', '', true],
+  ['docker', '28.0.0', '', false],
+])('%s %s with the configuration %s has CDI: %s', async (runtimeName, runtimeVersion, config, cdiDevices) => {
+  const runtime = await runtimeWith({
+    Status: ({ verbose }) => ({ info: verbose ? { config } : {} }),
+    Version: () => ({ runtimeName, runtimeVersion }),
+  });
+  expect(await runtime.features?.()).toMatchObject({ cdiDevices });
 });

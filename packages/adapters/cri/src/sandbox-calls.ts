@@ -31,12 +31,22 @@ interface StatusMessage {
     readonly features: { readonly recursiveReadOnlyMounts: boolean; readonly userNamespaces: boolean } | null;
   }[];
   readonly features: { readonly supplementalGroupsPolicy: boolean } | null;
+  /** JSON texts. */
+  readonly info?: Readonly<Record<string, string>>;
 }
 
 /** Runtimes do not report this feature. Older ones ignore the image of a mount. */
 function mountsImages({ runtimeName, runtimeVersion }: VersionMessage): boolean {
   const [major = 0, minor = 0] = runtimeVersion.match(/\d+/g)?.map(Number) ?? [];
   return runtimeName !== 'containerd' || major > 2 || (major === 2 && minor >= 1);
+}
+
+/** Runtimes do not report this feature either. containerd shows in its configuration whether CDI is on, which is the default from 2.0. */
+function injectsCdiDevices({ runtimeName, runtimeVersion }: VersionMessage, configuration = ''): boolean {
+  if (runtimeName !== 'containerd') return runtimeName === 'cri-o';
+  const [major = 0, minor = 0, patch = 0] = runtimeVersion.match(/\d+/g)?.map(Number) ?? [];
+  const setting = /"enableCDI":\s*(\w+)/.exec(configuration)?.[1];
+  return major >= 2 ? setting !== 'false' : minor >= 7 && patch >= 2 && setting === 'true';
 }
 
 export function sandboxCalls(calls: CriCalls): Part {
@@ -50,8 +60,8 @@ export function sandboxCalls(calls: CriCalls): Part {
       return answer.status?.conditions ?? [];
     },
     async features() {
-      const [{ runtimeHandlers = [], features }, version] = await Promise.all([
-        calls.runtime<StatusMessage>('Status', {}),
+      const [{ runtimeHandlers = [], features, info }, version] = await Promise.all([
+        calls.runtime<StatusMessage>('Status', { verbose: true }),
         calls.runtime<VersionMessage>('Version', { version: 'v1' }),
       ]);
       const handlers = runtimeHandlers.map((handler) => ({
@@ -60,7 +70,8 @@ export function sandboxCalls(calls: CriCalls): Part {
         recursiveReadOnlyMounts: handler.features?.recursiveReadOnlyMounts ?? false,
       }));
       const supplementalGroupsPolicy = features?.supplementalGroupsPolicy ?? false;
-      return { handlers, supplementalGroupsPolicy, imageVolumes: mountsImages(version) };
+      const cdiDevices = injectsCdiDevices(version, info?.config);
+      return { handlers, supplementalGroupsPolicy, imageVolumes: mountsImages(version), cdiDevices };
     },
     async runPodSandbox(config, options) {
       const request = { config: sandboxConfigMessage(config), runtimeHandler: config.runtimeHandler };

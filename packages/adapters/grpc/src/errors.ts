@@ -3,6 +3,7 @@ import { messageOf } from '@trireme/base';
 /** Status codes of gRPC (https://grpc.io/docs/guides/status-codes/). */
 export const grpcCodes = {
   cancelled: 1,
+  unknown: 2,
   invalidArgument: 3,
   deadlineExceeded: 4,
   notFound: 5,
@@ -36,4 +37,16 @@ export function hasGrpcCode(error: unknown, code: number): boolean {
 export function grpcDetails(error: unknown): string {
   const details = typeof error === 'object' && error !== null && 'details' in error ? error.details : undefined;
   return typeof details === 'string' && details !== '' ? details : messageOf(error);
+}
+
+/** The names of the status codes in Go, by their number. */
+const codeNames = (
+  'OK Canceled Unknown InvalidArgument DeadlineExceeded NotFound AlreadyExists PermissionDenied ResourceExhausted ' +
+  'FailedPrecondition Aborted OutOfRange Unimplemented Internal Unavailable DataLoss Unauthenticated'
+).split(' ');
+
+/** The error of a call in the form in which Go prints it, because users search for that text. */
+export function grpcErrorText(error: unknown): string {
+  const name = codeNames.find((_, code) => hasGrpcCode(error, code)) ?? 'Unknown';
+  return `rpc error: code = ${name} desc = ${grpcDetails(error)}`;
 }

@@ -13,4 +13,4 @@
  */
 export { createGrpcChannel, type GrpcChannel, type UnaryOptions } from './channel.ts';
 export { createGrpcCodec, type GrpcCodec } from './codec.ts';
-export { grpcCodes, grpcDetails, hasGrpcCode } from './errors.ts';
+export { grpcCodes, grpcDetails, grpcErrorText, hasGrpcCode } from './errors.ts';

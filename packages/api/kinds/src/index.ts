@@ -28,6 +28,7 @@ export { defaultFlowControl } from './flowcontrol/default-flow-control.ts';
 export { mandatoryFlowSchemas } from './flowcontrol/default-flow-schemas.ts';
 export { mandatoryPriorityLevels } from './flowcontrol/default-priority-levels.ts';
 export type { Kind, ScaleBinding, StoredForm } from './kind.ts';
+export { isExtendedResource } from './pod-template/resource-names.ts';
 export {
   validateLocalSubjectAccessReview,
   validateSelfSubjectAccessReview,

@@ -78,6 +78,8 @@ export interface RuntimeFeatures {
   readonly supplementalGroupsPolicy: boolean;
   /** The runtime supports `RuntimeMount.image`. */
   readonly imageVolumes: boolean;
+  /** The runtime supports `ContainerConfig.cdiDevices`. Default false. */
+  readonly cdiDevices?: boolean | undefined;
 }
 
 export interface RuntimeHandler {
@@ -207,6 +209,8 @@ export interface ContainerConfig {
     readonly hostPath: string;
     readonly permissions: string;
   }[];
+  /** Names of the Container Device Interface (CDI): 'vendor.com/class=name'. Default none. */
+  readonly cdiDevices?: readonly string[] | undefined;
   readonly labels: Readonly<Record<string, string>>;
   readonly annotations: Readonly<Record<string, string>>;
   /** Relative to the sandbox's log directory. */

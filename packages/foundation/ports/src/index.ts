@@ -57,6 +57,18 @@ export {
   type TunnelTarget,
   type UserMappings,
 } from './container-runtime.ts';
+export type {
+  DeviceAccess,
+  DevicePlugin,
+  DevicePluginOptions,
+  DevicePlugins,
+  DeviceRegistration,
+  PluginDevice,
+  PodDevices,
+  PodResourcesSource,
+  ResourceDevice,
+  SocketService,
+} from './device-plugins.ts';
 export { type Disk, DiskError, type DiskErrorCode, type DiskFile } from './disk.ts';
 export type { DnsAnswer, DnsForwarder, DnsServerAddress, DnsTransport } from './dns.ts';
 export {

@@ -17,6 +17,7 @@ import {
 } from '@trireme/adapter-containerd';
 import { createCriRuntime } from '@trireme/adapter-cri';
 import { createStorageDrivers } from '@trireme/adapter-csi';
+import { createDevicePlugins } from '@trireme/adapter-devices';
 import { enableForwarding } from '@trireme/adapter-host-network';
 import type { World } from '@trireme/adapter-machine';
 import { createNodeFiles, createNodePrograms } from '@trireme/adapter-node-os';
@@ -28,6 +29,7 @@ import { CodedError, ipFamilyOf, splitRanges } from '@trireme/base';
 import { createAnsweringProber, createMemoryNodeFiles } from '@trireme/kubelet/testing';
 import type {
   ContainerRuntime,
+  DevicePlugins,
   NodeFiles,
   NodePrograms,
   PodWatchdog,
@@ -50,6 +52,7 @@ export interface NodeRuntime {
   readonly watchdog: PodWatchdog;
   /** Absent for simulated containers. */
   readonly storage?: StorageDrivers;
+  readonly devicePlugins?: DevicePlugins;
   readonly programs?: NodePrograms;
   readonly localImages?: typeof localImages;
   close(): void;
@@ -105,6 +108,7 @@ export async function startRealRuntime(
     prober: createProber(),
     watchdog: createProcessWatchdog(world.time, supervisor, paths),
     storage: createStorageDrivers(),
+    devicePlugins: createDevicePlugins(),
     programs: createNodePrograms(),
     localImages,
     close: () => runtime.close(),

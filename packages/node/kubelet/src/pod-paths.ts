@@ -72,7 +72,22 @@ export function stagedVolumesDirectory({ rootDirectory }: Pick<PodPaths, 'rootDi
   return `${rootDirectory}/plugins/kubernetes.io/csi`;
 }
 
-/** Storage drivers put a socket here to register. */
+/** Has the sockets of device plugins, and the socket at which they register. */
+export function devicePluginsDirectory({ rootDirectory }: PodPaths): string {
+  return `${rootDirectory}/device-plugins`;
+}
+
+/** Has the socket of the PodResources API. */
+export function podResourcesDirectory({ rootDirectory }: PodPaths): string {
+  return `${rootDirectory}/pod-resources`;
+}
+
+/** Has the names of the resources of device plugins, and the devices of each container. */
+export function deviceStateDirectory({ rootDirectory }: PodPaths): string {
+  return `${rootDirectory}/devices`;
+}
+
+/** Storage drivers and device plugins put a socket here to register. */
 export function pluginRegistryDirectory({ rootDirectory }: Pick<PodPaths, 'rootDirectory'>): string {
   return `${rootDirectory}/plugins_registry`;
 }

@@ -24,7 +24,7 @@ export interface TestNode {
   readonly programs: FakePrograms;
   readonly kubelet: NodeAgent;
   /** Creates a second kubelet on the same node, as after a restart. */
-  restarted(): NodeAgent;
+  restarted(changes?: Partial<KubeletOptions>): NodeAgent;
   /** Creates a pod bound to the node. */
   run(name: string, spec: Partial<PodSpec> & { readonly containers?: readonly Container[] }): Promise<Pod>;
   pod(name: string): Pod | undefined;
@@ -33,7 +33,7 @@ export interface TestNode {
   events(): readonly string[];
 }
 
-const testFacts: NodeFacts = {
+export const testFacts: NodeFacts = {
   cpus: 4,
   memoryBytes: 8 * 2 ** 30,
   ephemeralStorageBytes: 100 * 2 ** 30,
@@ -60,7 +60,11 @@ export const container = (name = 'app', more: Partial<Container> = {}): Containe
 /** `features`: the features of the runtime. Default: it does not report any. */
 export async function createTestNode(
   features?: () => Promise<RuntimeFeatures>,
-  { restoreVolume, ...options }: Partial<KubeletOptions> & Pick<NodePorts, 'restoreVolume'> = {},
+  {
+    restoreVolume,
+    devicePlugins,
+    ...options
+  }: Partial<KubeletOptions> & Pick<NodePorts, 'restoreVolume' | 'devicePlugins'> = {},
   change: (runtime: SimulatedRuntime, api: FakeApi, time: VirtualTime) => void = () => undefined,
 ): Promise<TestNode> {
   const time = createVirtualTime();
@@ -82,13 +86,14 @@ export async function createTestNode(
     programs: createFakePrograms(written),
     watchdog: runtime.watchdog,
     restoreVolume,
+    devicePlugins,
     time,
     random,
     logger: silentLogger,
   };
-  const make = (): NodeAgent => {
+  const make = (changes: Partial<KubeletOptions> = {}): NodeAgent => {
     const informers = createInformerFactory({ client: api, time, random, logger: silentLogger }, { freeze: true });
-    const own = { nodeName: 'node1', facts: testFacts, clusterDns: ['10.96.0.10'], ...options };
+    const own = { nodeName: 'node1', facts: testFacts, clusterDns: ['10.96.0.10'], ...options, ...changes };
     return createKubelet(deps, informers, own);
   };
   const kubelet = make();

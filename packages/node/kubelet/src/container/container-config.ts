@@ -1,7 +1,8 @@
 import { isSidecar } from '@trireme/pod-rules';
-import type { ContainerConfig, ImageInfo, RuntimeMount, UserMappings } from '@trireme/ports';
+import type { ContainerConfig, DeviceAccess, ImageInfo, RuntimeMount, UserMappings } from '@trireme/ports';
 import { formatJson } from '@trireme/schema';
 import type { Container, Pod } from '@trireme/schema/types/core/v1';
+import { firstOfEachPath } from '../devices/device-access.ts';
 import { annotations, labels } from '../identity.ts';
 import { stopSettingsOf } from '../node/suspension.ts';
 import { containerLogName } from '../pod-paths.ts';
@@ -21,6 +22,8 @@ export interface ContainerConfigInput {
   readonly mounts: readonly RuntimeMount[];
   /** Default none. */
   readonly devices?: ContainerConfig['devices'];
+  /** From device plugins. The container's own variables, mounts and devices take precedence. */
+  readonly deviceAccess?: DeviceAccess | undefined;
   /** The file for the termination message, on the node. */
   readonly messagePath: string;
   /** Set if the pod has a user namespace. */
@@ -30,7 +33,8 @@ export interface ContainerConfigInput {
 }
 
 export function containerConfig(input: ContainerConfigInput, settings: PodSettings): ContainerConfig {
-  const { pod, container, restartCount, image, variables, users } = input;
+  const { pod, container, restartCount, image, users, deviceAccess } = input;
+  const { variables, mounts, devices } = withDeviceAccess(input);
   const expanded = (texts: readonly string[] = []): readonly string[] =>
     texts.map((text) => expand(text, (name) => variables.get(name)));
   return {
@@ -42,10 +46,12 @@ export function containerConfig(input: ContainerConfigInput, settings: PodSettin
     args: expanded(container.args),
     workingDir: container.workingDir ?? '',
     envs: [...variables].map(([key, value]) => ({ key, value })),
-    mounts: users ? input.mounts.map((mount) => ({ ...mount, users })) : input.mounts,
-    devices: input.devices ?? [],
+    mounts: users ? mounts.map((mount) => ({ ...mount, users })) : mounts,
+    devices,
+    ...(deviceAccess && { cdiDevices: deviceAccess.cdiDevices }),
     labels: { ...podLabels(pod), [labels.containerName]: container.name },
     annotations: {
+      ...deviceAccess?.annotations,
       ...podAnnotations(pod),
       [annotations.containerHash]: containerHash(container),
       [annotations.stopSettings]: formatJson(stopSettingsOf(pod, container.name)),
@@ -65,6 +71,18 @@ export function containerConfig(input: ContainerConfigInput, settings: PodSettin
     ...(isOrdinaryInit(pod, container) ? { runsToCompletion: true } : {}),
     resources: linuxResources(pod, container, settings),
     securityContext: containerSecurityContext(pod, container, image, settings.seccomp, input),
+  };
+}
+
+function withDeviceAccess({ variables, mounts, devices = [], deviceAccess }: ContainerConfigInput) {
+  if (!deviceAccess) return { variables, mounts, devices };
+  const added = deviceAccess.mounts.map(
+    ({ readOnly, ...paths }): RuntimeMount => ({ ...paths, readonly: readOnly, propagation: 'private' }),
+  );
+  return {
+    variables: new Map([...Object.entries(deviceAccess.envs), ...variables]),
+    mounts: firstOfEachPath([...mounts, ...added]),
+    devices: firstOfEachPath([...devices, ...deviceAccess.devices]),
   };
 }
 

@@ -3,6 +3,7 @@ import type { ApiClient } from '@trireme/client';
 import { type CloudNode, providedNodeIpAnnotation } from '@trireme/node-rules';
 import type {
   ContainerRuntime,
+  DevicePlugins,
   HttpRequest,
   HttpResponse,
   Logger,
@@ -43,6 +44,8 @@ export interface NodePorts {
   readonly watchdog?: PodWatchdog | undefined;
   /** Absent: the node has no storage drivers. */
   readonly storage?: StorageDrivers | undefined;
+  /** Absent: the node has no device plugins. */
+  readonly devicePlugins?: DevicePlugins | undefined;
   /** Absent: the node mounts no volumes of NFS or iSCSI. */
   readonly programs?: NodePrograms | undefined;
   /**

@@ -3,6 +3,8 @@ import type { InformerFactory } from '@trireme/client';
 import { createEventRecorder } from '@trireme/client';
 import { pods, services } from '@trireme/schema/resources';
 import { recordsDirectory } from '../pod-paths.ts';
+import { createDeviceAssignments } from './devices/device-assignments.ts';
+import { createDeviceSupply } from './devices/device-supply.ts';
 import { registerKubeletMetrics } from './kubelet-metrics.ts';
 import { isolationPolicy, type KubeletOptions, type NodePorts, nodeSettings, podSettings } from './kubelet-options.ts';
 import { createCgroupKeeper } from './node/cgroup-keeper.ts';
@@ -66,8 +68,9 @@ export function createNodeParts(
   const boundPods = () => (apiPods.resourceVersion > 0 ? apiPods.lister.list() : undefined);
   const fencing =
     watchdog && createPodFencing({ client, time, logger, watchdog, nodeName, boundPods, onChange: onFenceChange });
+  const supply = createDeviceSupply({ devicePlugins: ports.devicePlugins, files, time, logger }, settings);
   const node = createLocalNode(
-    { client, runtime, gauge, time, random, logger, recorder, fencing },
+    { client, runtime, gauge, time, random, logger, recorder, fencing, supply },
     { settings: nodeSettings(options), statusReportMs, leaseDurationSeconds },
   );
   const metrics = registerKubeletMetrics(registry, nodeSettings(options), view);
@@ -91,6 +94,7 @@ export function createNodeParts(
     gauge,
     fencing,
     node,
+    supply,
     usage,
   };
 }
@@ -102,7 +106,17 @@ export function createVolumeParts(ports: NodePorts, nodeParts: NodeParts) {
   const features = () => runtimeFeatures(runtime);
   const tokens = createTokenSource(client, time);
   const storage = createNodeStorage(
-    { client, storage: ports.storage, objects, tokens, files, currentNode, time, logger },
+    {
+      client,
+      storage: ports.storage,
+      otherPlugins: new Map([['DevicePlugin', nodeParts.supply.handler]]),
+      objects,
+      tokens,
+      files,
+      currentNode,
+      time,
+      logger,
+    },
     node.name,
     paths,
   );
@@ -152,7 +166,16 @@ export function createPodParts(
   const cgroups = createCgroupKeeper({ files, logger, pods: allocatedPods }, settings, options.facts);
   const statuses = createStatusWriter({ client, lister: apiPods.lister, time, logger });
   const probeMetrics = createProbeMetrics();
+  const { supply } = nodeParts;
+  const features = () => runtimeFeatures(runtime);
+  const holdsDevices = (uid: string): boolean => manager.holdsDevices(uid);
+  const devices = createDeviceAssignments(
+    { supply, holdsDevices, features, files, time, logger },
+    settings,
+    options.facts.info.bootID,
+  );
   const workerDeps: PodWorkerDeps = {
+    devices,
     client,
     runtime,
     files,
@@ -179,11 +202,22 @@ export function createPodParts(
       { runtime, time },
       options.localImages ?? {},
     ),
-    isolation: createPodIsolation({ objects, files, paths: settings, features: () => runtimeFeatures(runtime) }),
+    isolation: createPodIsolation({ objects, files, paths: settings, features }),
   };
   const manager = createPodManager(
-    { nodePods, allocations, view, node, gauge, recorder, logger, isolationPolicy: isolationPolicy(options, runtime) },
+    {
+      nodePods,
+      allocations,
+      devices,
+      supply,
+      view,
+      node,
+      gauge,
+      recorder,
+      logger,
+      isolationPolicy: isolationPolicy(options, runtime),
+    },
     (worker) => createPodWorker(workerDeps, worker),
   );
-  return { pods: manager, nodePods, allocatedPods, pullRecords, cgroups, statuses, probeMetrics };
+  return { pods: manager, devices, nodePods, allocatedPods, pullRecords, cgroups, statuses, probeMetrics };
 }

@@ -4,6 +4,7 @@ import { createInformerFactory, type InformerFactory } from '@trireme/client';
 import type { CancelSignal, HttpHandler, Logger, Time } from '@trireme/ports';
 import { podUid } from '../identity.ts';
 import type { ShutdownGrace } from '../node/shutdown-stages.ts';
+import { servePodResources } from './devices/pod-resources.ts';
 import { kubeletConfiguration } from './kubelet-configuration.ts';
 import { allowedClients, type KubeletOptions, type NodePorts } from './kubelet-options.ts';
 import { createNodeParts, createPodParts, createVolumeParts } from './kubelet-parts.ts';
@@ -46,14 +47,18 @@ export function createKubelet(ports: NodePorts, informers: InformerFactory, opti
   const podParts = createPodParts(ports, options, nodeParts, volumeParts);
   const records = createNodeRecords(ports, options, nodeParts, volumeParts, podParts);
   const periodicTasks = nodeTasks(ports, options, nodeParts, volumeParts, podParts, records);
-  const { settings, registry, runtime, apiPods, apiServices, view, fencing, node, usage } = nodeParts;
+  const { settings, registry, runtime, apiPods, apiServices, view, fencing, node, supply, usage } = nodeParts;
   const { storage, limits, volumeGauge, volumeUsage } = volumeParts;
-  const { pods, nodePods, allocatedPods, cgroups, statuses, probeMetrics } = podParts;
+  const { pods, devices, nodePods, allocatedPods, cgroups, statuses, probeMetrics } = podParts;
   const tasks = new TaskGroup((name, error) => logger.log('error', `${name} failed`, { error: messageOf(error) }));
   const { signal } = tasks;
 
   return {
     async start() {
+      if (ports.devicePlugins) {
+        await Promise.all([supply.load(), devices.load()]);
+        tasks.start('accept device plugins', supply.serve);
+      }
       node.start();
       await Promise.all([
         apiPods.whenSynced(),
@@ -73,6 +78,9 @@ export function createKubelet(ports: NodePorts, informers: InformerFactory, opti
       if (signal.aborted) return;
       records.start();
       pods.start();
+      tasks.start('serve the devices of pods', () =>
+        servePodResources({ ...ports, supply, devices, pods }, settings, signal),
+      );
       // Renew again: the first renewal may have run before the pods were listed.
       if (fencing) node.lease.renew();
       tasks.start('adopt control groups', () => cgroups.adopt(allocatedPods().filter((pod) => view.has(podUid(pod)))));
@@ -87,7 +95,7 @@ export function createKubelet(ports: NodePorts, informers: InformerFactory, opti
       await announced;
     },
     async stop() {
-      await Promise.all([tasks.stop(), node.stop(), pods.stop()]);
+      await Promise.all([tasks.stop(), node.stop(), pods.stop(), supply.stop()]);
       await records.stop().catch((error: unknown) => {
         logger.log('warn', 'writing the last usage failed', { error: messageOf(error) });
       });

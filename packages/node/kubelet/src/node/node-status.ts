@@ -91,6 +91,9 @@ export function newNode(settings: NodeSettings, status: NodeStatus): Node {
   };
 }
 
+/** The number of devices by the resource of their plugin. */
+export type DeviceCounts = ReadonlyMap<string, { readonly all: number; readonly healthy: number }>;
+
 export interface NodeObservation {
   readonly nowMs: number;
   readonly runtimeVersion: { readonly name: string; readonly version: string } | undefined;
@@ -100,6 +103,7 @@ export interface NodeObservation {
   /** The pressure conditions that are True. */
   readonly pressure?: readonly PressureCondition[] | undefined;
   readonly isShuttingDown?: boolean | undefined;
+  readonly devices?: DeviceCounts | undefined;
   readonly previous: NodeStatus | undefined;
 }
 
@@ -112,8 +116,12 @@ export function nodeStatus(settings: NodeSettings, observation: NodeObservation)
   // Other clients may advertise further resources, all of which pods can request.
   const extended = Object.entries(observation.previous?.capacity ?? {}).filter(([name]) => !(name in own));
   return {
-    capacity: { ...Object.fromEntries(extended), ...own },
-    allocatable: { ...Object.fromEntries(extended), ...quantities(allocatable(settings)) },
+    capacity: { ...Object.fromEntries(extended), ...deviceAmounts(observation.devices, 'all'), ...own },
+    allocatable: {
+      ...Object.fromEntries(extended),
+      ...deviceAmounts(observation.devices, 'healthy'),
+      ...quantities(allocatable(settings)),
+    },
     conditions: nodeConditions(observation),
     addresses: nodeAddresses(settings, observation.previous?.addresses),
     daemonEndpoints: { kubeletEndpoint: { Port: settings.kubeletPort } },
@@ -134,6 +142,10 @@ export function nodeStatus(settings: NodeSettings, observation: NodeObservation)
         sizeBytes,
       })),
   };
+}
+
+export function deviceAmounts(counts: DeviceCounts | undefined, which: 'all' | 'healthy'): Record<string, string> {
+  return Object.fromEntries([...(counts ?? [])].map(([name, count]) => [name, String(count[which])]));
 }
 
 function nodeAddresses(

@@ -5,6 +5,7 @@ import type {
   ContainerStatus,
   Pod,
   ResourceRequirements,
+  ResourceStatus,
 } from '@trireme/schema/types/core/v1';
 import { type ContainerKind, containerIdText, type PodContainer, podContainers } from '../identity.ts';
 import type { PodMemory } from '../sync/memory.ts';
@@ -22,12 +23,17 @@ export interface StatusInput {
   readonly runtimeName: string;
   /** No container of the pod runs or will run again. */
   readonly ended: boolean;
+  /** By the name of the container. */
+  readonly deviceHealth?: ReadonlyMap<string, readonly ResourceStatus[]> | undefined;
 }
 
 /** As in upstream's API, init containers are in the order of the spec and others are sorted by name. */
 export function containerStatuses(input: StatusInput, kinds: readonly ContainerKind[]): readonly ContainerStatus[] {
   const entries = podContainers(input.pod).filter((entry) => kinds.includes(entry.kind));
-  const statuses = entries.map((entry) => containerStatus(input, entry));
+  const statuses = entries.map((entry) => {
+    const allocatedResourcesStatus = input.deviceHealth?.get(entry.container.name);
+    return { ...containerStatus(input, entry), ...(allocatedResourcesStatus && { allocatedResourcesStatus }) };
+  });
   return kinds.includes('init') ? statuses : statuses.sort((a, b) => (a.name < b.name ? -1 : a.name > b.name ? 1 : 0));
 }
 

@@ -63,6 +63,8 @@ export function startOrWait(
     podIps: sandboxIps(input.pod, sandbox.ips, input.hostIps),
     restartCount: nextRestartCount(input, name),
   };
+  // The back-off has passed before this failure. Another one would only hide the cause, such as a missing device plugin.
+  if (waiting?.reason === 'CreateContainerConfigError') return step(memory, [start]);
   if (latest?.state !== 'exited' || memory.replaced.includes(latest.id)) return step(memory, [start]);
 
   const key = `${name}/${containerHash(entry.container)}`;

@@ -1,4 +1,4 @@
-import type { Pod } from '@trireme/schema/types/core/v1';
+import type { Pod, ResourceStatus } from '@trireme/schema/types/core/v1';
 import type { Fence } from '../node/fence.ts';
 import type { PodMemory, Reason } from './memory.ts';
 import type { ObservedPod } from './observed.ts';
@@ -17,6 +17,8 @@ export interface SyncInput {
   readonly hostIps: readonly string[];
   readonly pendingResize?: PendingResize | undefined;
   readonly fence?: Fence | undefined;
+  /** By the name of the container. */
+  readonly deviceHealth?: ReadonlyMap<string, readonly ResourceStatus[]> | undefined;
 }
 
 /** A resize that the node cannot grant, with the reason 'Deferred' or 'Infeasible'. */

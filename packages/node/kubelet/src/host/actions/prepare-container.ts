@@ -1,6 +1,6 @@
 import { fromUtf8, messageOf, utf8 } from '@trireme/base';
 import type { Lister } from '@trireme/client';
-import type { ContainerConfig, ImageInfo, Logger, NodeFiles, RuntimeMount } from '@trireme/ports';
+import type { ContainerConfig, DeviceAccess, ImageInfo, Logger, NodeFiles, RuntimeMount } from '@trireme/ports';
 import type { Container, FileKeySelector, Pod, Service, VolumeMount } from '@trireme/schema/types/core/v1';
 import { type Environment, environmentSourceNames, resolveEnvironment } from '../../container/environment.ts';
 import { nonRootProblem } from '../../container/security-context.ts';
@@ -18,6 +18,7 @@ import { hostsFile } from '../../sandbox/pod-network-files.ts';
 import type { PodSettings, SandboxIsolation } from '../../sandbox/sandbox-config.ts';
 import type { Reason } from '../../sync/memory.ts';
 import type { StartContainer } from '../../sync/pod-action.ts';
+import type { DeviceAssignments } from '../devices/device-assignments.ts';
 import { downwardFacts, type LocalNode } from '../node/local-node.ts';
 import type { PodIsolation } from '../node/pod-isolation.ts';
 import type { ObjectReader } from '../object-reader.ts';
@@ -31,6 +32,7 @@ export interface PrepareDeps {
   readonly objects: ObjectReader;
   readonly services: Pick<Lister<Service>, 'list'>;
   readonly volumes: VolumeManager;
+  readonly devices: Pick<DeviceAssignments, 'prepare' | 'healthOf'>;
   readonly isolation: PodIsolation;
   readonly files: NodeFiles;
   readonly logger: Logger;
@@ -44,6 +46,7 @@ export interface PreparedContainer {
   readonly variables: ReadonlyMap<string, string>;
   readonly mounts: readonly RuntimeMount[];
   readonly devices: ContainerConfig['devices'];
+  readonly deviceAccess: DeviceAccess | undefined;
   readonly messagePath: string;
   readonly isolation: SandboxIsolation;
 }
@@ -85,7 +88,8 @@ export async function prepareContainer(
     const taken = new Set(own.map(({ containerPath }) => containerPath));
     const all = [...own, ...provided.filter(({ containerPath }) => !taken.has(containerPath))];
     const mounts = deps.settings.seLinux ? await withLabels(deps, pod, container, all) : all;
-    return { variables, messagePath, mounts, devices, isolation };
+    const deviceAccess = await deps.devices.prepare(pod, container);
+    return { variables, messagePath, mounts, devices, deviceAccess, isolation };
   } catch (error) {
     // The cause can name files of the node, so only the log shows it.
     if (error instanceof Error && error.cause !== undefined) {

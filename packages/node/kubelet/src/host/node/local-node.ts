@@ -3,6 +3,7 @@ import type { ContainerRuntime, Logger, Random, Time } from '@trireme/ports';
 import type { Node } from '@trireme/schema/types/core/v1';
 import type { DownwardFacts } from '../../container/downward-api.ts';
 import type { NodeSettings } from '../../node/node-status.ts';
+import type { DeviceSupply } from '../devices/device-supply.ts';
 import { createNodeLease, type NodeLease } from './node-lease.ts';
 import { createNodeRegistrar } from './node-registrar.ts';
 import type { PodFencing } from './pod-fencing.ts';
@@ -40,6 +41,7 @@ export interface LocalNodeDeps {
   readonly logger: Logger;
   readonly recorder: EventRecorder;
   readonly fencing: PodFencing | undefined;
+  readonly supply: Pick<DeviceSupply, 'counts' | 'subscribe'>;
 }
 
 export interface LocalNodeOptions {

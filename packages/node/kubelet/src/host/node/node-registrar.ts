@@ -9,6 +9,7 @@ import { modelledStatus } from '../../node/modelled-status.ts';
 import { conditionEvent, nodeReference } from '../../node/node-events.ts';
 import { comparableNodeStatus, type NodeSettings, newNode, nodeLabels, nodeStatus } from '../../node/node-status.ts';
 import { callApi } from '../call-api.ts';
+import type { DeviceSupply } from '../devices/device-supply.ts';
 import { runtimeFeatures } from '../runtime/runtime-features.ts';
 import type { PressureGauge } from './pressure-gauge.ts';
 
@@ -35,6 +36,7 @@ export interface NodeRegistrarDeps {
   readonly time: Time;
   readonly logger: Logger;
   readonly recorder: EventRecorder;
+  readonly supply: Pick<DeviceSupply, 'counts' | 'subscribe'>;
 }
 
 export function createNodeRegistrar(
@@ -51,7 +53,7 @@ export function createNodeRegistrar(
   let isShuttingDown = false;
 
   const observe = async (): Promise<NodeStatus> => {
-    const seen = { ...(await observeRuntime(deps)), nowMs: time.now() };
+    const seen = { ...(await observeRuntime(deps)), nowMs: time.now(), devices: deps.supply.counts() };
     await gauge.measure();
     const status = nodeStatus(settings, { ...seen, pressure: gauge.pressure, isShuttingDown, previous: node?.status });
     return settings.model ? modelledStatus(status, settings.model) : status;
@@ -110,7 +112,10 @@ export function createNodeRegistrar(
         }
       }
     },
-    start: () => loop.wake(),
+    start() {
+      deps.supply.subscribe(() => loop.wake());
+      loop.wake();
+    },
     stop() {
       onRegistered();
       return loop.stop();

@@ -3,12 +3,15 @@ import { messageOf } from '@trireme/base';
 import type { EventRecorder } from '@trireme/client';
 import { isPodTerminal } from '@trireme/pod-rules';
 import type { Logger } from '@trireme/ports';
-import type { Pod } from '@trireme/schema/types/core/v1';
+import type { Node, Pod } from '@trireme/schema/types/core/v1';
 import { podUid } from '../../identity.ts';
 import { type IsolationPolicy, isolationProblem } from '../../node/isolation-admission.ts';
 import { admissionProblem } from '../../node/node-admission.ts';
+import { deviceAmounts } from '../../node/node-status.ts';
 import { pressureProblem } from '../../node/pressure-admission.ts';
 import type { Reason } from '../../sync/memory.ts';
+import type { DeviceAssignments } from '../devices/device-assignments.ts';
+import type { DeviceSupply } from '../devices/device-supply.ts';
 import type { LocalNode } from '../node/local-node.ts';
 import type { PressureGauge } from '../node/pressure-gauge.ts';
 import type { PodIdentity, RuntimeView } from '../runtime/runtime-view.ts';
@@ -26,6 +29,8 @@ export interface PodManager {
   relist(): Promise<void>;
   /** Ends pods that were deleted while no kubelet ran. */
   adoptOrphans(): void;
+  /** Whether a pod is being admitted, or its containers may still run. */
+  holdsDevices(uid: string): boolean;
   stop(): Promise<void>;
 }
 
@@ -35,6 +40,8 @@ export interface PodManagerDeps {
   readonly recorder: EventRecorder;
   readonly logger: Logger;
   readonly allocations: PodAllocations;
+  readonly devices: Pick<DeviceAssignments, 'needsDevices' | 'admit' | 'release' | 'of'>;
+  readonly supply: Pick<DeviceSupply, 'counts' | 'subscribe'>;
   readonly nodePods: Pick<NodePods, 'list' | 'get' | 'subscribe'>;
   readonly isolationPolicy: IsolationPolicy;
   readonly gauge: Pick<PressureGauge, 'pressure'>;
@@ -44,9 +51,9 @@ export function createPodManager(
   deps: PodManagerDeps,
   createWorker: (options: PodWorkerOptions) => PodWorker,
 ): PodManager {
-  const { nodePods, view, allocations } = deps;
+  const { nodePods, view, allocations, devices } = deps;
   const workers = new Map<string, PodWorker>();
-  /** Uids of pods that will be checked again with a fresh Node object before they are refused. */
+  /** Uids of pods that wait for their devices, or for a fresh Node object before they are refused. */
   const rechecking = new Set<string>();
   const tasks = new TaskGroup((name, error) => deps.logger.log('error', `${name} failed`, { error: messageOf(error) }));
   let unsubscribe: (() => void) | undefined;
@@ -65,11 +72,13 @@ export function createPodManager(
 
   /** A refusal is final, and the scheduler may know newer labels of the node. So the node is read again before. */
   const recheck = async (refused: Pod): Promise<void> => {
+    const noDevices = await unlessAborted(devices.admit(refused, tasks.signal), tasks.signal);
     await unlessAborted(refreshNode(deps), tasks.signal);
     rechecking.delete(podUid(refused));
     const pod = nodePods.get(refused.metadata.name, refused.metadata.namespace);
     if (tasks.signal.aborted || !pod || podUid(pod) !== podUid(refused)) return;
-    const refusal = refusalOf(deps, workers, pod);
+    const refusal = noDevices ?? refusalOf(deps, workers, pod);
+    if (refusal) devices.release(podUid(pod));
     if (refusal) deps.recorder.event(pod, 'Warning', refusal.reason, refusal.message);
     startWorker(pod, false, refusal && { ...refusal, message: `Pod was rejected: ${refusal.message}` });
   };
@@ -81,7 +90,7 @@ export function createPodManager(
     if (worker) worker.update(allocated, false);
     // `recheck` takes the newest version.
     else if (rechecking.has(uid)) return;
-    else if (refusalOf(deps, workers, pod)) {
+    else if (refusalOf(deps, workers, pod) || (isNew(view, pod) && devices.needsDevices(pod))) {
       rechecking.add(uid);
       tasks.start('admission of a pod', () => recheck(pod));
     } else startWorker(pod, false);
@@ -97,6 +106,10 @@ export function createPodManager(
       const onDeleted = (pod: Pod): void => workers.get(podUid(pod))?.update(allocations.allocated(pod), true);
       unsubscribe = nodePods.subscribe({ added: onPod, updated: onPod, deleted: onDeleted });
       adoptOrphans();
+      deps.supply.subscribe(() => {
+        // The status of a pod shows the health of its devices.
+        for (const [uid, worker] of workers) if (devices.of(uid).length > 0) worker.wake();
+      });
     },
     find(namespace, name, uid) {
       return [...workers.values()].find(
@@ -110,6 +123,10 @@ export function createPodManager(
       if (allocations.hasPending) reviewResizes(deps, workers);
     },
     adoptOrphans,
+    holdsDevices(uid) {
+      const worker = workers.get(uid);
+      return worker ? !isPodTerminal({ status: worker.status ?? worker.pod.status }) : rechecking.has(uid);
+    },
     async stop() {
       unsubscribe?.();
       await Promise.all([tasks.stop(), ...[...workers.values()].map((worker) => worker.stop())]);
@@ -124,6 +141,10 @@ function wasAdmitted(view: RuntimeView, pod: Pod): boolean {
   return pod.status?.startTime !== undefined || view.has(podUid(pod));
 }
 
+function isNew(view: RuntimeView, pod: Pod): boolean {
+  return !pod.metadata.deletionTimestamp && !wasAdmitted(view, pod);
+}
+
 function podsWithResources({ nodePods, view }: PodManagerDeps, workers: Workers): readonly Pod[] {
   const isActive = (pod: Pod) => workers.get(podUid(pod))?.active ?? (wasAdmitted(view, pod) && !isPodTerminal(pod));
   return nodePods.list().filter(isActive);
@@ -132,14 +153,20 @@ function podsWithResources({ nodePods, view }: PodManagerDeps, workers: Workers)
 function refusalOf(deps: PodManagerDeps, workers: Workers, pod: Pod): Reason | undefined {
   const { node, view, allocations } = deps;
   const current = node.current();
-  if (!current || pod.metadata.deletionTimestamp || wasAdmitted(view, pod)) return undefined;
+  if (!current || !isNew(view, pod)) return undefined;
   if (node.isShuttingDown) return { reason: 'NodeShutdown', message: 'Pod was rejected as the node is shutting down.' };
   const others = podsWithResources(deps, workers).filter((other) => podUid(other) !== podUid(pod));
   return (
     pressureProblem(pod, deps.gauge.pressure) ??
     isolationProblem(pod, current, deps.isolationPolicy) ??
-    admissionProblem(pod, others.map(allocations.allocated), current)
+    admissionProblem(pod, others.map(allocations.allocated), withDevices(deps, current))
   );
+}
+
+/** A plugin can have registered since the last report of the node. */
+function withDevices({ supply }: PodManagerDeps, node: Node): Node {
+  const allocatable = { ...node.status?.allocatable, ...deviceAmounts(supply.counts(), 'healthy') };
+  return { ...node, status: { ...node.status, allocatable } };
 }
 
 function reviewResizes(deps: PodManagerDeps, workers: Workers): void {

@@ -48,7 +48,9 @@ export function syncInput(deps: SyncDeps, { pod, gone, observed, memory }: PodSt
   const { runtimeName } = view;
   const pendingResize = deps.allocations.pendingResize(podUid(pod));
   const fence = deps.fencing?.fenceOf(pod);
-  return { pod, gone, observed, memory, nowMs: time.now(), runtimeName, hostIps: node.hostIps, pendingResize, fence };
+  const deviceHealth = deps.devices.healthOf(podUid(pod));
+  const { hostIps } = node;
+  return { pod, gone, observed, memory, nowMs: time.now(), runtimeName, hostIps, pendingResize, fence, deviceHealth };
 }
 
 /** Observes the pod in the runtime, plans the next actions and performs them. Resolves to the time of the next sync. */

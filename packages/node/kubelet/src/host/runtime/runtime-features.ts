@@ -4,6 +4,7 @@ const all: RuntimeFeatures = {
   handlers: [{ name: '', userNamespaces: true, recursiveReadOnlyMounts: true }],
   supplementalGroupsPolicy: true,
   imageVolumes: true,
+  cdiDevices: true,
 };
 
 /** A runtime without this method, such as a simulated runtime, counts as having all features. */

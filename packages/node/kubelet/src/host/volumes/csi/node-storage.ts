@@ -3,6 +3,7 @@ import type { Logger, NodeFiles, StorageDrivers, Time } from '@trireme/ports';
 import type { Node } from '@trireme/schema/types/core/v1';
 import { type PodPaths, pluginRegistryDirectory } from '../../../pod-paths.ts';
 import type { ObjectReader } from '../../object-reader.ts';
+import { createPluginRegistry, type PluginHandler } from '../../plugins/plugin-registry.ts';
 import { sharedRuns } from '../../shared-runs.ts';
 import type { TokenSource } from '../token-source.ts';
 import { createAttachedVolumes } from './attached-volumes.ts';
@@ -26,6 +27,8 @@ export interface NodeStorageDeps {
   readonly client: ApiClient;
   /** Absent: this node has no storage drivers. */
   readonly storage?: StorageDrivers | undefined;
+  /** Other plugins register in the same directory as storage drivers. By their type. */
+  readonly otherPlugins?: ReadonlyMap<string, PluginHandler> | undefined;
   readonly objects: ObjectReader;
   readonly tokens: TokenSource;
   readonly files: NodeFiles;
@@ -39,7 +42,10 @@ export function createNodeStorage(deps: NodeStorageDeps, nodeName: string, paths
   const { client, storage, objects, tokens, files, currentNode, time, logger } = deps;
   const record = createCsiNodeRecord(client, time, nodeName);
   const registryDirectory = pluginRegistryDirectory(paths);
-  const registry = createDriverRegistry({ storage, files, record, time, logger }, registryDirectory);
+  const registry = createDriverRegistry({ storage, record, logger });
+  const handlers = new Map([['CSIPlugin', registry], ...(deps.otherPlugins ?? [])]);
+  const plugins =
+    storage && createPluginRegistry({ registration: storage, handlers, files, time, logger }, registryDirectory);
   const records = createVolumeRecords(files, paths);
   const attached = createAttachedVolumes({ client, objects, records, currentNode, time }, nodeName);
   const calls = createDriverCalls({ objects, tokens });
@@ -51,14 +57,14 @@ export function createNodeStorage(deps: NodeStorageDeps, nodeName: string, paths
       if (storage) await volumes.releaseUnused();
     },
     syncDrivers: sharedRuns(async () => {
-      if (!storage) return;
+      if (!plugins) return;
       if (!isPublished) {
         await files.makeDirectory(registryDirectory, { mode: 0o750 });
         await record.start();
         isPublished = true;
       }
-      await registry.sync();
+      await plugins.sync();
     }),
-    stop: registry.close,
+    stop: () => plugins?.close(),
   };
 }
