@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
-import { chmodSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
+import { chmodSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { join, relative } from 'node:path';
 import { extractFile } from '@trireme/adapter-system';
 import { bundledProgram, type RunOptions } from '@trireme/programs';
 import type { Node, Pod } from '@trireme/schema/types/core/v1';
@@ -25,6 +25,11 @@ export interface Cluster {
   load(...images: readonly Image[]): Promise<void>;
   /** Installs a chart into the namespace of the release's name, and waits until it is ready. */
   install(release: string, chart: string, values?: object): Promise<void>;
+  /**
+   * Applies files and directories of kustomize. `overlay` has further fields of a kustomization, such as `patches`. The pull
+   * policy Always becomes IfNotPresent, because there is no registry.
+   */
+  kustomize(resources: readonly string[], overlay?: object): Promise<void>;
   apply(...objects: readonly object[]): Promise<void>;
   /** `target` is like `-n shop pod/web`. */
   get<T>(target: string): Promise<T>;
@@ -99,6 +104,14 @@ async function connect(trial: Trial, trireme: Command): Promise<Cluster> {
     async install(release, chart, values = {}) {
       const flags = ['--namespace', release, '--create-namespace', '--values=-', '--wait', timeout];
       await helm(['install', release, chart, ...flags], { input: JSON.stringify(values) });
+    },
+    async kustomize(resources, overlay) {
+      const directory = mkdtempSync(join(trial.directory, 'overlay-'));
+      const kustomization = { resources: resources.map((path) => relative(directory, path)), ...overlay };
+      writeFileSync(join(directory, 'kustomization.yaml'), JSON.stringify(kustomization));
+      const built = await kubectl(['kustomize', '--load-restrictor=LoadRestrictionsNone', directory]);
+      const input = built.replaceAll('imagePullPolicy: Always', 'imagePullPolicy: IfNotPresent');
+      await kubectl('apply --server-side -f -', { input });
     },
     async apply(...items) {
       await kubectl('apply -f -', { input: JSON.stringify({ apiVersion: 'v1', kind: 'List', items }) });

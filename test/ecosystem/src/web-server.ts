@@ -2,31 +2,29 @@ import assert from 'node:assert/strict';
 import { eventually } from '@trireme/programs';
 import { request } from './request.ts';
 
-/** A Deployment and a Service on port 80 that answer `/` with `page`. They name no namespace. */
-export function webServer(name: string, page: string): readonly object[] {
-  const labels = { app: name };
-  const container = {
-    name: 'web',
-    image: 'trireme.local/busybox',
-    command: ['sh', '-c', 'mkdir /www; printf %s "$PAGE" >/www/index.html; exec httpd -f -p 8080 -h /www'],
-    env: [{ name: 'PAGE', value: page }],
-    readinessProbe: { tcpSocket: { port: 8080 }, periodSeconds: 1 },
-  };
-  const template = { metadata: { labels }, spec: { terminationGracePeriodSeconds: 0, containers: [container] } };
+/** A Deployment of one container, and a Service that sends port 80 to its port 8080. They name no namespace. */
+export function serverOf(name: string, container: object, pod: object = {}): readonly object[] {
+  const [metadata, labels] = [{ name }, { app: name }];
+  const containers = [{ name, readinessProbe: { tcpSocket: { port: 8080 }, periodSeconds: 1 }, ...container }];
+  const template = { metadata: { labels }, spec: { terminationGracePeriodSeconds: 0, containers, ...pod } };
   return [
-    {
-      apiVersion: 'apps/v1',
-      kind: 'Deployment',
-      metadata: { name },
-      spec: { selector: { matchLabels: labels }, template },
-    },
+    { apiVersion: 'apps/v1', kind: 'Deployment', metadata, spec: { selector: { matchLabels: labels }, template } },
     {
       apiVersion: 'v1',
       kind: 'Service',
-      metadata: { name },
+      metadata,
       spec: { selector: labels, ports: [{ port: 80, targetPort: 8080 }] },
     },
   ];
+}
+
+/** A server that answers `/` with `page`. */
+export function webServer(name: string, page: string): readonly object[] {
+  return serverOf(name, {
+    image: 'trireme.local/busybox',
+    command: ['sh', '-c', 'mkdir /www; printf %s "$PAGE" >/www/index.html; exec httpd -f -p 8080 -h /www'],
+    env: [{ name: 'PAGE', value: page }],
+  });
 }
 
 /** An Ingress that sends all paths of `host` to the Service `name`. */
