@@ -4,11 +4,12 @@ import {
   createRateLimiter,
   type HttpDataPath,
   type HttpListener,
+  listenerName,
   nodePortOf,
   type PortState,
 } from '@trireme/http-routing';
 import type { Logger } from '@trireme/ports';
-import { isBeyondNode, type MayReach } from './access/ask-outside.ts';
+import { isBeyondNode, isOutside, type MayReach } from './access/ask-outside.ts';
 import { BasicLogins, type CheckPassword } from './access/basic-logins.ts';
 import { Backends } from './backend/backends.ts';
 import { createLogins } from './create-logins.ts';
@@ -17,9 +18,10 @@ import { Exchange } from './exchange.ts';
 import { AccessLog } from './observe/access-log.ts';
 import { type Observer, refusedRequest } from './observe/observer.ts';
 import { RequestMetrics } from './observe/request-metrics.ts';
-import { compileListener, type PortRouting } from './port-routing.ts';
-import { listenOn, type PortServer } from './port-server.ts';
+import { compileListener, noRules, type PortRouting } from './port-routing.ts';
+import { listenOn, type PortServer, type PortServerContext } from './port-server.ts';
 import { createServerCertificates } from './server-certificates.ts';
+import { listenOnUdp } from './streams/udp-server.ts';
 
 export interface HttpProxyDeps {
   readonly logger: Logger;
@@ -44,7 +46,16 @@ export interface HttpProxyOptions {
   readonly mayReach?: MayReach | undefined;
 }
 
-/** Serves HTTP in this thread. */
+interface OpenPort {
+  readonly server: PortServer;
+  readonly port: number;
+  /** The settings that need a new server. */
+  readonly form: string;
+}
+
+const formOf = ({ certificates, nodePort }: HttpListener): string => `${certificates ? 'TLS' : 'plain'} ${nodePort}`;
+
+/** Serves HTTP, and passes on TLS, TCP and UDP, in this thread. */
 export function createHttpProxy(
   {
     logger,
@@ -55,8 +66,9 @@ export function createHttpProxy(
 ): HttpProxy {
   const deadlines = new Deadlines();
   const certificates = createServerCertificates(logger);
-  const routings = new Map<number, PortRouting>();
-  const servers = new Map<number, PortServer>();
+  const routings = new Map<string, PortRouting>();
+  /** By `listenerName`, as are the routings. */
+  const servers = new Map<string, OpenPort>();
   const backends = new Backends(deadlines);
   const counted = new RequestMetrics(metrics);
   let accessLog: AccessLog | undefined;
@@ -68,60 +80,72 @@ export function createHttpProxy(
     onBackendError: (backend, error) => counted.onBackendError(backend, error),
   };
   metrics.reading('trireme_http_open_connections', 'Connections of clients.', 'gauge', () =>
-    [...servers].map(([port, server]) => [server.openConnections(), { port: String(port) }] as const),
+    [...Map.groupBy(servers.values(), ({ port }) => String(port))].map(
+      ([port, all]) => [all.reduce((sum, { server }) => sum + server.openConnections(), 0), { port }] as const,
+    ),
   );
 
   let hasEgress = false;
+  let closedRanges: readonly string[] = [];
+  const mayAsk: MayReach = (address, port) => mayReach(address, port) && isOutside(closedRanges, address);
   const shared = { backends, observer, rateLimiter: createRateLimiter() };
   const logins = createLogins({
     ...shared,
     routings,
     basicLogins: new BasicLogins(checkPassword),
-    mayReach: () => (hasEgress ? mayReach : undefined),
+    mayReach: () => (hasEgress ? mayAsk : undefined),
   });
 
-  const close = async (port: number): Promise<void> => {
-    const server = servers.get(port);
-    servers.delete(port);
-    await server?.close();
-    if (!servers.has(port)) routings.delete(port);
+  const close = async (name: string): Promise<void> => {
+    const present = servers.get(name);
+    const routing = routings.get(name);
+    servers.delete(name);
+    await present?.server.close();
+    if (routings.get(name) === routing) routings.delete(name);
   };
-  const open = async (port: number, usesTls: boolean): Promise<PortState> => {
-    const routing = (): PortRouting => routings.get(port) as PortRouting;
+  const open = async (name: string, listener: HttpListener): Promise<PortState> => {
+    const { port, stream } = listener;
+    const routing = (): PortRouting => routings.get(name) ?? noRules;
     const context = { ...shared, routing, checkLogin: logins };
+    const listen = stream?.protocol === 'UDP' ? listenOnUdp : listenOn;
     try {
-      const server = await listenOn(host, nodePort(port), {
+      const serverContext: PortServerContext = {
+        ...context,
         deadlines,
         certificates,
         port,
-        usesTls,
-        routing,
+        usesTls: listener.certificates !== undefined,
         onRequest: (client) => new Exchange(context, client),
         onRefusal: (place, status) => observer.onFinished(refusedRequest(place, status)),
-      });
-      servers.set(port, server);
+      };
+      const server = await listen(host, listener.nodePort ?? nodePort(port), serverContext);
+      servers.set(name, { server, port, form: formOf(listener) });
       return { port };
     } catch (error) {
       return { port, problem: messageOf(error) };
     }
   };
-  const serve = async (listener: HttpListener): Promise<PortState> => {
-    const { port } = listener;
-    const usesTls = listener.certificates !== undefined;
-    const present = servers.get(port);
-    if (present && present.usesTls !== usesTls) await close(port);
-    routings.set(port, compileListener(listener));
-    const server = servers.get(port);
-    if (!server) return await open(port, usesTls);
-    await server.refresh();
-    return { port };
+  const serve = async ([name, listener]: readonly [string, HttpListener]): Promise<PortState> => {
+    routings.set(name, compileListener(listener));
+    const present = servers.get(name);
+    if (!present) return await open(name, listener);
+    await present.server.refresh();
+    return { port: listener.port };
   };
 
   return {
-    async route({ listeners }) {
-      const wanted = new Set(listeners.map(({ port }) => port));
-      for (const port of [...servers.keys()]) if (!wanted.has(port)) void close(port);
-      const states = await Promise.all(listeners.map(serve));
+    async route({ listeners, clusterRanges = [] }) {
+      closedRanges = clusterRanges;
+      const wanted = new Map(listeners.map((listener) => [listenerName(listener), listener]));
+      // All close before any opens, because a port of the node can pass from one listener to another.
+      const replaced: Promise<void>[] = [];
+      for (const [name, { form }] of [...servers]) {
+        const listener = wanted.get(name);
+        if (!listener) void close(name);
+        else if (formOf(listener) !== form) replaced.push(close(name));
+      }
+      if (replaced.length > 0) await Promise.all(replaced);
+      const states = await Promise.all([...wanted].map(serve));
       backends.keepRouted({ listeners });
       counted.keepOnly({ listeners });
       return states;

@@ -37,6 +37,11 @@ const noRule: Decision = {
   answerChanges: [],
   action: { type: 'answer', status: 404, text: 'no rule for this host and path' },
 };
+/** Browsers send the request again on a new connection (RFC 9110, 15.5.20). */
+const misdirected: Decision = {
+  ...noRule,
+  action: { type: 'answer', status: 421, text: 'the TLS handshake has named a host of another listener' },
+};
 const noDestination = 'the rule for this host and path has no destination';
 const unprotected = 'the rule for this host and path needs protection that this server cannot provide';
 const nearProtected = 'some servers would read this path as a protected one';
@@ -56,6 +61,8 @@ interface Matched {
 export function decide(routing: PortRouting, request: ClientRequest, place: ClientPlace): Decision {
   const { path, query } = parseRequestTarget(request.target);
   const host = hostOf(request.authority);
+  const { serverName } = place;
+  if (serverName && serverName !== host && routing.isMisdirected(serverName, host)) return misdirected;
   const facts: RequestFacts = { method: request.method, path, query, header: (name) => fieldOf(request.fields, name) };
   const rule = routing.findRule(host, facts);
   if (!rule) return noRule;

@@ -40,6 +40,10 @@ export const limits = {
   /** Correct passwords that are remembered. */
   knownPasswords: 10_000,
   connections: 20_000,
+  /** A client of a UDP port keeps its endpoint until both have been silent for this time. */
+  udpSilenceMs: 30_000,
+  /** For each UDP port. A further client replaces the one that has been silent for the longest time. */
+  udpClients: 4_000,
   /** For open requests, when the data path ends. The node accepts no new ones meanwhile. */
   drainMs: 3_000,
 } as const;

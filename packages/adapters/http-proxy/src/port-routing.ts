@@ -10,6 +10,7 @@ import {
   hostText,
   type RequestFacts,
   type ServerCertificate,
+  type TlsStream,
   type Trust,
   type VirtualHost,
 } from '@trireme/http-routing';
@@ -29,20 +30,45 @@ export interface PortRouting {
   readonly certificates: HostTable<ServerCertificate> | undefined;
   /** The CAs for the client certificates of a host. Undefined if no host of the port checks certificates. */
   readonly trustOf: ((host: string) => Trust | undefined) | undefined;
+  readonly stream: HttpListener['stream'];
+  /** The stream for the server name of a handshake, or undefined for HTTP. Absent if the port has no such streams. */
+  readonly tlsStreamOf: ((serverName: string) => TlsStream | undefined) | undefined;
+  /** True if the server name and the host belong to two listeners of Gateways. */
+  isMisdirected(serverName: string, host: string): boolean;
   /** Undefined: no rule matches. */
   findRule(host: string, request: RequestFacts): HostRule | undefined;
 }
 
-export function compileListener({ hosts, certificates }: HttpListener): PortRouting {
+export function compileListener({ hosts, certificates, stream, tlsStreams }: HttpListener): PortRouting {
   const rules = createHostTable(hosts.map((each) => [each.host, compileHost(each)] as const));
   const trusts = hosts.map(
     ({ host, rules }) => [host, rules.find(({ access }) => access?.clientCertificate)?.access ?? {}] as const,
   );
   const byHost = trusts.some(([, access]) => access.clientCertificate) ? createHostTable(trusts) : undefined;
+  const sections = createHostTable(hosts.map(({ host, section = '' }) => [host, section] as const));
   return {
+    stream,
+    tlsStreamOf: tlsStreams && compileStreams(hosts, tlsStreams),
+    isMisdirected(serverName, host) {
+      const [named, asked] = [sections.find(serverName), sections.find(host)];
+      return Boolean(named && asked) && named !== asked;
+    },
     trustOf: byHost && ((host) => byHost.find(host)?.clientCertificate?.trust),
     certificates: certificates && createHostTable(certificates.map((each) => [each.host, each] as const)),
     findRule: (host, request) => findRule(rules.find(host) ?? [], request),
+  };
+}
+
+const closed: TlsStream = { host: { type: 'any' }, endsTls: false, destinations: [] };
+
+function compileStreams(hosts: readonly VirtualHost[], streams: readonly TlsStream[]): PortRouting['tlsStreamOf'] {
+  const table = createHostTable<TlsStream | 'http'>([
+    ...hosts.map(({ host }) => [host, 'http'] as const),
+    ...streams.map((each) => [each.host, each] as const),
+  ]);
+  return (serverName) => {
+    const found = table.find(serverName) ?? (hosts.length > 0 ? 'http' : closed);
+    return found === 'http' ? undefined : found;
   };
 }
 
@@ -56,3 +82,5 @@ function compileHost({ host, rules }: VirtualHost): readonly HostRule[] {
     isUnlimited: rule.rateLimits && compileRanges(rule.rateLimits.exemptRanges),
   }));
 }
+
+export const noRules = compileListener({ port: 0, hosts: [] });

@@ -1,5 +1,7 @@
 import { once } from 'node:events';
 import { createServer, type Socket } from 'node:net';
+import type { TLSSocket } from 'node:tls';
+import type { Destination } from '@trireme/http-routing';
 import { type ServerConnection, serveSocket } from '@trireme/http2';
 import type { ClientHandshake } from './access/client-certificate.ts';
 import type { ClientPlace, RequestHandler } from './client/client-stream.ts';
@@ -7,9 +9,11 @@ import { Http1Connection, type Http1ServerContext } from './client/http1-connect
 import { Http2ClientStream } from './client/http2-stream.ts';
 import type { Deadlines, Limited } from './deadlines.ts';
 import { limits } from './limits.ts';
+import { forwardConnection } from './streams/forward-connection.ts';
+import type { StreamContext } from './streams/stream-backend.ts';
 import { createTlsAcceptor, type TlsContext } from './tls-acceptor.ts';
 
-export interface PortServerContext extends RequestHandler, TlsContext {
+export interface PortServerContext extends RequestHandler, TlsContext, StreamContext {
   readonly deadlines: Deadlines;
   /** The public port, which clients see. */
   readonly port: number;
@@ -17,10 +21,9 @@ export interface PortServerContext extends RequestHandler, TlsContext {
 }
 
 export interface PortServer {
-  readonly usesTls: boolean;
   /** The number of clients that are connected. With TLS, a client counts after its handshake. */
   openConnections(): number;
-  /** Must be called when the routing has other certificates. */
+  /** Must be called when the routing has changed. */
   refresh(): Promise<void>;
   /** Stops listening at once, and closes all connections after their requests or after `limits.drainMs`. */
   close(): Promise<void>;
@@ -54,7 +57,8 @@ export async function listenOn(host: string, nodePort: number, context: PortServ
     socket.setKeepAlive(true, limits.keepAliveMs);
     const scheme = context.usesTls ? 'https' : 'http';
     const address = (socket.remoteAddress ?? '').replace(/^::ffff:/, '');
-    const place: ClientPlace = { address, scheme, port: context.port, handshake };
+    const serverName = ((socket as TLSSocket).servername || undefined)?.toLowerCase();
+    const place: ClientPlace = { address, scheme, port: context.port, serverName, handshake };
     connections.set(
       socket,
       isHttp2 ? serveHttp2(socket, place, context) : serveHttp1(socket, place, context.deadlines, http1),
@@ -68,15 +72,27 @@ export async function listenOn(host: string, nodePort: number, context: PortServ
       connections.delete(socket);
     });
   };
+  const forward = (socket: Socket, destinations: readonly Destination[]): void => {
+    if (!sockets.has(socket)) opened(socket);
+    // Nothing tells whether a stream is between two requests.
+    connections.set(socket, { drain: () => undefined });
+    void forwardConnection(context, socket, destinations);
+  };
   const tls = context.usesTls
-    ? createTlsAcceptor(context, (socket, handshake) => {
-        opened(socket);
-        serve(socket, socket.alpnProtocol === 'h2', handshake);
-      })
+    ? createTlsAcceptor(
+        context,
+        (socket, handshake) => {
+          opened(socket);
+          serve(socket, socket.alpnProtocol === 'h2', handshake);
+        },
+        forward,
+      )
     : undefined;
   const server = createServer({ noDelay: true }, (socket) => {
     opened(socket);
-    if (tls) tls.accept(socket);
+    const { stream } = context.routing();
+    if (stream) forward(socket, stream.destinations);
+    else if (tls) tls.accept(socket);
     else serve(socket, false);
   });
   server.maxConnections = limits.connections;
@@ -84,7 +100,6 @@ export async function listenOn(host: string, nodePort: number, context: PortServ
   await refresh();
   await once(server.listen({ host, port: nodePort }), 'listening');
   return {
-    usesTls: context.usesTls,
     openConnections: () => connections.size,
     refresh,
     async close() {

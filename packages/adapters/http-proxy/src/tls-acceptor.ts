@@ -1,7 +1,7 @@
 import { constants } from 'node:crypto';
 import type { Socket } from 'node:net';
 import { createServer, type Server, type TLSSocket, type TlsOptions } from 'node:tls';
-import type { ServerCertificate, Trust } from '@trireme/http-routing';
+import type { Destination, ServerCertificate, Trust } from '@trireme/http-routing';
 import { type ClientHandshake, clientHandshake, trustKey } from './access/client-certificate.ts';
 import { peekServerName } from './client/peek-server-name.ts';
 import { limits } from './limits.ts';
@@ -33,6 +33,7 @@ const tlsOptions: TlsOptions = {
 export function createTlsAcceptor(
   { certificates, routing }: TlsContext,
   serve: (socket: TLSSocket, handshake?: ClientHandshake) => void,
+  forward: (socket: Socket, destinations: readonly Destination[]) => void,
 ): TlsAcceptor {
   const SNICallback: TlsOptions['SNICallback'] = (name, done) => {
     certificates.contextOf(routing().certificates?.find(name.toLowerCase())).then(
@@ -41,6 +42,11 @@ export function createTlsAcceptor(
     );
   };
   const usual = createServer({ ...tlsOptions, SNICallback }, (socket) => serve(socket));
+  /** Offers no protocol, since that of the endpoints is not known. */
+  const ofStreams = createServer({ ...tlsOptions, ALPNProtocols: undefined, SNICallback }, (socket) => {
+    const stream = routing().tlsStreamOf?.((socket.servername || '').toLowerCase());
+    forward(socket, stream?.endsTls ? stream.destinations : []);
+  });
   const checking = new Map<Trust, Map<ServerCertificate | undefined, Promise<Server>>>();
 
   const createChecking = async (trust: Trust, certificate: ServerCertificate | undefined): Promise<Server> => {
@@ -51,8 +57,8 @@ export function createTlsAcceptor(
       ca: trust.ca,
       crl: trust.crl?.match(/-----BEGIN X509 CRL-----[^-]*-----END X509 CRL-----|-----BEGIN X509 CRL/g) ?? undefined,
       requestCert: true,
-      // The rule of each request decides, and explains a refusal.
-      rejectUnauthorized: false,
+      // Otherwise the rule of each request decides, and explains a refusal.
+      rejectUnauthorized: trust.isEnforced ?? false,
       // A resumed session has no chain to check.
       secureOptions: constants.SSL_OP_NO_TICKET,
     };
@@ -69,13 +75,15 @@ export function createTlsAcceptor(
     return server;
   };
   const handOver = async (socket: Socket, name: string): Promise<void> => {
-    const server = await serverFor(name);
+    const stream = routing().tlsStreamOf?.(name);
+    if (stream && (!stream.endsTls || stream.destinations.length === 0)) return forward(socket, stream.destinations);
+    const server = stream ? ofStreams : await serverFor(name);
     if (!socket.destroyed) server.emit('connection', socket);
   };
 
   return {
     accept(socket) {
-      if (routing().trustOf) peekServerName(socket, (name) => void handOver(socket, name));
+      if (routing().trustOf ?? routing().tlsStreamOf) peekServerName(socket, (name) => void handOver(socket, name));
       else usual.emit('connection', socket);
     },
     async refresh() {

@@ -184,6 +184,20 @@ describe('forward auth', () => {
     expect((await ask(proxy, 'http://outside/')).status).toBe(401);
   });
 
+  it('does not ask an address of the cluster, which would skip network policies', async ({ onTestFinished }) => {
+    const open = await startProxy([], undefined, { mayReach: () => true });
+    onTestFinished(() => open.stop());
+    await serve(open, { web: [web.port] }, [
+      outside,
+      { apiVersion: 'v1', kind: 'Node', metadata: { name: 'a' }, spec: { podCIDRs: ['127.0.0.0/24'] } },
+    ]);
+    open.allowEgress(true);
+    expect(await ask(open, 'http://outside/', { headers: session })).toMatchObject({
+      status: 500,
+      body: expect.stringContaining('in the cluster'),
+    });
+  });
+
   it("does not ask the node's loopback", async ({ onTestFinished }) => {
     const usual = await startProxy([]);
     onTestFinished(() => usual.stop());

@@ -3,7 +3,7 @@ import { type IncomingHttpHeaders, type IncomingMessage, request as requestHttp 
 import { type RequestOptions, request as requestHttps } from 'node:https';
 import { text } from 'node:stream/consumers';
 import { createGatewayView } from '@trireme/gateway-api/testing';
-import { ingressSource } from '@trireme/http-routing';
+import { ingressSource, withClusterRanges } from '@trireme/http-routing';
 import { createCa, issue } from '@trireme/pki';
 import { host, type TestProxy } from './world.ts';
 
@@ -49,7 +49,8 @@ export async function serve(
     })),
     ...objects,
   ];
-  const routing = ingressSource.route(createGatewayView(...all.map((each) => JSON.stringify(each))));
+  const view = createGatewayView(...all.map((each) => JSON.stringify(each)));
+  const routing = withClusterRanges(ingressSource.route(view), view);
   // A node sends the routing to its data path as JSON.
   await proxy.route(JSON.parse(JSON.stringify(routing)));
   proxy.setBackends(

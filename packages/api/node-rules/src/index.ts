@@ -15,3 +15,4 @@ export {
 } from './fencing.ts';
 export { forbiddenLabelChanges } from './node-labels.ts';
 export { isNodeReady } from './node-state.ts';
+export { portsOfNodes } from './ports-of-nodes.ts';

@@ -2,6 +2,7 @@ import type { Controller } from './controller.ts';
 
 /** Undefined: the controller uses the credentials of the controller manager itself, as upstream's does. */
 const accounts: Readonly<Record<string, string | undefined>> = {
+  'backend-tls-policy': 'gateway-controller',
   'certificate-cleaner': 'certificate-controller',
   'cloud-node': 'node-controller',
   'cloud-route': 'route-controller',
@@ -11,11 +12,13 @@ const accounts: Readonly<Record<string, string | undefined>> = {
   'default-gateway-class': 'gateway-controller',
   'gateway-class': 'gateway-controller',
   'gateway-definitions': 'gateway-controller',
+  'gateway-service': 'gateway-controller',
   'generic-garbage-collector': 'generic-garbage-collector',
   'horizontal-pod-autoscaler': 'horizontal-pod-autoscaler',
   'grpc-route': 'gateway-controller',
   'http-route': 'gateway-controller',
   'job-orphan': 'job-controller',
+  'listener-set': 'gateway-controller',
   'local-path-provisioner': 'local-path-provisioner',
   'node-ipam': 'node-controller',
   'node-lifecycle': 'node-controller',
@@ -26,6 +29,9 @@ const accounts: Readonly<Record<string, string | undefined>> = {
   'root-ca-certificate-publisher': 'root-ca-cert-publisher',
   'service-cidr': 'service-cidrs-controller',
   'taint-eviction': 'node-controller',
+  'tcp-route': 'gateway-controller',
+  'tls-route': 'gateway-controller',
+  'udp-route': 'gateway-controller',
   'token-cleaner': 'legacy-service-account-token-cleaner',
   tokens: undefined,
   'vac-protection': 'volumeattributesclass-protection-controller',

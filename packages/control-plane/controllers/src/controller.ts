@@ -18,6 +18,8 @@ export interface Controller {
   readonly name: string;
   /** Every resource that `reconcile` reads from the view. The controller starts once the server serves all of them. */
   readonly reads: readonly ResourceRef<ApiObject>[];
+  /** Those of `reads` that the controller does not wait for. They have no objects until the server serves them. */
+  readonly optionalReads?: readonly ResourceRef<ApiObject>[];
   readonly watches: readonly Watch[];
   /**
    * For controllers of objects of any kind. Called for each resource in `View.served`, and again for all of them when the

@@ -122,6 +122,7 @@ export function createOwnControllers({
   gatewayApi = 'off',
 }: OwnControllersOptions = {}): readonly Controller[] {
   const isBalancedByCloud = cloud?.ensureLoadBalancer && !loadBalancerAddresses;
+  const hasNodeAddresses = !isBalancedByCloud && (loadBalancerAddresses ?? 'nodes') === 'nodes';
   return [
     createFlowSchemaController(),
     createLocalPathProvisioner(),
@@ -132,6 +133,6 @@ export function createOwnControllers({
     isBalancedByCloud ? createCloudServiceController() : createServiceLoadBalancerController(loadBalancerAddresses),
     ...(cloud?.describeMachine ? [createCloudNodeController()] : []),
     ...(cloud?.listRoutes && podCidr ? [createCloudRouteController(splitRanges(podCidr))] : []),
-    ...(gatewayApi === 'on' ? createGatewayControllers() : []),
+    ...(gatewayApi === 'on' ? createGatewayControllers(hasNodeAddresses ? 'NodePort' : 'LoadBalancer') : []),
   ];
 }

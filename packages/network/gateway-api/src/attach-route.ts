@@ -1,14 +1,15 @@
-import { type Labels, SelectorError, selectorOf } from '@trireme/api-machinery';
 import type { HostPattern, RoutingView } from '@trireme/http-routing';
-import { namespaces } from '@trireme/schema/resources';
-import type { LabelSelector } from '@trireme/schema/types/meta/v1';
+import { allowsNamespace } from './allowed-namespaces.ts';
 import { type Finding, fine, problem } from './finding.ts';
 import { hostPattern, intersection } from './hosts.ts';
-import { gatewayGroup, gateways } from './kinds/resources.ts';
+import { gatewayGroup, listenersets, routeResources } from './kinds/resources.ts';
 import type { Route } from './kinds/routes.ts';
 import type { ParentReference } from './kinds/shared.ts';
+import { gatewayAt } from './listener-sets.ts';
 import { createListenerLookup, type ListenerLookup, type ListenerState } from './listeners.ts';
-import { isManaged } from './managed-gateways.ts';
+import { oldestFirst } from './managed-gateways.ts';
+import { namespaceOf } from './references.ts';
+import type { AnyRoute } from './routes/route-rules.ts';
 
 /** How a route and one of its parents fit. */
 export interface Attachment {
@@ -24,19 +25,38 @@ export interface AttachedListener {
   readonly hosts: readonly HostPattern[];
 }
 
-/** Leaves out parents that are no Gateways of this controller. */
+/** Leaves out parents that belong to no Gateway of this controller. */
 export function attachmentsOf(
   view: RoutingView,
   route: Route,
   listenersOf: ListenerLookup = createListenerLookup(view),
 ): readonly Attachment[] {
   return (route.spec.parentRefs ?? []).flatMap((parentRef) => {
-    const { group, kind, name, namespace = route.metadata.namespace } = parentRef;
-    if (group !== gatewayGroup || kind !== 'Gateway') return [];
-    const gateway = view.get(gateways, name, namespace);
-    if (!gateway || gateway.metadata.deletionTimestamp || !isManaged(view, gateway)) return [];
-    return [attach(view, route, parentRef, listenersOf(gateway))];
+    const isSet = parentRef.group === gatewayGroup && parentRef.kind === 'ListenerSet';
+    const set = isSet ? view.get(listenersets, parentRef.name, namespaceOf(route, parentRef)) : undefined;
+    const gateway = set ? gatewayAt(view, set, set.spec.parentRef) : gatewayAt(view, route, parentRef);
+    if (!gateway) return [];
+    const listeners = listenersOf(gateway).filter(({ owner }) => owner === (set ?? gateway));
+    return [attach(view, route, parentRef, listeners)];
   });
+}
+
+export interface AttachedRoute {
+  readonly route: AnyRoute;
+  /** Not empty. A route can name the same listener twice. */
+  readonly listeners: readonly AttachedListener[];
+}
+
+/** The routes of all kinds that are attached to a listener of this controller, the oldest first. */
+export function attachedRoutes(view: RoutingView, listenersOf: ListenerLookup): readonly AttachedRoute[] {
+  return routeResources
+    .flatMap((ref) => view.list(ref))
+    .sort(oldestFirst)
+    .map((route) => ({
+      route,
+      listeners: attachmentsOf(view, route, listenersOf).flatMap(({ listeners }) => listeners),
+    }))
+    .filter(({ listeners }) => listeners.length > 0);
 }
 
 /** Decides by the listeners of the parent. */
@@ -56,7 +76,7 @@ function attach(
     ({ listener }) =>
       (sectionName === undefined || listener.name === sectionName) && (port === undefined || listener.port === port),
   );
-  if (named.length === 0) return refused('NoMatchingParent', 'the Gateway has no such listener');
+  if (named.length === 0) return refused('NoMatchingParent', `the ${parentRef.kind} has no such listener`);
   const open = named.filter((state) => allows(view, state, route));
   if (open.length === 0) {
     return refused(
@@ -79,21 +99,7 @@ function sharedHosts(host: HostPattern, hostnames: readonly string[]): readonly 
   return hostnames.flatMap((hostname) => intersection(host, hostPattern(hostname)) ?? []);
 }
 
-function allows(view: RoutingView, { gateway, listener, supportedKinds }: ListenerState, route: Route): boolean {
+function allows(view: RoutingView, { owner, listener, supportedKinds }: ListenerState, route: Route): boolean {
   if (!supportedKinds.some(({ kind }) => kind === route.kind)) return false;
-  const { from = 'Same', selector } = listener.allowedRoutes?.namespaces ?? {};
-  const { namespace = '' } = route.metadata;
-  if (from === 'All') return true;
-  if (from === 'Same') return namespace === gateway.metadata.namespace;
-  return selects(selector, view.get(namespaces, namespace)?.metadata.labels);
-}
-
-/** The schema of Gateways does not check selectors. An invalid one selects nothing. */
-function selects(selector: LabelSelector | undefined, labels: Labels | undefined): boolean {
-  try {
-    return selectorOf(selector).matches(labels);
-  } catch (error) {
-    if (error instanceof SelectorError) return false;
-    throw error;
-  }
+  return allowsNamespace(view, { from: 'Same', ...listener.allowedRoutes?.namespaces }, owner, route);
 }

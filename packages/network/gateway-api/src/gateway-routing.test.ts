@@ -185,12 +185,12 @@ describe('listeners', () => {
       expected: ['GET http://x/ -> 404', 'GET http://x:8080/ -> default/a:80', 'GET http://x:81/ -> refused'],
     },
     {
-      name: 'two Gateways share a port',
+      name: 'two Gateways share a port for different hosts',
       objects: [
-        gateway(http),
-        gateway(http, 'second'),
-        route('r', `{ ${main}, hostnames: [a.test], rules: [${to('a')}] }`),
-        route('s', `{ parentRefs: [{ name: second }], hostnames: [b.test], rules: [${to('b')}] }`),
+        gateway('{ name: http, port: 80, protocol: HTTP, hostname: a.test }'),
+        gateway('{ name: http, port: 80, protocol: HTTP, hostname: b.test }', 'second'),
+        route('r', `{ ${main}, rules: [${to('a')}] }`),
+        route('s', `{ parentRefs: [{ name: second }], rules: [${to('b')}] }`),
       ],
       expected: ['GET http://a.test/ -> default/a:80', 'GET http://b.test/ -> default/b:80'],
     },

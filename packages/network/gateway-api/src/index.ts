@@ -10,11 +10,25 @@
  */
 export type { Finding } from './finding.ts';
 export { gatewayRouting } from './gateway-routing.ts';
-export type { Gateway, GatewayAddress } from './kinds/gateway.ts';
-export { gatewayclasses, gateways, grpcroutes, httproutes, referencegrants } from './kinds/resources.ts';
+export type { Gateway } from './kinds/gateway.ts';
+export {
+  backendtlspolicies,
+  gatewayclasses,
+  gateways,
+  listenersets,
+  optionalResources,
+  referencegrants,
+  routeResources,
+} from './kinds/resources.ts';
+export { createListenerLookup } from './listeners.ts';
 export { defaultGatewayClass, gatewayController, isManaged } from './managed-gateways.ts';
+export { type OwnServiceType, ownServiceName, ownServiceOf, wantedService } from './placement/own-service.ts';
+export { isSliceOfNode, ownSlicesOf } from './placement/own-slices.ts';
+export { placeGateways } from './placement/place-gateways.ts';
 export type { AnyRoute } from './routes/route-rules.ts';
 export { gatewayClassStatus } from './status/gateway-class-status.ts';
 export { gatewayStatus } from './status/gateway-status.ts';
+export { listenerSetStatus } from './status/listener-set-status.ts';
+export { policyStatus } from './status/policy-status.ts';
 export { routeStatus } from './status/route-status.ts';
 export { gatewayWarnings } from './warnings.ts';

@@ -1,14 +1,18 @@
-import { type HostPattern, hostText, isPublicPort, type RoutingView } from '@trireme/http-routing';
-import { type Certificates, certificatesOf, type KeyPair } from './certificates.ts';
+import { type ClientCertificatePolicy, type HostPattern, hostText, type RoutingView } from '@trireme/http-routing';
+import { authoritiesOf, certificatesOf, type KeyPair, maxIntermediates } from './certificates.ts';
 import { type Finding, fine, problem } from './finding.ts';
 import { hostPattern } from './hosts.ts';
-import type { Gateway, Listener, RouteKind } from './kinds/gateway.ts';
+import type { Gateway, Listener, ListenerSet, RouteKind } from './kinds/gateway.ts';
 import { gatewayGroup } from './kinds/resources.ts';
-import { managedGateways, oldestFirst, refusalOf } from './managed-gateways.ts';
+import { listenerSetsOf } from './listener-sets.ts';
+import { refusalOf } from './managed-gateways.ts';
+import { canShare, hasSamePort, protocolNames, routeKindsOf } from './protocols.ts';
 
 /** The result of this controller's checks of a listener. */
 export interface ListenerState {
   readonly gateway: Gateway;
+  /** The object that has the listener. */
+  readonly owner: Gateway | ListenerSet;
   readonly listener: Listener;
   readonly host: HostPattern;
   readonly supportedKinds: readonly RouteKind[];
@@ -17,14 +21,13 @@ export interface ListenerState {
   readonly accepted: Finding;
   readonly resolvedRefs: Finding;
   readonly certificates: readonly KeyPair[];
-  /** Whether requests are answered. */
+  /** Undefined: clients need no certificate. */
+  readonly clients: ClientCertificatePolicy | undefined;
+  /** Whether traffic is accepted. */
   readonly served: boolean;
 }
 
-const protocols: ReadonlySet<string> = new Set(['HTTP', 'HTTPS']);
-const routeKinds: readonly RouteKind[] = ['HTTPRoute', 'GRPCRoute'].map((kind) => ({ group: gatewayGroup, kind }));
-
-/** Finds the listeners of Gateways, each only once. */
+/** Finds the listeners of Gateways, each only once: first those of the Gateway itself, then those of its ListenerSets. */
 export type ListenerLookup = (gateway: Gateway) => readonly ListenerState[];
 
 export function createListenerLookup(view: RoutingView): ListenerLookup {
@@ -36,39 +39,58 @@ export function createListenerLookup(view: RoutingView): ListenerLookup {
   };
 }
 
-/** The listeners of a managed Gateway, in their order. */
+/** Listeners of one object that claim the same traffic are all refused. Between two objects, the earlier one wins. */
 function listenersOf(view: RoutingView, gateway: Gateway): readonly ListenerState[] {
-  const older = managedGateways(view).filter((each) => oldestFirst(each, gateway) < 0);
-  return gateway.spec.listeners.map((listener) => stateOf(view, gateway, listener, older));
+  const states: ListenerState[] = [];
+  for (const owner of [gateway, ...listenerSetsOf(view, gateway)]) {
+    const earlier = states
+      .filter((state) => state.owner === gateway || !state.conflict)
+      .map(({ listener }) => listener);
+    const lost = new Map(owner.spec.listeners.map((listener) => [listener, conflictOf(listener, earlier)]));
+    const rivals = owner.spec.listeners.filter((listener) => !lost.get(listener));
+    for (const listener of owner.spec.listeners) {
+      states.push(
+        stateOf(view, { gateway, owner, listener, conflict: lost.get(listener) ?? conflictOf(listener, rivals) }),
+      );
+    }
+  }
+  return states;
 }
 
-function stateOf(view: RoutingView, gateway: Gateway, listener: Listener, older: readonly Gateway[]): ListenerState {
-  const conflict = conflictOf(gateway, listener);
-  const accepted = conflict ?? acceptance(gateway, listener, older);
-  const isKnown = protocols.has(listener.protocol);
-  const { kinds, finding } = isKnown ? kindsOf(listener) : { kinds: [], finding: fine('ResolvedRefs') };
-  const certificates: Certificates | undefined =
-    listener.protocol === 'HTTPS' ? certificatesOf(view, gateway, listener) : undefined;
+function stateOf(
+  view: RoutingView,
+  known: Pick<ListenerState, 'gateway' | 'owner' | 'listener' | 'conflict'>,
+): ListenerState {
+  const { gateway, owner, listener, conflict } = known;
+  const { kinds, finding } = kindsOf(listener);
+  const certificates = endsTls(listener) ? certificatesOf(view, owner, listener) : undefined;
+  const { validation } = (listener.protocol === 'HTTPS' && clientValidationAt(gateway, listener.port)) || {};
+  const authorities =
+    validation && authoritiesOf(view, gateway, validation.caCertificateRefs, 'InvalidCACertificateKind');
+  const noAuthority = authorities?.ca === '' ? problem('NoValidCACertificate', authorities.finding.message) : undefined;
+  const accepted = conflict ?? unsupported(gateway, listener) ?? noAuthority ?? fine('Accepted');
   return {
-    gateway,
-    listener,
+    ...known,
     host: hostPattern(listener.hostname),
     supportedKinds: kinds,
-    conflict,
     accepted,
-    resolvedRefs: finding.ok && certificates ? certificates.finding : finding,
+    resolvedRefs: [certificates?.finding, authorities?.finding].reduce<Finding>(
+      (first, next) => (first.ok && next ? next : first),
+      finding,
+    ),
     certificates: certificates?.pairs ?? [],
+    clients: authorities && clientPolicy(authorities.ca, validation.mode !== 'AllowInsecureFallback'),
     served: accepted.ok && !refusalOf(gateway) && (!certificates || certificates.pairs.length > 0),
   };
 }
 
-/** All listeners that claim the same traffic are refused, because none of them has more right to it. */
-function conflictOf({ spec }: Gateway, listener: Listener): Finding | undefined {
-  if (!protocols.has(listener.protocol)) return undefined;
-  const others = spec.listeners.filter(
-    (each) => each !== listener && each.port === listener.port && protocols.has(each.protocol),
-  );
-  const different = others.find(({ protocol }) => protocol !== listener.protocol);
+export function endsTls({ protocol, tls }: Listener): boolean {
+  return protocol === 'HTTPS' || (protocol === 'TLS' && tls?.mode !== 'Passthrough');
+}
+
+function conflictOf(listener: Listener, rivals: readonly Listener[]): Finding | undefined {
+  const others = rivals.filter((each) => each !== listener && hasSamePort(each, listener));
+  const different = others.find((each) => !canShare(each, listener));
   if (different) {
     const uses = `listener ${different.name} uses port ${listener.port} with ${different.protocol}`;
     return problem('ProtocolConflict', uses);
@@ -78,40 +100,50 @@ function conflictOf({ spec }: Gateway, listener: Listener): Finding | undefined 
   return same && problem('HostnameConflict', `listener ${same.name} has the same port and host name`);
 }
 
-function acceptance(gateway: Gateway, { port, protocol, tls }: Listener, older: readonly Gateway[]): Finding {
-  if (!protocols.has(protocol))
-    return problem('UnsupportedProtocol', `${protocol} is not supported; use HTTP or HTTPS`);
-  if (protocol === 'HTTPS' && validatesClients(gateway, port)) {
-    return problem('UnsupportedValue', 'client certificates (spec.tls.frontend) are not supported');
+function unsupported({ spec }: Gateway, { port, protocol, tls }: Listener): Finding | undefined {
+  if (!protocolNames.includes(protocol)) {
+    return problem('UnsupportedProtocol', `${protocol} is not supported; use one of ${protocolNames.join(', ')}`);
+  }
+  if (protocol === 'TLS' && spec.tls?.frontend?.perPort?.some((each) => each.port === port && each.tls.validation)) {
+    return problem('UnsupportedValue', 'only HTTPS listeners check client certificates (spec.tls.frontend)');
   }
   const [option] = Object.keys(tls?.options ?? {});
-  if (option) return problem('UnsupportedValue', `the TLS option ${option} is not supported`);
-  if (!isPublicPort(port)) return problem('PortUnavailable', `port ${port} is not available`);
-  // All Gateways share their addresses, so a port speaks one protocol for all of them.
-  const first = older.find(({ spec }) =>
-    spec.listeners.some((each) => each.port === port && protocols.has(each.protocol) && each.protocol !== protocol),
-  );
-  if (!first) return fine('Accepted');
-  const { namespace, name } = first.metadata;
-  return problem('PortUnavailable', `Gateway ${namespace}/${name} uses port ${port} with another protocol`);
+  return option === undefined ? undefined : problem('UnsupportedValue', `the TLS option ${option} is not supported`);
 }
 
-function validatesClients({ spec }: Gateway, port: number): boolean {
+function clientValidationAt({ spec }: Gateway, port: number) {
   const frontend = spec.tls?.frontend;
-  const ofPort = frontend?.perPort?.find((each) => each.port === port)?.tls;
-  return (ofPort ?? frontend?.default)?.validation !== undefined;
+  return frontend?.perPort?.find((each) => each.port === port)?.tls ?? frontend?.default;
 }
 
-function kindsOf({ allowedRoutes }: Listener): { readonly kinds: readonly RouteKind[]; readonly finding: Finding } {
-  const wanted = allowedRoutes?.kinds ?? [];
-  if (wanted.length === 0) return { kinds: routeKinds, finding: fine('ResolvedRefs') };
-  const isSupported = ({ group, kind }: RouteKind): boolean =>
-    routeKinds.some((each) => each.group === group && each.kind === kind);
+function clientPolicy(ca: string, isEnforced: boolean): ClientCertificatePolicy {
+  return {
+    trust: { ca, isEnforced },
+    mode: isEnforced ? 'required' : 'unchecked',
+    maxIntermediates,
+    subjectPattern: undefined,
+    errorUrl: undefined,
+    passesCertificate: false,
+  };
+}
+
+function kindsOf({ allowedRoutes, protocol }: Listener): {
+  readonly kinds: readonly RouteKind[];
+  readonly finding: Finding;
+} {
+  const possible = routeKindsOf(protocol);
+  const wanted = allowedRoutes?.kinds?.length
+    ? allowedRoutes.kinds
+    : possible.map((kind) => ({ group: gatewayGroup, kind }));
+  const isSupported = ({ group, kind }: RouteKind): boolean => group === gatewayGroup && possible.includes(kind);
   const unknown = wanted.find((each) => !isSupported(each));
   return {
     kinds: wanted.filter(isSupported),
     finding: unknown
-      ? problem('InvalidRouteKinds', `routes of kind ${unknown.kind} (${unknown.group}) are not supported`)
+      ? problem(
+          'InvalidRouteKinds',
+          `a ${protocol} listener takes no routes of kind ${unknown.kind} (${unknown.group})`,
+        )
       : fine('ResolvedRefs'),
   };
 }

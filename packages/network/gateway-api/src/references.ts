@@ -1,5 +1,6 @@
 import type { RoutingView } from '@trireme/http-routing';
 import type { ApiObject } from '@trireme/schema';
+import { type Finding, problem } from './finding.ts';
 import { referencegrants } from './kinds/resources.ts';
 import type { Reference } from './kinds/shared.ts';
 
@@ -29,4 +30,8 @@ export function isPermitted(view: RoutingView, from: ApiObject, to: Reference): 
 /** 'Secret shop/tls' */
 export function referenceText(from: ApiObject, to: Reference): string {
   return `${to.kind} ${namespaceOf(from, to)}/${to.name}`;
+}
+
+export function notPermitted(what: string): Finding {
+  return problem('RefNotPermitted', `no ReferenceGrant permits the use of ${what}`);
 }

@@ -1,8 +1,9 @@
 import { type RoutingView, unmetAnnotations } from '@trireme/http-routing';
 import type { ApiObject } from '@trireme/schema';
 import { attachmentsOf } from './attach-route.ts';
-import { gatewayGroup, grpcroutes, httproutes } from './kinds/resources.ts';
+import { backendtlspolicies, gatewayGroup, routeResources } from './kinds/resources.ts';
 import { managedGateways } from './managed-gateways.ts';
+import { invalidPolicy } from './routes/backends.ts';
 import { type AnyRoute, routeRules } from './routes/route-rules.ts';
 
 /** Fields of rules in the experimental channel. */
@@ -16,7 +17,7 @@ function routeWarnings(route: AnyRoute, view: RoutingView): readonly string[] {
   const fields = ignoredFields.filter((field) => route.spec.rules?.some((rule) => field in rule));
   return [
     ...unresolved.flatMap(({ reason, message }) =>
-      reason === 'BackendNotFound' || reason === 'RefNotPermitted' ? [] : [message],
+      ['BackendNotFound', 'RefNotPermitted', invalidPolicy].includes(reason) ? [] : [message],
     ),
     ...dropped.map((text) => `${text}; the rule is left out`),
     ...annotations.map(({ key }) => `annotation "${key}" has no effect`),
@@ -28,9 +29,14 @@ function policyWarnings({ kind }: ApiObject, view: RoutingView): readonly string
   return managedGateways(view).length > 0 ? [`a ${kind} has no effect on the Gateways that Trireme serves`] : [];
 }
 
+/** Trireme reads only one version. */
+function versionWarnings(object: ApiObject, view: RoutingView): readonly string[] {
+  return object.apiVersion === `${gatewayGroup}/${backendtlspolicies.version}` ? [] : policyWarnings(object, view);
+}
+
 /** The warnings for clients that write objects of the Gateway API, by resource. */
 export const gatewayWarnings = [
-  ...[httproutes, grpcroutes].map((ref) => ({ ref, warnings: routeWarnings })),
-  { ref: { group: gatewayGroup, resource: 'backendtlspolicies' }, warnings: policyWarnings },
+  ...routeResources.map((ref) => ({ ref, warnings: routeWarnings })),
+  { ref: backendtlspolicies, warnings: versionWarnings },
   { ref: { group: 'gateway.networking.x-k8s.io', resource: 'xbackendtrafficpolicies' }, warnings: policyWarnings },
 ];

@@ -45,6 +45,8 @@ export type AuthServer =
 export interface Trust {
   readonly ca: string;
   readonly crl?: string | undefined;
+  /** The handshake fails without a valid certificate. Otherwise the rule of each request decides. */
+  readonly isEnforced?: boolean | undefined;
 }
 
 export interface ClientCertificatePolicy {

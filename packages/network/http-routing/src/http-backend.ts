@@ -21,7 +21,7 @@ export interface HttpEndpoint {
 
 const h2cProtocols = new Set(['kubernetes.io/h2c', 'grpc']);
 
-/** True if the `appProtocol` of a port asks for TLS, which the data path does not speak to endpoints. */
+/** True if the `appProtocol` of a port asks for TLS. */
 export function needsTls(appProtocol: string | undefined): boolean {
   return /^(https|tls|grpcs|(kubernetes\.io\/)?wss)$/i.test(appProtocol ?? '');
 }
@@ -32,12 +32,13 @@ export function httpBackend(
   port: number,
   slices: readonly EndpointSlice[],
   place: Place,
+  protocol: 'TCP' | 'UDP' = 'TCP',
 ): HttpBackend {
-  const found = service?.spec?.ports?.find((each) => each.port === port && (each.protocol ?? 'TCP') === 'TCP');
+  const found = service?.spec?.ports?.find((each) => each.port === port && (each.protocol ?? 'TCP') === protocol);
   if (!found) return { endpoints: [], protocol: 'http' };
   const targetsIn = (family: string): Targets['cluster'] => {
     const ofFamily = slices.filter(({ addressType }) => addressType === family);
-    const { cluster, local } = targetsOf(ofFamily, found.name ?? '', 'TCP', place);
+    const { cluster, local } = targetsOf(ofFamily, found.name ?? '', protocol, place);
     return service?.spec?.internalTrafficPolicy === 'Local' ? local : cluster;
   };
   // Pods with addresses of two families have an endpoint in each.

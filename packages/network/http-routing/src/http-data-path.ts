@@ -3,7 +3,7 @@ import type { HttpRouting } from './routing.ts';
 
 /** Answers HTTP requests on a node. Changes apply to new requests; open ones are not disturbed. */
 export interface HttpDataPath {
-  /** Resolves with the state of each port of the routing, once the node listens or has failed to. */
+  /** Resolves with the state of each listener, in their order, once the node listens or has failed to. */
   route(routing: HttpRouting): Promise<readonly PortState[]>;
   /** Sets some backends, by `servicePortKey`. A backend is forgotten when a new routing no longer has it. */
   setBackends(backends: readonly (readonly [key: string, backend: HttpBackend])[]): void;

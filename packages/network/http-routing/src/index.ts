@@ -21,6 +21,7 @@ export { compileRanges } from './address-ranges.ts';
 export { balancerWarnings, guardsIn, unmetAnnotations } from './annotation-table.ts';
 export { climbsUp, withoutDotSegments } from './canonical-path.ts';
 export { chooseDestination } from './choose-destination.ts';
+export { withClusterRanges } from './cluster-ranges.ts';
 export { compileCanary } from './compile-canary.ts';
 export {
   type CompiledRule,
@@ -43,7 +44,15 @@ export { ingressSource } from './ingress/ingress-routing.ts';
 export { ingressController, isOurs, triremeIngressClass } from './ingress/our-class.ts';
 export type { IngressProblem } from './ingress/plan-ingresses.ts';
 export { aliasedService, servicePortOf } from './ingress/service-port-of.ts';
-export { httpPortName, httpService, isPublicPort, nodePortOf, publicPortOf } from './public-port.ts';
+export {
+  httpPortName,
+  httpService,
+  isPublicPort,
+  listenerName,
+  nodePortOf,
+  ownPortsLabels,
+  publicPortNamed,
+} from './public-port.ts';
 export { createRateLimiter, type RateLimiter } from './rate-limiter.ts';
 export { redirectLocation } from './redirect-location.ts';
 export { routedPorts } from './routed-ports.ts';
@@ -62,6 +71,7 @@ export type {
   PathChange,
   PathMatch,
   ServerCertificate,
+  TlsStream,
   ValueMatch,
   VirtualHost,
 } from './routing.ts';

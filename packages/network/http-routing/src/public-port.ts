@@ -1,3 +1,5 @@
+import type { HttpListener } from './routing.ts';
+
 /** The Service in front of the data paths of all nodes. */
 export const httpService = { namespace: 'kube-system', name: 'trireme-ingress' } as const;
 
@@ -13,16 +15,30 @@ export function nodePortOf(port: number): number {
   return port + distance;
 }
 
-/** The opposite of `nodePortOf`. */
-export function publicPortOf(nodePort: number): number {
-  return nodePort - distance;
-}
-
+/** False if `nodePortOf` gives a port that the data path cannot have. */
 export function isPublicPort(port: number): boolean {
   return port > 0 && nodePortOf(port) <= 65_535 && !ofNode.has(nodePortOf(port));
 }
 
-/** The name of a public port in the Service in front of the data path. */
-export function httpPortName(port: number): string {
+/** The name of a public port in a Service in front of the data path. */
+export function httpPortName(port: number, protocol = 'TCP'): string {
+  if (protocol === 'UDP') return `udp-${port}`;
   return port === 80 ? 'http' : port === 443 ? 'https' : `port-${port}`;
 }
+
+/** The opposite of `httpPortName`. NaN for another name. */
+export function publicPortNamed(name: string): number {
+  return name === 'http' ? 80 : name === 'https' ? 443 : Number(/^(?:port|udp)-(\d+)$/.exec(name)?.[1]);
+}
+
+/** Identifies a listener on a node, and names its port in the node's EndpointSlices: 'http', 'GATEWAY-UID-udp-53'. */
+export function listenerName({
+  port,
+  gatewayUid,
+  stream,
+}: Pick<HttpListener, 'port' | 'gatewayUid' | 'stream'>): string {
+  return `${gatewayUid ? `${gatewayUid}-` : ''}${httpPortName(port, stream?.protocol)}`;
+}
+
+/** The labels of the EndpointSlice, beside `httpService`, in which a node lists the ports that it serves for the Services of Gateways. */
+export const ownPortsLabels = { 'endpointslice.kubernetes.io/managed-by': 'gateways.trireme' } as const;

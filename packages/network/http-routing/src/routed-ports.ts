@@ -20,5 +20,9 @@ export function routedPorts({ listeners }: HttpRouting): ReadonlyMap<string, Ser
       }
     }
   }
+  for (const { stream, tlsStreams = [] } of listeners) {
+    const destinations = [stream ?? [], tlsStreams].flat().flatMap((each) => each.destinations);
+    for (const destination of destinations) if ('backend' in destination) add(destination.backend);
+  }
   return found;
 }

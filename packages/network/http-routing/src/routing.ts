@@ -7,12 +7,18 @@ import type { ServicePort } from './service-port.ts';
  * often, so they are not part of it: see `HttpBackend`.
  */
 export interface HttpRouting {
-  /** At most one for each port. */
+  /** At most one for each `listenerName`. */
   readonly listeners: readonly HttpListener[];
+  /** CIDRs of pods and Services. Network policies do not filter a node, so no server of type 'outside' may be there. */
+  readonly clusterRanges?: readonly string[] | undefined;
 }
 
 export interface HttpListener {
   readonly port: number;
+  /** The Gateway whose own Service has the port. Absent: the shared Service, `httpService`, has it. */
+  readonly gatewayUid?: string | undefined;
+  /** The port of the node's address. Default: `nodePortOf`. */
+  readonly nodePort?: number | undefined;
   /** Chosen by the server name of the TLS handshake; the most specific host wins. Absent: the port speaks HTTP without TLS. */
   readonly certificates?: readonly ServerCertificate[] | undefined;
   /**
@@ -20,6 +26,18 @@ export interface HttpListener {
    * hosts are not tried. Of two equal hosts, the first counts.
    */
   readonly hosts: readonly VirtualHost[];
+  /** On a port with TLS. They compete with `hosts` for the server name of a handshake, and lose against an equal host. */
+  readonly tlsStreams?: readonly TlsStream[] | undefined;
+  /** The port passes on all that arrives, and has no hosts. */
+  readonly stream?: { readonly protocol: 'TCP' | 'UDP'; readonly destinations: readonly Destination[] } | undefined;
+}
+
+/** TLS connections whose content is not read. A connection is closed unless it gets a destination with a backend. */
+export interface TlsStream {
+  readonly host: HostPattern;
+  /** Otherwise the endpoint does the handshake. */
+  readonly endsTls: boolean;
+  readonly destinations: readonly Destination[];
 }
 
 export interface ServerCertificate {
@@ -37,6 +55,8 @@ export type HostPattern =
 
 export interface VirtualHost {
   readonly host: HostPattern;
+  /** Names a listener of a Gateway. A request gets 421 if the server name of its handshake belongs to another one. */
+  readonly section?: string | undefined;
   /** In order of precedence: the first rule that matches decides. */
   readonly rules: readonly HttpRule[];
 }
@@ -92,8 +112,10 @@ export interface BackendTls {
   readonly name?: string | undefined;
   /** The handshake has `name` as its server name. */
   readonly sendsName?: boolean | undefined;
-  /** Absent: any certificate is accepted. `ca` is in PEM. */
-  readonly verify?: { readonly ca: string; readonly maxIntermediates: number } | undefined;
+  /** Absent: any certificate is accepted. `ca` is in PEM; undefined stands for the public CAs. */
+  readonly verify?: { readonly ca: string | undefined; readonly maxIntermediates: number } | undefined;
+  /** The certificate must have one of these instead of `name`. */
+  readonly altNames?: readonly { readonly type: 'DNS' | 'URI'; readonly value: string }[] | undefined;
   /** The client certificate of the data path. */
   readonly pair?: ServerCertificate['pair'];
 }

@@ -39,7 +39,12 @@ export async function askAuthServer(
       : undefined;
   return await new Promise((resolve, reject) => {
     const inner = { method, target, authority, fields, body: 'none', upgrade: undefined } as const;
-    const innerPlace = { ...place, scheme: usesTls ? 'https' : 'http', port: usesTls ? 443 : 80 } as const;
+    const innerPlace = {
+      ...place,
+      serverName: undefined,
+      scheme: usesTls ? 'https' : 'http',
+      port: usesTls ? 443 : 80,
+    } as const;
     const cancel: () => void = serve(
       new InnerClient(inner, innerPlace, resolve, () => queueMicrotask(() => cancel())),
       forward,

@@ -10,18 +10,22 @@ export type MayReach = (address: string, port: number) => boolean;
 
 const familyOf = (address: string): 'ipv4' | 'ipv6' => (isIP(address) === 6 ? 'ipv6' : 'ipv4');
 
-/** Keeps authors of Ingresses from loopback, link-local addresses, and the node's own ports except those of the Ingress. */
-export const isBeyondNode: MayReach = (address, port) => {
+/** True if no CIDR has the address. An IPv4 address counts in its IPv6 form too. */
+export function isOutside(ranges: readonly string[], address: string): boolean {
   const closed = new BlockList();
-  for (const range of ['0.0.0.0/8', '127.0.0.0/8', '169.254.0.0/16', '::/127', 'fe80::/10']) {
-    const [base = '', prefix] = range.split('/');
+  for (const range of ranges) {
+    const [base = '', prefix = isIP(base) === 6 ? 128 : 32] = range.split('/');
     closed.addSubnet(base, Number(prefix), familyOf(base));
   }
-  if (port !== 80 && port !== 443) {
-    for (const own of Object.values(networkInterfaces()).flat())
-      if (own) closed.addAddress(own.address, familyOf(own.address));
-  }
   return !closed.check(address, familyOf(address));
+}
+
+const localRanges = ['0.0.0.0/8', '127.0.0.0/8', '169.254.0.0/16', '::/127', 'fe80::/10'];
+
+/** Keeps authors of Ingresses from loopback, link-local addresses, and the node's own ports except those of the Ingress. */
+export const isBeyondNode: MayReach = (address, port) => {
+  const own = port === 80 || port === 443 ? [] : Object.values(networkInterfaces()).flat();
+  return isOutside([...localRanges, ...own.flatMap((each) => each?.address ?? [])], address);
 };
 
 /** Sends a request to a server outside the cluster, and verifies its certificate with the node's CAs. Follows no redirect. */
@@ -35,7 +39,8 @@ export async function askOutside(
   // The connection goes to the address that was checked, so a second lookup cannot change it.
   const found = await lookup(name, { all: true, order: 'ipv4first' });
   const host = found.find(({ address }) => mayReach(address, port))?.address;
-  if (host === undefined) throw new Error('its address is local to the node');
+  if (host === undefined)
+    throw new Error('its address is local to the node or in the cluster; name a Service as NAME.NAMESPACE.svc');
   const { request } = process.getBuiltinModule(usesTls ? 'node:https' : 'node:http') as typeof import('node:https');
   const headers = ['host', authority, ...fields.flat()];
   const servername = isIP(name) ? '' : name;

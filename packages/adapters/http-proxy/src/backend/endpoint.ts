@@ -22,7 +22,7 @@ export class Endpoint implements Http1ConnectionOwner {
   openRequests = 0;
   /** Until this time, new requests go to other endpoints if there are any. */
   avoidedUntilMs = 0;
-  readonly #address: HttpEndpoint;
+  readonly address: HttpEndpoint;
   /** Open connections without a request. The most recently used connection is last. */
   readonly #idle: Http1BackendConnection[] = [];
   #session: Http2Session | undefined;
@@ -33,9 +33,14 @@ export class Endpoint implements Http1ConnectionOwner {
 
   constructor(address: HttpEndpoint, deadlines: Deadlines, tls?: ConnectionOptions) {
     this.tls = tls;
-    this.#address = address;
+    this.address = address;
     this.authority = hostPort(address.address, address.port);
     this.deadlines = deadlines;
+  }
+
+  /** True once the Service no longer has this endpoint. */
+  get isRemoved(): boolean {
+    return this.#isRemoved;
   }
 
   /** Names this endpoint in affinity cookies. */
@@ -52,7 +57,7 @@ export class Endpoint implements Http1ConnectionOwner {
     if (known) return known;
     if (this.#variants.size >= maxTlsVariants) this.#removeVariants();
     try {
-      const variant = new Endpoint(this.#address, this.deadlines, endpointTls(tls));
+      const variant = new Endpoint(this.address, this.deadlines, endpointTls(tls));
       this.#variants.set(key, variant);
       return variant;
     } catch (error) {
@@ -75,7 +80,7 @@ export class Endpoint implements Http1ConnectionOwner {
   ): BackendStream {
     if (protocol === 'h2c') {
       if (!this.#session?.isUsable)
-        this.#session = new Http2Session(this.authority, this.#address.source, this.tls, request.timeouts?.connectMs);
+        this.#session = new Http2Session(this.authority, this.address.source, this.tls, request.timeouts?.connectMs);
       return this.#session.start(request, listener);
     }
     const connection = this.#connection(maxIdleMs);
@@ -91,7 +96,7 @@ export class Endpoint implements Http1ConnectionOwner {
   #connection(maxIdleMs: number): Http1BackendConnection {
     const last = this.#idle.at(-1);
     if (!last || performance.now() - last.idleSinceMs >= maxIdleMs) {
-      return new Http1BackendConnection(this.#address, this);
+      return new Http1BackendConnection(this.address, this);
     }
     this.#idle.pop();
     return last;

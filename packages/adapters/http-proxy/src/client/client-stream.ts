@@ -30,6 +30,8 @@ export interface ClientPlace {
   readonly scheme: 'http' | 'https';
   /** The public port that it has used. */
   readonly port: number;
+  /** That of the TLS handshake, in lower case. */
+  readonly serverName?: string | undefined;
   /** Undefined unless the TLS handshake has asked for a client certificate. */
   readonly handshake?: ClientHandshake | undefined;
 }

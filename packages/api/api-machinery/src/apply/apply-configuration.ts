@@ -1,5 +1,6 @@
 import { equalJson, type JsonObject } from '@trireme/base';
 import type { ApiObject } from '@trireme/schema';
+import { builtInManager } from './built-in-manager.ts';
 import type { Comparison } from './compare.ts';
 import { type Conflict, conflictError } from './conflicts.ts';
 import {
@@ -45,7 +46,7 @@ function managersForApply(live: ApiObject | undefined, tracking: FieldTracking):
 function conflictsOf(managers: Managers, me: string, changes: Comparison): readonly Conflict[] {
   const changed = unionFieldSets(changes.modified, changes.added);
   return [...managers].flatMap(([id, owner]) => {
-    const set = id === me ? emptyFieldSet : intersectFieldSets(owner.set, changed);
+    const set = id === me || owner.manager === builtInManager ? emptyFieldSet : intersectFieldSets(owner.set, changed);
     return isEmptyFieldSet(set) ? [] : [{ owner, set }];
   });
 }

@@ -13,12 +13,15 @@ interface SecretName {
   readonly name: string;
 }
 
-/** True if the proxy of a node asks for one Secret that an Ingress or a Gateway may use for TLS or for logins. */
+const kinds: Readonly<Record<string, string>> = { secrets: 'Secret', configmaps: 'ConfigMap' };
+
+/** True if the proxy of a node asks for one Secret or ConfigMap that an Ingress or a Gateway may use for TLS or for logins. */
 export function isListenerSecret(feed: ObjectFeed, { user, verb, resource }: Attributes): boolean {
-  if (user.name !== proxyUser || resource?.resource !== 'secrets' || resource.group !== '') return false;
+  if (user.name !== proxyUser || resource?.group !== '' || !Object.hasOwn(kinds, resource.resource)) return false;
   const { name, namespace, subresource } = resource;
   if (!reads.has(verb) || name === '' || namespace === '' || subresource !== '') return false;
-  return isOfIngress(feed, { namespace, name }) || isOfGateway(feed, { namespace, name });
+  const kind = kinds[resource.resource] ?? '';
+  return (kind === 'Secret' && isOfIngress(feed, { namespace, name })) || isOfGateway(feed, kind, { namespace, name });
 }
 
 const secretAnnotations = ['auth-secret', 'auth-tls-secret', 'proxy-ssl-secret'].map(
@@ -39,13 +42,19 @@ function isOfIngress(feed: ObjectFeed, { namespace, name }: SecretName): boolean
 }
 
 const group = 'gateway.networking.k8s.io';
-const gateways = { group, resource: 'gateways' };
 const grants = { group, resource: 'referencegrants' };
 
-/** The fields of custom resources that are read here. */
-interface Gateway extends ApiObject {
-  readonly spec: {
-    readonly listeners: readonly { readonly tls?: { readonly certificateRefs?: readonly Partial<SecretName>[] } }[];
+type Reference = Partial<SecretName> & { readonly kind?: string };
+type Validation = { readonly validation?: { readonly caCertificateRefs?: readonly Reference[] } };
+
+/** The fields of Gateways, ListenerSets and BackendTLSPolicies that name certificates. */
+interface CertificateUser extends ApiObject {
+  readonly spec: Validation & {
+    readonly listeners?: readonly { readonly tls?: { readonly certificateRefs?: readonly Reference[] } }[];
+    readonly tls?: {
+      readonly backend?: { readonly clientCertificateRef?: Reference };
+      readonly frontend?: { readonly default?: Validation; readonly perPort?: readonly { readonly tls: Validation }[] };
+    };
   };
 }
 
@@ -56,26 +65,41 @@ interface ReferenceGrant extends ApiObject {
   };
 }
 
-/** A Gateway can use a Secret of another namespace if a ReferenceGrant there allows it. */
-function isOfGateway(feed: ObjectFeed, { namespace, name }: SecretName): boolean {
-  const granted = new Set([namespace]);
-  for (const { object } of feed.cache(grants).list(`${resourcePrefix(grants)}${namespace}/`)) {
-    const { from, to } = (object as ReferenceGrant).spec;
-    if (!to.some((each) => each.kind === 'Secret' && (!each.name || each.name === name))) continue;
-    for (const each of from) if (each.kind === 'Gateway') granted.add(each.namespace);
-  }
-  return feed
-    .cache(gateways)
-    .list(resourcePrefix(gateways))
-    .some(({ object }) => {
-      const { metadata, spec } = object as Gateway;
-      return (
-        granted.has(metadata.namespace ?? '') &&
-        spec.listeners.some(({ tls }) =>
-          tls?.certificateRefs?.some(
-            (each) => each.name === name && (each.namespace ?? metadata.namespace) === namespace,
-          ),
-        )
-      );
-    });
+const users = [
+  { group, resource: 'gateways', kind: 'Gateway' },
+  { group, resource: 'listenersets', kind: 'ListenerSet' },
+  { group, resource: 'backendtlspolicies', kind: 'BackendTLSPolicy' },
+];
+
+function referencesOf({ spec }: CertificateUser): readonly Reference[] {
+  const { backend, frontend } = spec.tls ?? {};
+  const validations = [spec, frontend?.default, ...(frontend?.perPort ?? []).map(({ tls }) => tls)];
+  return [
+    ...(spec.listeners ?? []).flatMap(({ tls }) => tls?.certificateRefs ?? []),
+    ...validations.flatMap((each) => each?.validation?.caCertificateRefs ?? []),
+    ...(backend?.clientCertificateRef ? [backend.clientCertificateRef] : []),
+  ];
+}
+
+/** An object of another namespace can be used if a ReferenceGrant there allows it. */
+function isOfGateway(feed: ObjectFeed, kind: string, { namespace, name }: SecretName): boolean {
+  const granted = feed
+    .cache(grants)
+    .list(`${resourcePrefix(grants)}${namespace}/`)
+    .map(({ object }) => (object as ReferenceGrant).spec)
+    .filter(({ to }) => to.some((each) => each.kind === kind && (!each.name || each.name === name)))
+    .flatMap(({ from }) => from);
+  return users.some((user) =>
+    feed
+      .cache(user)
+      .list(resourcePrefix(user))
+      .some(({ object }) => {
+        const from = object.metadata.namespace;
+        const isAllowed =
+          from === namespace || granted.some((each) => each.kind === user.kind && each.namespace === from);
+        const isIt = (each: Reference): boolean =>
+          (each.kind ?? 'Secret') === kind && each.name === name && (each.namespace ?? from) === namespace;
+        return isAllowed && referencesOf(object as CertificateUser).some(isIt);
+      }),
+  );
 }

@@ -3,6 +3,7 @@ import type { Kind } from '@trireme/kinds';
 import type { HttpResponse } from '@trireme/ports';
 import type { ApiObject } from '@trireme/schema';
 import { attributesOf, demand } from '../authz/authorizer.ts';
+import { isDefinitionKind, isReplaceable, kindForUpdate } from '../custom-resources/built-in-definitions.ts';
 import { decodeBody } from '../request/body.ts';
 import type { RequestContext } from '../request/context.ts';
 import { type WriteOptions, writeOptionsOf } from '../request/write-options.ts';
@@ -17,8 +18,45 @@ export async function handleCreate({ core, kind }: Served, context: RequestConte
   const options = writeOptionsOf(context);
   const object = placeObject(kind, await readObject(core, kind, context, options), namespace, undefined);
   const write = { ...writeContextOf(context, options), pause: pauseFor(core, context) };
-  const stored = await core.registry.create({ kind, namespace, object, context: write });
-  return respondStored(core, kind, context, 201, stored);
+  const replaced = isDefinitionKind(kind)
+    ? await replacedDefinition(core, kind, context, object.metadata.name)
+    : undefined;
+  if (!replaced)
+    return respondStored(
+      core,
+      kind,
+      context,
+      201,
+      await core.registry.create({ kind, namespace, object, context: write }),
+    );
+  const { name } = replaced.metadata;
+  const written = await core.registry.update({
+    kind: kindForUpdate(kind, core.feed),
+    namespace: '',
+    name,
+    subresource: '',
+    context: write,
+    change(current) {
+      if (!isReplaceable(core.feed, current)) throw statusErrors.alreadyExists(kind.ref, name);
+      return { ...object, metadata: { ...object.metadata, resourceVersion: current.metadata.resourceVersion } };
+    },
+  });
+  return respondStored(core, kind, context, 201, required(written.after));
+}
+
+/** The built-in definition that a new one replaces. That needs the permission to update it. */
+async function replacedDefinition(
+  core: KindDeps,
+  kind: Kind,
+  { info, user }: RequestContext,
+  name: string,
+): Promise<ApiObject | undefined> {
+  const present = name ? (await core.store.read(kind.ref, '', name))?.object : undefined;
+  if (!present || !isReplaceable(core.feed, present)) return undefined;
+  return await demand(core.authorizer, { ...attributesOf({ ...info, name }, user), verb: 'update' }).then(
+    () => present,
+    () => undefined,
+  );
 }
 
 export async function handleUpdate(
@@ -29,7 +67,7 @@ export async function handleUpdate(
   const options = writeOptionsOf(context);
   const object = placeObject(kind, await readObject(core, kind, context, options), namespace, name);
   const written = await core.registry.update({
-    kind,
+    kind: kindForUpdate(kind, core.feed),
     namespace: namespaceOf(kind, namespace),
     name,
     subresource,
@@ -55,7 +93,7 @@ export async function handlePatch({ core, kind, subresource }: Served, context: 
     throw statusErrors.conflict(kind.ref, name, message);
   };
   const written = await core.registry.update({
-    kind,
+    kind: kindForUpdate(kind, core.feed),
     namespace: namespaceOf(kind, namespace),
     name,
     subresource,

@@ -1,7 +1,9 @@
+import { builtInManager, isBuiltInDefinition } from '@trireme/api-machinery';
 import { defaultGatewayClass, gatewayController, gatewayclasses } from '@trireme/gateway-api';
 import { gatewayDefinitions } from '@trireme/gateway-api/definitions';
 import { customresourcedefinitions, namespaces } from '@trireme/schema/resources';
-import { createAction } from '../actions.ts';
+import type { CustomResourceDefinition } from '@trireme/schema/types/apiextensions/v1';
+import { createAction, updateAction } from '../actions.ts';
 import { type Controller, nothing, type Watch, watchOf } from '../controller.ts';
 
 /** Queues `key` once at each start of the controllers. The trigger is the namespace kube-system, which always exists. */
@@ -10,8 +12,8 @@ function atStart(key: string): Watch {
 }
 
 /**
- * Creates the missing CustomResourceDefinitions of the Gateway API when the controllers start. Existing definitions stay unchanged,
- * and deleted ones return only at the next start, so users can install another release of the Gateway API.
+ * Creates the missing CustomResourceDefinitions of the Gateway API when the controllers start. It updates those that an older
+ * Trireme has created. Definitions of users stay unchanged, and deleted ones return only at the next start.
  */
 export function createGatewayDefinitionsController(): Controller {
   return {
@@ -19,11 +21,41 @@ export function createGatewayDefinitionsController(): Controller {
     reads: [customresourcedefinitions],
     watches: [atStart('definitions')],
     reconcile(_, view) {
-      const missing = gatewayDefinitions.filter(({ metadata }) => !view.get(customresourcedefinitions, metadata.name));
-      // With kubectl as the field manager, `kubectl apply --server-side` of another release has no conflicts.
-      return { actions: missing.map((each) => createAction(customresourcedefinitions, each, { applyAs: 'kubectl' })) };
+      const actions = gatewayDefinitions.flatMap((wanted) => {
+        const present = view.get(customresourcedefinitions, wanted.metadata.name);
+        if (!present) return [createAction(customresourcedefinitions, wanted, { applyAs: builtInManager })];
+        return isOutdated(present, wanted) ? [updateAction(customresourcedefinitions, updated(present, wanted))] : [];
+      });
+      return { actions };
     },
   };
+}
+
+const releaseOf = ({ metadata }: CustomResourceDefinition): string =>
+  metadata.annotations?.['gateway.networking.k8s.io/bundle-version'] ?? '';
+const descriptionOf = ({ spec }: CustomResourceDefinition): string | undefined =>
+  spec.versions[0]?.schema?.openAPIV3Schema?.description;
+
+function isOutdated(present: CustomResourceDefinition, wanted: CustomResourceDefinition): boolean {
+  // Trireme 0.2 created its definitions as the field manager kubectl. Their descriptions tell them from upstream's.
+  const isOwn =
+    isBuiltInDefinition(present) ||
+    (releaseOf(present) === 'v1.6.1' && descriptionOf(present) === descriptionOf(wanted));
+  const rank = (definition: CustomResourceDefinition): string =>
+    releaseOf(definition).replaceAll(/\d+/g, (number) => number.padStart(4, '0'));
+  return isOwn && !present.metadata.deletionTimestamp && rank(present) < rank(wanted);
+}
+
+function updated(present: CustomResourceDefinition, wanted: CustomResourceDefinition): CustomResourceDefinition {
+  const { annotations, managedFields } = present.metadata;
+  const metadata = {
+    ...present.metadata,
+    annotations: { ...annotations, ...wanted.metadata.annotations },
+    managedFields: managedFields?.map((entry) =>
+      entry.manager === 'kubectl' ? { ...entry, manager: builtInManager } : entry,
+    ),
+  };
+  return { ...present, metadata, spec: wanted.spec };
 }
 
 /** Creates the default GatewayClass if it is missing when the controllers start. */

@@ -69,7 +69,12 @@ export function createControllerRunner(
 ): ControllerRunner {
   const { time, series, served } = deps;
   const queue = createWorkQueue({ ...options.backoff, ...controller.backoff, observer: series.queue });
-  const view = createInformerView(deps.informers, controller.reads, `${controller.name}-controller`);
+  const view = createInformerView(
+    deps.informers,
+    controller.reads,
+    `${controller.name}-controller`,
+    controller.optionalReads,
+  );
   const reconciler = createReconciler(deps, controller, { queue, view, wake: () => loop.wake() }, options.maxWaitMs);
   const workers = new TaskGroup(reconciler.reportPanic);
   const unsubscribe: (() => void)[] = [];
@@ -123,13 +128,31 @@ export function createControllerRunner(
     for (const ref of view.served) unsubscribeServed.push(listen(controller.watchServed(ref)));
   };
 
+  const absent = new Set(controller.optionalReads);
+  /** Syncs the optional resources that the server has begun to serve. Resolves with their watches. */
+  const includeServed = async (): Promise<readonly Watch[]> => {
+    const added = [...absent].filter((ref) => served.serves([ref]) && absent.delete(ref));
+    await Promise.all(added.map((ref) => deps.informers.informer(ref).whenSynced()));
+    for (const ref of added) view.include(ref);
+    return controller.watches.filter(({ ref }) => added.includes(ref));
+  };
+  const listenTo = (watches: readonly Watch[]): void => {
+    if (!workers.signal.aborted) unsubscribe.push(...watches.map(listen));
+  };
+
   return {
     controller,
     async start() {
-      const watched = controller.watches.map(({ ref }) => deps.informers.informer(ref).whenSynced());
-      await Promise.all([view.whenSynced(), ...watched]);
+      const needed = controller.watches.filter(({ ref }) => !absent.has(ref));
+      const watched = needed.map(({ ref }) => deps.informers.informer(ref).whenSynced());
+      const [optional] = await Promise.all([includeServed(), view.whenSynced(), ...watched]);
       if (workers.signal.aborted) return;
-      for (const watch of controller.watches) unsubscribe.push(listen(watch));
+      listenTo([...needed, ...optional]);
+      if (absent.size > 0) {
+        const followOptional = (): void => void (workers.signal.aborted || includeServed().then(listenTo));
+        served.subscribe(followOptional);
+        followOptional();
+      }
       followServed();
       served.subscribe(followServed);
       loop.wake();

@@ -59,7 +59,7 @@ export function createReconcileHost(deps: ReconcileHostDeps, options: ReconcileH
 
   const startServed = async (): Promise<void> => {
     if (tasks.signal.aborted) return;
-    const ready = controllers.filter((each) => !started.has(each.name) && served.serves(resourcesOf(each)));
+    const ready = controllers.filter((each) => !started.has(each.name) && served.serves(neededBy(each)));
     const runners = ready.map((controller) => {
       const series = metrics.of(controller.name);
       const client = deps.clientOf?.(controller) ?? deps.client;
@@ -93,4 +93,8 @@ export function createReconcileHost(deps: ReconcileHostDeps, options: ReconcileH
 
 function resourcesOf({ reads, watches }: Pick<Controller, 'reads' | 'watches'>) {
   return [...reads, ...watches.map(({ ref }) => ref)];
+}
+
+function neededBy(controller: Controller) {
+  return resourcesOf(controller).filter((ref) => !controller.optionalReads?.includes(ref));
 }

@@ -9,13 +9,21 @@ export interface InformerView extends View {
   informerOf<T extends ApiObject>(ref: ResourceRef<T>): Informer<T> | undefined;
   /** Resolves once the declared resources are there. */
   whenSynced(): Promise<void>;
+  /** Shows the objects of an optional resource from now on. Its informer is synced. */
+  include(ref: Ref): void;
   /** Replaces `served`. The informers are synced. */
   serve(refs: readonly Ref[]): void;
 }
 
-export function createInformerView(informers: InformerFactory, reads: readonly Ref[], reader: string): InformerView {
+export function createInformerView(
+  informers: InformerFactory,
+  reads: readonly Ref[],
+  reader: string,
+  optional: readonly Ref[] = [],
+): InformerView {
   const informersOf = (refs: readonly Ref[]) => new Map(refs.map((ref) => [resourceKey(ref), informers.informer(ref)]));
-  const declared = informersOf(reads);
+  const declared = informersOf(reads.filter((ref) => !optional.includes(ref)));
+  const absent = new Set(optional.map(resourceKey));
   let followed: typeof declared = new Map();
   let served: readonly Ref[] = [];
   // The informer under a resource's key holds objects of that resource.
@@ -23,24 +31,26 @@ export function createInformerView(informers: InformerFactory, reads: readonly R
     const key = resourceKey(ref);
     return (declared.get(key) ?? followed.get(key)) as unknown as Informer<T> | undefined;
   };
-  const listerOf = <T extends ApiObject>(ref: ResourceRef<T>): Informer<T>['lister'] => {
+  const listerOf = <T extends ApiObject>(ref: ResourceRef<T>): Informer<T>['lister'] | undefined => {
     const informer = informerOf(ref);
-    if (!informer) throw new TypeError(`${reader} reads ${ref.resource} without declaring it. Add it to 'reads'.`);
-    return informer.lister;
+    if (!informer && !absent.has(resourceKey(ref)))
+      throw new TypeError(`${reader} reads ${ref.resource} without declaring it. Add it to 'reads'.`);
+    return informer?.lister;
   };
   return {
     informerOf,
     get served() {
       return served;
     },
+    include: (ref) => void declared.set(resourceKey(ref), informers.informer(ref)),
     serve(refs) {
       served = refs;
       followed = informersOf(refs);
     },
-    get: (ref, name, namespace) => listerOf(ref).get(name, namespace),
-    list: (ref, namespace) => listerOf(ref).list(namespace),
-    controlledBy: (ref, ownerUid) => listerOf(ref).controlledBy(ownerUid),
-    dependentsOf: (ref, ownerUid) => listerOf(ref).dependentsOf(ownerUid),
+    get: (ref, name, namespace) => listerOf(ref)?.get(name, namespace),
+    list: (ref, namespace) => listerOf(ref)?.list(namespace) ?? [],
+    controlledBy: (ref, ownerUid) => listerOf(ref)?.controlledBy(ownerUid) ?? [],
+    dependentsOf: (ref, ownerUid) => listerOf(ref)?.dependentsOf(ownerUid) ?? [],
     async whenSynced() {
       await Promise.all([...declared.values()].map((informer) => informer.whenSynced()));
     },

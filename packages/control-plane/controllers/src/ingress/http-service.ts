@@ -1,5 +1,5 @@
 import { equalJson } from '@trireme/base';
-import { httpPortName, httpService, publicPortOf } from '@trireme/http-routing';
+import { httpService, publicPortNamed } from '@trireme/http-routing';
 import { endpointslices, services } from '@trireme/schema/resources';
 import type { Service, ServicePort } from '@trireme/schema/types/core/v1';
 import { createAction, targetOf, updateAction } from '../actions.ts';
@@ -18,7 +18,7 @@ export function reconcileHttpService(view: View): Plan {
   }
   if (!present) return { actions: [createAction(services, serviceOf(ports), { ignoreExists: true })] };
   const presentPorts = present.spec?.ports ?? [];
-  const same = presentPorts.map(({ name, port, targetPort }) => ({ name, port, targetPort, protocol: 'TCP' as const }));
+  const same = presentPorts.map(({ name, port, targetPort, protocol }) => ({ name, port, targetPort, protocol }));
   if (equalJson(same, ports)) return nothing;
   // A port keeps its node port, which other load balancers may know.
   const kept = ports.map((port) => ({ ...presentPorts.find((each) => each.name === port.name), ...port }));
@@ -29,15 +29,17 @@ function servedPorts(view: View): readonly ServicePort[] {
   const slices = view
     .list(endpointslices, httpService.namespace)
     .filter(({ metadata }) => metadata.labels?.['kubernetes.io/service-name'] === httpService.name);
-  const served = slices.flatMap(({ ports = [] }) => ports.flatMap(({ port }) => (port === undefined ? [] : [port])));
-  return [...new Set(served)]
-    .sort((a, b) => a - b)
-    .map((port) => ({
-      name: httpPortName(publicPortOf(port)),
-      port: publicPortOf(port),
-      targetPort: port,
-      protocol: 'TCP',
-    }));
+  const served = slices
+    .flatMap(({ ports = [] }) => ports)
+    .map(({ name = '', port: targetPort, protocol = 'TCP' }) => ({
+      name,
+      port: publicPortNamed(name),
+      targetPort,
+      protocol,
+    }))
+    .filter(({ port }) => port > 0);
+  const distinct = new Map(served.map((each) => [each.name, each]));
+  return [...distinct.values()].sort((a, b) => a.port - b.port || (a.protocol < b.protocol ? -1 : 1));
 }
 
 function serviceOf(ports: readonly ServicePort[]): Service {

@@ -1,4 +1,4 @@
-import { httpService, nodePortOf, triremeIngressClass } from '@trireme/http-routing';
+import { httpPortName, httpService, nodePortOf, triremeIngressClass } from '@trireme/http-routing';
 import type { ApiObject } from '@trireme/schema';
 import type { Service } from '@trireme/schema/types/core/v1';
 import type { EndpointSlice } from '@trireme/schema/types/discovery/v1';
@@ -28,7 +28,7 @@ const slice = (node: string, ...ports: readonly number[]): EndpointSlice => ({
   },
   addressType: 'IPv4',
   endpoints: [],
-  ports: ports.map((port) => ({ port: nodePortOf(port) })),
+  ports: ports.map((port) => ({ name: httpPortName(port), port: nodePortOf(port) })),
 });
 const balancer = (ip: string): Service => ({
   apiVersion: 'v1',

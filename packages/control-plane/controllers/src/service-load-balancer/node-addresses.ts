@@ -1,4 +1,5 @@
 import { objectKey, selectorOfLabels } from '@trireme/api-machinery';
+import { portsOfNodes } from '@trireme/node-rules';
 import { hostPortsOf, isPodTerminal } from '@trireme/pod-rules';
 import { pods, services } from '@trireme/schema/resources';
 import type { Node, Pod, PortStatus, Service } from '@trireme/schema/types/core/v1';
@@ -13,18 +14,6 @@ import {
   portText,
   refused,
 } from './balanced-service.ts';
-
-/** Ports that each node needs itself. Traffic to a Service is translated first, so these would become unreachable. */
-const portsOfNodes: ReadonlyMap<string, string> = new Map([
-  ['22/TCP', 'SSH'],
-  ['4789/UDP', 'the tunnel between nodes'],
-  ['6380/TCP', "the cluster's store"],
-  ['6443/TCP', 'the API server'],
-  ['10053/TCP', 'the cluster DNS'],
-  ['10053/UDP', 'the cluster DNS'],
-  ['10250/TCP', 'the kubelet'],
-  ['10256/TCP', 'the service proxy'],
-]);
 
 /**
  * Gives each Service the addresses of the nodes. All Services share them, so each port can belong to one Service only: to the one

@@ -7,12 +7,13 @@ import { gatewayGroup } from './references.ts';
 import { object, type Schema } from './schema.ts';
 
 /** The release of the Gateway API whose schemas these definitions have. */
-const bundleVersion = 'v1.6.1';
+const bundleVersion = 'v1.6.3';
 
 export interface KindOptions {
   readonly kind: string;
   readonly plural: string;
   readonly shortNames?: readonly string[];
+  readonly labels?: Readonly<Record<string, string>>;
   readonly scope?: 'Cluster' | 'Namespaced';
   /** Shown by `kubectl explain`. */
   readonly description: string;
@@ -59,6 +60,7 @@ export function define(options: KindOptions): CustomResourceDefinition {
     kind: 'CustomResourceDefinition',
     metadata: {
       name: `${plural}.${gatewayGroup}`,
+      ...(options.labels && { labels: options.labels }),
       annotations: {
         'api-approved.kubernetes.io': 'https://github.com/kubernetes-sigs/gateway-api/pull/4530',
         [`${gatewayGroup}/bundle-version`]: bundleVersion,

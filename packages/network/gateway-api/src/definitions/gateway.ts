@@ -2,8 +2,12 @@ import type { JsonValue } from '@trireme/base';
 import { conditions, pendingConditions } from './conditions.ts';
 import { column, define } from './define.ts';
 import {
+  gatewayGroup,
+  groupName,
   hostname,
+  kindName,
   localReference,
+  namespaceName,
   objectName,
   port,
   reference,
@@ -73,31 +77,33 @@ const allowedRoutes = withDefault(
 
 const protocol = text(1, 255, `^[a-zA-Z0-9]([-a-zA-Z0-9]*[a-zA-Z0-9])?$|${subdomain}\\/[A-Za-z0-9]+$`);
 
-const listeners = withRules(
-  listBy('name', object({ name: sectionName, port, protocol }, { hostname, tls: listenerTls, allowedRoutes }), 64, 1),
-  [
-    "tls must not be specified for protocols ['HTTP', 'TCP', 'UDP']",
-    "self.all(l, l.protocol in ['HTTP', 'TCP', 'UDP'] ? !has(l.tls) : true)",
-  ],
-  [
-    'tls mode must be Terminate for protocol HTTPS',
-    "self.all(l, (l.protocol == 'HTTPS' && has(l.tls)) ? (l.tls.mode == '' || l.tls.mode == 'Terminate') : true)",
-  ],
-  [
-    'tls mode must be set for protocol TLS',
-    "self.all(l, (l.protocol == 'TLS' ? has(l.tls) && has(l.tls.mode) && l.tls.mode != '' : true))",
-  ],
-  [
-    "hostname must not be specified for protocols ['TCP', 'UDP']",
-    "self.all(l, l.protocol in ['TCP', 'UDP']  ? (!has(l.hostname) || l.hostname == '') : true)",
-  ],
-  ['Listener name must be unique within the Gateway', 'self.all(l1, self.exists_one(l2, l1.name == l2.name))'],
-  [
-    'Combination of port, protocol and hostname must be unique for each listener',
-    'self.all(l1, self.exists_one(l2, l1.port == l2.port && l1.protocol == l2.protocol && ' +
-      '(has(l1.hostname) && has(l2.hostname) ? l1.hostname == l2.hostname : !has(l1.hostname) && !has(l2.hostname))))',
-  ],
-);
+/** `onePerPort` is the CEL that compares the port of l1 with that of l2. */
+const listenersWith = (onePerPort: string): Schema =>
+  withRules(
+    listBy('name', object({ name: sectionName, port, protocol }, { hostname, tls: listenerTls, allowedRoutes }), 64, 1),
+    [
+      "tls must not be specified for protocols ['HTTP', 'TCP', 'UDP']",
+      "self.all(l, l.protocol in ['HTTP', 'TCP', 'UDP'] ? !has(l.tls) : true)",
+    ],
+    [
+      'tls mode must be Terminate for protocol HTTPS',
+      "self.all(l, (l.protocol == 'HTTPS' && has(l.tls)) ? (l.tls.mode == '' || l.tls.mode == 'Terminate') : true)",
+    ],
+    [
+      'tls mode must be set for protocol TLS',
+      "self.all(l, (l.protocol == 'TLS' ? has(l.tls) && has(l.tls.mode) && l.tls.mode != '' : true))",
+    ],
+    [
+      "hostname must not be specified for protocols ['TCP', 'UDP']",
+      "self.all(l, l.protocol in ['TCP', 'UDP']  ? (!has(l.hostname) || l.hostname == '') : true)",
+    ],
+    ['Listener name must be unique within the Gateway', 'self.all(l1, self.exists_one(l2, l1.name == l2.name))'],
+    [
+      'Combination of port, protocol and hostname must be unique for each listener',
+      `self.all(l1, ${onePerPort} && l1.protocol == l2.protocol && ` +
+        '(has(l1.hostname) && has(l2.hostname) ? l1.hostname == l2.hostname : !has(l1.hostname) && !has(l2.hostname))))',
+    ],
+  );
 
 const addressType = text(1, 253, `^Hostname|IPAddress|NamedAddress|${subdomain}\\/[A-Za-z0-9\\/\\-._~%!$&'()*+,;=:]+$`);
 
@@ -176,7 +182,7 @@ export const gatewayDefinition = define({
     column('Programmed', '.status.conditions[?(@.type=="Programmed")].status'),
   ],
   spec: object(
-    { gatewayClassName: objectName, listeners },
+    { gatewayClassName: objectName, listeners: listenersWith('self.exists_one(l2, l1.port == l2.port') },
     {
       addresses: withRules(list(requestedAddress, 16), unique('IPAddress'), unique('Hostname')),
       infrastructure: object(
@@ -202,5 +208,26 @@ export const gatewayDefinition = define({
         attachedListenerSets: integer(),
       },
     ),
+  ),
+});
+
+export const listenerSetDefinition = define({
+  kind: 'ListenerSet',
+  plural: 'listenersets',
+  shortNames: ['lset'],
+  description: 'Adds listeners to a Gateway that allows it.',
+  versions: ['v1'],
+  stored: 'v1',
+  columns: ['Accepted', 'Programmed'].map((type) => column(type, `.status.conditions[?(@.type=="${type}")].status`)),
+  spec: object({
+    parentRef: object(
+      { name: objectName },
+      { group: withDefault(gatewayGroup, groupName), kind: withDefault('Gateway', kindName), namespace: namespaceName },
+    ),
+    listeners: listenersWith('!has(l1.port) || self.exists_one(l2, has(l2.port) && l1.port == l2.port'),
+  }),
+  status: withDefault(
+    { conditions: pending },
+    object({}, { conditions: withDefault(pending, conditions()), listeners: listBy('name', listenerStatus, 64) }),
   ),
 });

@@ -4,13 +4,13 @@ import { controllerName, hostname, parentReference } from './references.ts';
 import { list, object, type Schema, withRules } from './schema.ts';
 
 /** CEL that is true if `field` has the same value in p1 and p2, or is empty in both. */
-function same(field: string, closing = ''): string {
+export function same(field: string, closing = ''): string {
   return `(((!has(p1.${field}) || p1.${field} == '') && (!has(p2.${field}) || p2.${field} == '')) || (has(p1.${field}) && has(p2.${field}) && p1.${field} == p2.${field}${closing}))`;
 }
 
 const sameParent = `p1.group == p2.group && p1.kind == p2.kind && p1.name == p2.name && ${same('__namespace__', ' ')}`;
 
-const parentRefs = withRules(
+export const parentRefs = withRules(
   list(parentReference, 32),
   [
     'sectionName must be specified when parentRefs includes 2 or more references to the same parent',
@@ -22,7 +22,7 @@ const parentRefs = withRules(
   ],
 );
 
-const status = object({
+export const routeStatus = object({
   parents: list(object({ parentRef: parentReference, controllerName, conditions: conditions(1) }), 32),
 });
 
@@ -48,6 +48,6 @@ export function defineRoute(options: {
     stored: 'v1',
     columns: [column('Hostnames', '.spec.hostnames')],
     spec: object({}, { parentRefs, hostnames: list(hostname, 16), rules }),
-    status,
+    status: routeStatus,
   });
 }

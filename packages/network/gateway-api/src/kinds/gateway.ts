@@ -15,8 +15,14 @@ export interface Gateway extends ApiObject {
     readonly gatewayClassName: string;
     readonly listeners: readonly Listener[];
     readonly addresses?: readonly GatewayAddress[];
-    readonly infrastructure?: { readonly parametersRef?: Reference };
+    readonly infrastructure?: {
+      readonly parametersRef?: Reference;
+      readonly labels?: Readonly<Record<string, string>>;
+      readonly annotations?: Readonly<Record<string, string>>;
+    };
+    readonly allowedListeners?: { readonly namespaces?: AllowedNamespaces };
     readonly tls?: {
+      readonly backend?: { readonly clientCertificateRef?: Reference };
       readonly frontend?: {
         readonly default: ClientValidation;
         readonly perPort?: readonly { readonly port: number; readonly tls: ClientValidation }[];
@@ -28,7 +34,10 @@ export interface Gateway extends ApiObject {
 
 /** How clients must prove who they are. */
 interface ClientValidation {
-  readonly validation?: object;
+  readonly validation?: {
+    readonly caCertificateRefs: readonly Reference[];
+    readonly mode?: 'AllowValidOnly' | 'AllowInsecureFallback';
+  };
 }
 
 export interface GatewayAddress {
@@ -50,8 +59,18 @@ export interface Listener {
   readonly allowedRoutes?: AllowedRoutes;
 }
 
+export interface ListenerSet extends ApiObject {
+  readonly spec: { readonly parentRef: Reference; readonly listeners: readonly Listener[] };
+  readonly status?: ListenerSetStatus;
+}
+
+export interface AllowedNamespaces {
+  readonly from?: 'All' | 'Selector' | 'Same' | 'None';
+  readonly selector?: LabelSelector;
+}
+
 export interface AllowedRoutes {
-  readonly namespaces?: { readonly from?: 'All' | 'Selector' | 'Same'; readonly selector?: LabelSelector };
+  readonly namespaces?: AllowedNamespaces;
   readonly kinds?: readonly RouteKind[];
 }
 
@@ -60,8 +79,12 @@ export interface RouteKind {
   readonly kind: string;
 }
 
-export interface GatewayStatus {
+export interface GatewayStatus extends ListenerSetStatus {
   readonly addresses?: readonly GatewayAddress[];
+  readonly attachedListenerSets?: number;
+}
+
+export interface ListenerSetStatus {
   readonly conditions?: readonly Condition[];
   readonly listeners?: readonly ListenerStatus[];
 }

@@ -7,6 +7,13 @@ export interface Route extends ApiObject {
   readonly status?: RouteStatus;
 }
 
+/** A TLSRoute, a TCPRoute or a UDPRoute. */
+export interface StreamRoute extends Route {
+  readonly spec: Route['spec'] & {
+    readonly rules?: readonly { readonly backendRefs?: readonly WeightedBackend<never>[] }[];
+  };
+}
+
 export interface HTTPRoute extends Route {
   readonly spec: Route['spec'] & { readonly rules?: readonly HTTPRouteRule[] };
 }

@@ -36,8 +36,10 @@ export function translateFilters(view: RoutingView, route: Route, filters: reado
       }
       case 'RequestMirror': {
         const backend = backendOf(view, route, filter.requestMirror.backendRef);
-        if (!isProblem(backend)) return [{ type: 'mirror', backend, share: shareOf(filter.requestMirror) }];
-        unresolved.push(backend);
+        if (isProblem(backend)) unresolved.push(backend);
+        else if (backend.tls)
+          unresolved.push(problem('UnsupportedProtocol', 'a mirror cannot follow a BackendTLSPolicy'));
+        else return [{ type: 'mirror', backend: backend.port, share: shareOf(filter.requestMirror) }];
         return [];
       }
       case 'CORS':

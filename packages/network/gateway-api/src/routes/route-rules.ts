@@ -7,7 +7,7 @@ import {
   isPattern,
   type RoutingView,
 } from '@trireme/http-routing';
-import { type Finding, fine, problem } from '../finding.ts';
+import { type Finding, problem } from '../finding.ts';
 import type {
   GRPCRoute,
   GRPCRouteMatch,
@@ -16,6 +16,7 @@ import type {
   HTTPRouteMatch,
   HTTPRouteRule,
   RouteFilter,
+  StreamRoute,
 } from '../kinds/routes.ts';
 import type { WeightedBackend } from '../kinds/shared.ts';
 import { backendOf, destination, failing, isProblem, noDestinations, protectionUnavailable } from './backends.ts';
@@ -24,7 +25,7 @@ import { headerProblems } from './header-problems.ts';
 import { grpcRank, httpRank, type Rank } from './match-order.ts';
 import { grpcMatch, httpMatch, patternsOf, withoutInvalidPatterns } from './matches.ts';
 
-export type AnyRoute = HTTPRoute | GRPCRoute;
+export type AnyRoute = HTTPRoute | GRPCRoute | StreamRoute;
 
 export interface RankedRule {
   readonly rule: HttpRule;
@@ -37,11 +38,9 @@ export interface RouteRules {
   /** Why some rules are left out: 'rule 2: ...'. */
   readonly dropped: readonly string[];
   readonly unresolved: readonly Finding[];
-  /** The first of `unresolved`. */
-  readonly resolvedRefs: Finding;
 }
 
-/** Translates the rules of a route, without regard to its parents and hosts. */
+/** Translates the rules of a route, without regard to its parents and hosts. For the references of all kinds; `rules` is for HTTP. */
 export function routeRules(view: RoutingView, route: AnyRoute): RouteRules {
   const translated = (route.spec.rules ?? []).map((rule, at) => translate(view, route, rule, at + 1));
   const unresolved = translated.flatMap((each) => each.unresolved);
@@ -49,7 +48,6 @@ export function routeRules(view: RoutingView, route: AnyRoute): RouteRules {
     unresolved,
     rules: translated.flatMap(({ rules }) => rules),
     dropped: translated.flatMap(({ dropped }) => dropped ?? []),
-    resolvedRefs: unresolved[0] ?? fine('ResolvedRefs'),
   };
 }
 

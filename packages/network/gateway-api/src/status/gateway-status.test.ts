@@ -1,4 +1,4 @@
-import type { RoutingView } from '@trireme/http-routing';
+import { httpService, type RoutingView } from '@trireme/http-routing';
 import type { Condition } from '@trireme/schema/types/meta/v1';
 import { describe, expect, it } from 'vitest';
 import type { Gateway, GatewayStatus } from '../kinds/gateway.ts';
@@ -43,7 +43,16 @@ const https = (reference: string) =>
   `{ name: https, port: 443, protocol: HTTPS, tls: { certificateRefs: [{ ${reference} }] } }`;
 
 function statusOf(view: RoutingView, available = [node]): GatewayStatus {
-  return gatewayStatus(view, view.get(gateways, 'main', 'default') as Gateway, available, nowIso);
+  return gatewayStatus(withAddresses(view, available), view.get(gateways, 'main', 'default') as Gateway, nowIso);
+}
+
+/** Adds the shared Service. */
+function withAddresses(view: RoutingView, available: readonly { readonly value: string }[]): RoutingView {
+  const status = { loadBalancer: { ingress: available.map(({ value }) => ({ ip: value })) } };
+  const shared = createGatewayView(
+    JSON.stringify({ apiVersion: 'v1', kind: 'Service', metadata: httpService, status }),
+  );
+  return { ...view, get: (...target) => view.get(...target) ?? shared.get(...target) };
 }
 
 /** 'Accepted=True Accepted' */
@@ -62,14 +71,14 @@ describe('a Gateway', () => {
     ['that is served', http, '', 'Accepted=True Accepted', 'Programmed=True Programmed'],
     [
       'with one listener that is not supported',
-      `${http}, { name: tcp, port: 81, protocol: TCP }`,
+      `${http}, { name: sctp, port: 81, protocol: SCTP }`,
       '',
       'Accepted=True ListenersNotValid',
       'Programmed=True Programmed',
     ],
     [
       'without a supported listener',
-      '{ name: tcp, port: 81, protocol: TCP }',
+      '{ name: sctp, port: 81, protocol: SCTP }',
       '',
       'Accepted=False ListenersNotValid',
       'Programmed=False Invalid',
@@ -126,11 +135,13 @@ describe('a Gateway', () => {
       lastTransitionTime: nowIso,
     };
     const status = { ...first, conditions: [...(first.conditions ?? []), foreign] };
-    const view = createGatewayView(common, gateway(http));
-    const main = { ...(view.get(gateways, 'main', 'default') as Gateway), status };
-    expect(gatewayStatus(view, main, [node], '2026-01-03T00:00:00Z')).toEqual(status);
-    const changed = { ...main, metadata: { ...main.metadata, generation: 2 } };
-    const { conditions = [], listeners = [] } = gatewayStatus(view, changed, [node], '2026-01-03T00:00:00Z');
+    const later = (generation: number): GatewayStatus => {
+      const main = `${gateway(http, '', `main, generation: ${generation}`)}\nstatus: ${JSON.stringify(status)}`;
+      const view = withAddresses(createGatewayView(common, main), [node]);
+      return gatewayStatus(view, view.get(gateways, 'main', 'default') as Gateway, '2026-01-03T00:00:00Z');
+    };
+    expect(later(1)).toEqual(status);
+    const { conditions = [], listeners = [] } = later(2);
     const own = [...conditions, ...listeners.flatMap((each) => each.conditions)].filter(
       ({ type }) => !type.includes('/'),
     );
@@ -205,29 +216,23 @@ spec: { from: [{ group: gateway.networking.k8s.io, kind: Gateway, namespace: def
       'Accepted=False HostnameConflict',
       'Conflicted=True HostnameConflict',
     ],
-    [`${http}, { name: b, port: 80, protocol: TCP }`, 'Accepted=True Accepted', 'Conflicted=False NoConflicts'],
-    ['{ name: a, port: 250, protocol: HTTP }', 'Accepted=False PortUnavailable', 'Conflicted=False NoConflicts'],
-    ['{ name: a, port: 9, protocol: UDP }', 'Accepted=False UnsupportedProtocol', 'Conflicted=False NoConflicts'],
+    [`${http}, { name: b, port: 80, protocol: UDP }`, 'Accepted=True Accepted', 'Conflicted=False NoConflicts'],
+    [
+      `${http}, { name: b, port: 80, protocol: TCP }`,
+      'Accepted=False ProtocolConflict',
+      'Conflicted=True ProtocolConflict',
+    ],
+    ['{ name: a, port: 9, protocol: SCTP }', 'Accepted=False UnsupportedProtocol', 'Conflicted=False NoConflicts'],
   ])('of %s', (listeners, ...expected) => {
     const [status] = statusOf(createGatewayView(common, gateway(listeners))).listeners ?? [];
     expect([line(status?.conditions, 'Accepted'), line(status?.conditions, 'Conflicted')]).toEqual(expected);
   });
 
-  it('leaves a port to the older Gateway that uses it with another protocol', () => {
-    const older = gateway(
-      '{ name: a, port: 80, protocol: HTTPS, tls: { certificateRefs: [{ name: good }] } }',
-      '',
-      'older',
-    );
-    const [status] = statusOf(createGatewayView(common, `${older}\n---${gateway(http)}`)).listeners ?? [];
-    expect(line(status?.conditions, 'Accepted')).toBe('Accepted=False PortUnavailable');
-  });
-
-  it('refuses to ignore the validation of clients', () => {
+  it('is refused while the CA of its clients is missing', () => {
     const tls =
       ', tls: { frontend: { default: { validation: { caCertificateRefs: [{ group: "", kind: ConfigMap, name: a }] } } } }';
     const [status] = statusOf(createGatewayView(common, gateway(https('name: good'), tls))).listeners ?? [];
-    expect(line(status?.conditions, 'Accepted')).toBe('Accepted=False UnsupportedValue');
+    expect(line(status?.conditions, 'Accepted')).toBe('Accepted=False NoValidCACertificate');
   });
 
   it('warns of TLS listeners with common hosts', () => {

@@ -1,36 +1,42 @@
-import { removeCondition } from '@trireme/api-machinery';
 import type { RoutingView } from '@trireme/http-routing';
-import { attachmentsOf } from '../attach-route.ts';
+import { clientCertificateOf } from '../certificates.ts';
 import { type Finding, fine, problem } from '../finding.ts';
-import { covers } from '../hosts.ts';
-import type { Gateway, GatewayAddress, GatewayStatus, ListenerStatus } from '../kinds/gateway.ts';
-import { grpcroutes, httproutes } from '../kinds/resources.ts';
-import { createListenerLookup, type ListenerLookup, type ListenerState } from '../listeners.ts';
+import type { Gateway, GatewayStatus } from '../kinds/gateway.ts';
+import { createListenerLookup, type ListenerState } from '../listeners.ts';
 import { refusalOf } from '../managed-gateways.ts';
+import { requestedAddresses } from '../placement/own-service.ts';
+import { type Reach, reachOf } from '../placement/reach.ts';
 import { withFindings } from './conditions.ts';
+import { listenerStatuses } from './listener-statuses.ts';
 
-/** The status of a managed Gateway. `available`: the addresses at which the data path can be reached. */
-export function gatewayStatus(
-  view: RoutingView,
-  gateway: Gateway,
-  available: readonly GatewayAddress[],
-  nowIso: string,
-): GatewayStatus {
+/** The limit of the schema. */
+const maxAddresses = 16;
+
+/** The status of a managed Gateway. */
+export function gatewayStatus(view: RoutingView, gateway: Gateway, nowIso: string): GatewayStatus {
   const { status, metadata } = gateway;
   const listenersOf = createListenerLookup(view);
-  const listeners = listenersOf(gateway);
-  const accepted = acceptance(gateway, listeners);
-  const addresses = givenAddresses(gateway, available);
+  const all = listenersOf(gateway);
+  const own = all.filter(({ owner }) => owner === gateway);
+  const reach = reachOf(view, gateway, listenersOf);
+  const accepted = acceptance(gateway, own);
+  const wanted = requestedAddresses(gateway);
+  const addresses = reach.addresses.filter(({ value = '' }) => wanted.length === 0 || wanted.includes(value));
   const findings = [
     ['Accepted', accepted],
-    ['Programmed', accepted.ok ? programming(gateway, listeners, addresses) : problem('Invalid', accepted.message)],
+    ['Programmed', accepted.ok ? programming(gateway, all, reach) : problem('Invalid', accepted.message)],
+    ['ResolvedRefs', references(view, gateway, own)],
+    ['InsecureFrontendValidationMode', insecureMode(all)],
   ] as const;
-  const counts = attachedRoutes(view, gateway, listenersOf);
+  const sets = new Set(all.filter(({ owner, served }) => served && owner !== gateway).map(({ owner }) => owner));
+  const { attachedListenerSets: _, ...kept } = status ?? {};
   return {
-    ...status,
-    addresses: accepted.ok ? addresses : [],
+    ...kept,
+    addresses: accepted.ok ? addresses.slice(0, maxAddresses) : [],
     conditions: withFindings(status?.conditions, findings, metadata.generation, nowIso),
-    listeners: listeners.map((state) => listenerStatus(state, listeners, counts.get(state.listener.name) ?? 0, nowIso)),
+    listeners: listenerStatuses(view, own, { listenersOf, noteOf: reach.noteOf }, nowIso),
+    // Definitions of older releases would drop the field, and so the status would never be current.
+    ...(gateway.spec.allowedListeners && { attachedListenerSets: sets.size }),
   };
 }
 
@@ -44,73 +50,42 @@ function acceptance(gateway: Gateway, listeners: readonly ListenerState[]): Find
   return { ok: refused.length < listeners.length, reason: 'ListenersNotValid', message };
 }
 
-/** The addresses that the Gateway asks for, or all if it asks for none. */
-function givenAddresses({ spec }: Gateway, available: readonly GatewayAddress[]): readonly GatewayAddress[] {
-  const wanted = (spec.addresses ?? []).flatMap(({ value }) => value || []);
-  return wanted.length === 0 ? available : available.filter(({ value }) => wanted.includes(value ?? ''));
-}
-
 function programming(
-  { spec }: Gateway,
+  gateway: Gateway,
   listeners: readonly ListenerState[],
-  given: readonly GatewayAddress[],
+  { addresses, service, noteOf }: Reach,
 ): Finding {
-  const missing = spec.addresses?.find(({ value }) => value && !given.some((each) => each.value === value));
-  if (missing) return problem('AddressNotUsable', `${missing.value} is not an address of this cluster's gateways`);
-  if (!listeners.some(({ served }) => served)) return problem('Invalid', 'no listener can be served');
-  if (given.length === 0) return problem('AddressNotAssigned', 'no node serves the gateway yet');
-  return fine('Programmed');
-}
-
-/** The number of attached routes by the name of the listener. */
-function attachedRoutes(view: RoutingView, gateway: Gateway, listenersOf: ListenerLookup): ReadonlyMap<string, number> {
-  const counts = new Map<string, number>();
-  for (const route of [...view.list(httproutes), ...view.list(grpcroutes)]) {
-    const attached = attachmentsOf(view, route, listenersOf)
-      .flatMap(({ listeners }) => listeners)
-      .filter(({ state }) => state.gateway === gateway);
-    for (const name of new Set(attached.map(({ state }) => state.listener.name))) {
-      counts.set(name, (counts.get(name) ?? 0) + 1);
-    }
+  const missing = requestedAddresses(gateway).find((wanted) => !addresses.some(({ value }) => value === wanted));
+  if (missing)
+    return problem(
+      'AddressNotUsable',
+      `${missing} is not an address of ${service ? `Service ${service}` : "this cluster's gateways"}`,
+    );
+  const served = listeners.filter((state) => state.served);
+  if (served.length === 0) return problem('Invalid', 'no listener can be served');
+  if (addresses.length === 0) {
+    return problem(
+      'AddressNotAssigned',
+      service ? `Service ${service} has no address yet` : 'no node serves the gateway yet',
+    );
   }
-  return counts;
-}
-
-function listenerStatus(
-  state: ListenerState,
-  all: readonly ListenerState[],
-  attached: number,
-  nowIso: string,
-): ListenerStatus {
-  const { gateway, listener, accepted, resolvedRefs, supportedKinds, served } = state;
-  const before = gateway.status?.listeners?.find(({ name }) => name === listener.name)?.conditions;
-  const overlap = overlapOf(state, all);
-  const conflicted = state.conflict ? { ...state.conflict, ok: true } : { ...fine('NoConflicts'), ok: false };
-  const findings: readonly (readonly [type: string, finding: Finding])[] = [
-    ['Accepted', accepted],
-    ['ResolvedRefs', resolvedRefs],
-    ['Conflicted', conflicted],
-    ['Programmed', served ? fine('Programmed') : problem('Invalid', accepted.message || resolvedRefs.message)],
-    ...(overlap ? [['OverlappingTLSConfig', overlap] as const] : []),
-  ];
-  const kept = overlap ? before : removeCondition(before, 'OverlappingTLSConfig');
-  return {
-    name: listener.name,
-    supportedKinds,
-    attachedRoutes: attached,
-    conditions: withFindings(kept, findings, gateway.metadata.generation, nowIso),
-  };
-}
-
-/** Clients reuse a connection for other hosts of its certificate, so requests can reach a listener that is made for another host. */
-function overlapOf({ listener, host }: ListenerState, all: readonly ListenerState[]): Finding | undefined {
-  if (listener.protocol !== 'HTTPS') return undefined;
-  const other = all.find(
-    (each) =>
-      each.listener !== listener &&
-      each.listener.protocol === 'HTTPS' &&
-      each.listener.port === listener.port &&
-      (covers(each.host, host) || covers(host, each.host)),
+  return fine(
+    'Programmed',
+    served.flatMap((state) => (noteOf(state) ? [`listener ${state.listener.name}: ${noteOf(state)}`] : [])).join('. '),
   );
-  return other && fine('OverlappingHostnames', `listener ${other.listener.name} has some of the same host names`);
+}
+
+function references(view: RoutingView, gateway: Gateway, listeners: readonly ListenerState[]): Finding {
+  const client = clientCertificateOf(view, gateway);
+  if (client && 'reason' in client) return client;
+  const unresolved = listeners.find(({ resolvedRefs }) => !resolvedRefs.ok);
+  if (!unresolved) return fine('ResolvedRefs');
+  return problem('ListenersNotResolved', `listener ${unresolved.listener.name}: ${unresolved.resolvedRefs.message}`);
+}
+
+function insecureMode(listeners: readonly ListenerState[]): Finding | undefined {
+  const open = listeners.find(({ clients }) => clients?.mode === 'unchecked');
+  return (
+    open && fine('ConfigurationChanged', `port ${open.listener.port} also serves clients without a valid certificate`)
+  );
 }

@@ -4,6 +4,7 @@ import { type Attachment, attachmentsOf } from '../attach-route.ts';
 import { type Finding, fine, problem } from '../finding.ts';
 import type { RouteParentStatus, RouteStatus } from '../kinds/shared.ts';
 import { gatewayController } from '../managed-gateways.ts';
+import { invalidPolicy } from '../routes/backends.ts';
 import { type AnyRoute, type RouteRules, routeRules } from '../routes/route-rules.ts';
 import { withFindings } from './conditions.ts';
 
@@ -31,8 +32,10 @@ const partial = 'PartiallyInvalid';
 
 function findingsOf(
   { accepted }: Attachment,
-  { rules, dropped, resolvedRefs }: RouteRules,
+  { rules, dropped, unresolved }: RouteRules,
 ): readonly (readonly [type: string, finding: Finding])[] {
+  // A BackendTLSPolicy reports its problems in its own status.
+  const resolvedRefs = unresolved.find(({ reason }) => reason !== invalidPolicy) ?? fine('ResolvedRefs');
   const references = ['ResolvedRefs', resolvedRefs] as const;
   if (!accepted.ok || dropped.length === 0) return [['Accepted', accepted], references];
   const message = dropped.join('; ');

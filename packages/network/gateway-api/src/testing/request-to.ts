@@ -9,7 +9,7 @@ export function requestTo({ listeners }: HttpRouting, request: string): string {
   const [, scheme, host = '', given, path = '', query = ''] =
     /^(https?):\/\/([^/:]+):?(\d*)([^?]*)\??(.*)$/.exec(address) ?? [];
   const port = Number(given || (scheme === 'https' ? 443 : 80));
-  const listener = listeners.find((each) => each.port === port);
+  const listener = listeners.find((each) => each.port === port && !each.gatewayUid);
   if (!listener) return 'refused';
   const headers = new Map(fields.map((field) => field.split('=') as [string, string]));
   const facts = { method, path, query, header: (name: string) => headers.get(name) };

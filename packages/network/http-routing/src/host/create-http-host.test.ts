@@ -66,7 +66,12 @@ it('serves HTTP while there is an Ingress, and follows endpoints and certificate
   const published: (readonly number[])[] = [];
   const { state, dataPathProcess } = createFakeDataPath();
   const host = createHttpHost(
-    { ...world, client: api, dataPathProcess, publish: async (ports) => void published.push(ports) },
+    {
+      ...world,
+      client: api,
+      dataPathProcess,
+      publish: async (served) => void published.push(served.map(({ port }) => port)),
+    },
     { nodeName: 'n1', sources: [ingressSource] },
   );
   await api.resource(ingressclasses).create(triremeIngressClass);

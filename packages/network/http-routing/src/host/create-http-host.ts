@@ -1,15 +1,17 @@
 import { joinObjectKey } from '@trireme/api-machinery';
+import { equalJson } from '@trireme/base';
 import { type ApiClient, createDiscovery, type InformerFactory } from '@trireme/client';
 import type { Time, Timer } from '@trireme/ports';
 import type { ApiObject, ResourceRef } from '@trireme/schema';
-import { endpointslices, networkpolicies, nodes, secrets, services } from '@trireme/schema/resources';
+import { configmaps, endpointslices, networkpolicies, nodes, secrets, services } from '@trireme/schema/resources';
 import { createSyncLoop, followServiceSlices, zoneOf } from '@trireme/service-proxy/host';
+import { withClusterRanges } from '../cluster-ranges.ts';
 import { httpBackend } from '../http-backend.ts';
 import { mergeRoutings } from '../merge-routings.ts';
 import type { RoutingSource, RoutingView } from '../routing-source.ts';
 import type { ServicePort } from '../service-port.ts';
-import { type CertificateSecrets, createCertificateSecrets } from './certificate-secrets.ts';
 import { createDataPathKeeper, type DataPathKeeperDeps } from './data-path-keeper.ts';
+import { createNamedObjects, type NamedObjects } from './named-objects.ts';
 import { createPolicyFilter, type PolicyFilterDeps } from './policy-filter.ts';
 import { whenServed } from './when-served.ts';
 
@@ -58,8 +60,10 @@ export function createHttpHost(deps: HttpHostDeps, { nodeName, sources }: HttpHo
     isRoutingDue = true;
     loop.request();
   };
-  const certificates = createCertificateSecrets(informers, routingChanged);
-  const view = createRoutingView(informers, certificates);
+  const certificates = createNamedObjects(informers, routingChanged);
+  /** Optional resources that the server does not serve. */
+  const absent = new Set(sources.flatMap(({ optionalReads = [] }) => optionalReads));
+  const view = createRoutingView(informers, certificates, absent);
   const backends = followBackends(deps, nodeName, () => loop.request(), routingChanged);
   const dataPath = createDataPathKeeper(deps, backends.of);
 
@@ -67,7 +71,8 @@ export function createHttpHost(deps: HttpHostDeps, { nodeName, sources }: HttpHo
     const hasChanged = await backends.takeChanged();
     if (!isRoutingDue && !isResync) return dataPath.keepBackends(hasChanged);
     isRoutingDue = false;
-    const next = mergeRoutings(sources.filter((source) => active.has(source)).map((source) => source.route(view)));
+    const routings = sources.filter((source) => active.has(source)).map((source) => source.route(view));
+    const next = withClusterRanges(mergeRoutings(routings), view);
     certificates.forgetUnused();
     if (needsAllObjects && (unread.size > 0 || !certificates.areFetched())) return;
     needsAllObjects = false;
@@ -79,6 +84,20 @@ export function createHttpHost(deps: HttpHostDeps, { nodeName, sources }: HttpHo
     }
   });
 
+  const handler = { added: routingChanged, updated: routingChanged, deleted: routingChanged };
+  /** Resolves once the resource is read or known to be absent. An absent resource is read when it appears. */
+  const followOptional = (ref: ResourceRef<ApiObject>): Promise<void> =>
+    new Promise((resolve) => {
+      const follow = async (): Promise<void> => {
+        if (!(await whenServed([ref], { discovery, time }, stopped.signal, resolve))) return;
+        await informers.informer(ref).whenSynced();
+        if (stopped.signal.aborted) return;
+        absent.delete(ref);
+        unsubscribers.push(informers.informer(ref).subscribe(handler));
+        routingChanged();
+      };
+      void follow().then(resolve);
+    });
   const activate = async (source: RoutingSource): Promise<void> => {
     const markRead = (): void => {
       if (unread.delete(source)) routingChanged();
@@ -87,6 +106,7 @@ export function createHttpHost(deps: HttpHostDeps, { nodeName, sources }: HttpHo
     const own = source.reads.map((ref) => informers.informer(ref));
     const shared = [...backends.informers, informers.informer(networkpolicies)];
     await Promise.all([...own, ...shared].map((informer) => informer.whenSynced()));
+    for (const ref of source.optionalReads ?? []) await followOptional(ref);
     if (stopped.signal.aborted) return;
     active.add(source);
     markRead();
@@ -94,7 +114,6 @@ export function createHttpHost(deps: HttpHostDeps, { nodeName, sources }: HttpHo
       needsAllObjects = false;
       routingChanged();
     });
-    const handler = { added: routingChanged, updated: routingChanged, deleted: routingChanged };
     unsubscribers.push(...own.map((informer) => informer.subscribe(handler)));
     routingChanged();
   };
@@ -115,35 +134,42 @@ export function createHttpHost(deps: HttpHostDeps, { nodeName, sources }: HttpHo
   };
 }
 
-function createRoutingView(informers: InformerFactory, certificates: CertificateSecrets): RoutingView {
+function createRoutingView(
+  informers: InformerFactory,
+  named: NamedObjects,
+  absent: ReadonlySet<ResourceRef<ApiObject>>,
+): RoutingView {
   return {
     get<T extends ApiObject>(ref: ResourceRef<T>, name: string, namespace = ''): T | undefined {
-      // The reference determines the type of the object.
-      if (ref.resource === secrets.resource) return certificates.get(name, namespace) as unknown as T | undefined;
-      return informers.informer(ref).lister.get(name, namespace);
+      if ([secrets, configmaps].some(({ resource }) => resource === ref.resource))
+        return named.get(ref, name, namespace);
+      return absent.has(ref) ? undefined : informers.informer(ref).lister.get(name, namespace);
     },
-    list: (ref, namespace) => informers.informer(ref).lister.list(namespace),
+    list: (ref, namespace) => (absent.has(ref) ? [] : informers.informer(ref).lister.list(namespace)),
   };
 }
 
 /** Follows the endpoints of Services, and the network policies that filter them. */
-function followBackends(deps: HttpHostDeps, nodeName: string, onChange: () => void, onZoneChange: () => void) {
+function followBackends(deps: HttpHostDeps, nodeName: string, onChange: () => void, onNodeChange: () => void) {
   const serviceInformer = deps.informers.informer(services);
   const sliceInformer = deps.informers.informer(endpointslices);
   const nodeInformer = deps.informers.informer(nodes);
   const slices = followServiceSlices(sliceInformer, onChange);
   const unsubscribe = nodeInformer.subscribe({
+    added: onNodeChange,
     updated(node, old) {
-      if (node.metadata.name === nodeName && zoneOf(node) !== zoneOf(old)) onZoneChange();
+      const hasMoved = node.metadata.name === nodeName && zoneOf(node) !== zoneOf(old);
+      if (hasMoved || !equalJson(node.spec?.podCIDRs, old.spec?.podCIDRs)) onNodeChange();
     },
   });
   const policies = createPolicyFilter(deps, nodeName, onChange);
   return {
     informers: [serviceInformer, sliceInformer, nodeInformer],
-    of({ namespace, service, port }: ServicePort) {
+    of({ namespace, service, port, protocol }: ServicePort) {
       const own = slices.of(joinObjectKey(namespace, service));
       const place = { nodeName, zone: zoneOf(nodeInformer.lister.get(nodeName)) };
-      return policies.filter(httpBackend(serviceInformer.lister.get(service, namespace), port, own, place), own);
+      const backend = httpBackend(serviceInformer.lister.get(service, namespace), port, own, place, protocol);
+      return policies.filter(backend, own, protocol);
     },
     /** Returns a test for the Services whose backends may have changed since the last call. */
     async takeChanged(): Promise<(service: string) => boolean> {

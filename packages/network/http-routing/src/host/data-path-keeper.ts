@@ -4,7 +4,7 @@ import type { Logger } from '@trireme/ports';
 import type { HttpBackend } from '../http-backend.ts';
 import type { HttpDataPath } from '../http-data-path.ts';
 import { routedPorts } from '../routed-ports.ts';
-import type { HttpRouting } from '../routing.ts';
+import type { HttpListener, HttpRouting } from '../routing.ts';
 import type { ServicePort } from '../service-port.ts';
 
 /** The process that serves HTTP. It outlives the proxy, and keeps its last routing meanwhile. */
@@ -18,8 +18,8 @@ export interface DataPathProcess {
 export interface DataPathKeeperDeps {
   /** Runs only while there is a listener, so it costs nothing without an Ingress or a Gateway. */
   readonly dataPathProcess: DataPathProcess;
-  /** Publishes the public ports that this node serves. */
-  readonly publish: (ports: readonly number[]) => Promise<void>;
+  /** Publishes the listeners that this node serves. */
+  readonly publish: (listeners: readonly HttpListener[]) => Promise<void>;
   readonly logger: Logger;
 }
 
@@ -66,7 +66,7 @@ export function createDataPathKeeper(
     for (const { port, problem } of states) {
       if (problem !== undefined) logger.log('warn', 'cannot serve HTTP on this node', { port, error: problem });
     }
-    await publish(states.filter(({ problem }) => problem === undefined).map(({ port }) => port));
+    await publish(routing.listeners.filter((_, at) => states[at]?.problem === undefined));
   };
 
   return {

@@ -30,7 +30,7 @@ export interface PolicyFilter {
   /** Reads what `filter` needs. Resolves with true if earlier results of `filter` may be outdated. */
   prepare(): Promise<boolean>;
   /** `slices` are those that the backend was made from. */
-  filter(backend: HttpBackend, slices: readonly EndpointSlice[]): HttpBackend;
+  filter(backend: HttpBackend, slices: readonly EndpointSlice[], protocol?: 'UDP'): HttpBackend;
   stop(): void;
 }
 
@@ -70,12 +70,17 @@ export function createPolicyFilter(deps: PolicyFilterDeps, nodeName: string, cha
     follow(informers.informer(namespaces), ({ metadata }) => metadata.labels);
     follow(informers.informer(nodes), nodeFacts);
   };
-  const admit = (endpoint: HttpEndpoint, pod: Pod | 'unknown' | undefined): readonly HttpEndpoint[] => {
+  const admit = (
+    endpoint: HttpEndpoint,
+    pod: Pod | 'unknown' | undefined,
+    protocol?: 'UDP',
+  ): readonly HttpEndpoint[] => {
     if (typeof pod !== 'object') return pod ? [] : [endpoint];
     const from = sources.get(nftFamily(ipFamilyOf(endpoint.address)));
     const access = dataPathAccess({
       pod,
       port: endpoint.port,
+      protocol,
       policies: policies.lister.list(pod.metadata.namespace),
       namespaceLabels: informers.informer(namespaces).lister.get(dataPathIdentity.namespace)?.metadata.labels,
       sources: from,
@@ -97,10 +102,10 @@ export function createPolicyFilter(deps: PolicyFilterDeps, nodeName: string, cha
       for (const each of sources.values()) if (each) await hold(each.own);
       return wasOutdated;
     },
-    filter(backend, slices) {
+    filter(backend, slices, protocol) {
       if (!isFollowingPods || !hasPolicies(undefined)) return backend;
       const podAt = podFinder(informers.informer(pods), slices, hasPolicies);
-      const endpoints = backend.endpoints.flatMap((endpoint) => admit(endpoint, podAt(endpoint.address)));
+      const endpoints = backend.endpoints.flatMap((endpoint) => admit(endpoint, podAt(endpoint.address), protocol));
       return { ...backend, endpoints, ...(endpoints.length < backend.endpoints.length && { isRestricted: true }) };
     },
     stop() {

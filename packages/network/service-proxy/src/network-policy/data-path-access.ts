@@ -42,8 +42,10 @@ export function dataPathPod(node: Node, family: Family): AddressedPod | undefine
 
 export interface DataPathAccessInput {
   readonly pod: Pod;
-  /** A TCP port of the pod. */
+  /** A port of the pod. */
   readonly port: number;
+  /** Absent: TCP. */
+  readonly protocol?: 'UDP' | undefined;
   /** Those of the pod's namespace. */
   readonly policies: readonly NetworkPolicy[];
   /** The labels of the namespace of `dataPathIdentity`. */
@@ -56,7 +58,7 @@ export interface DataPathAccessInput {
  * each data path asks this for all endpoints, and all nodes give the same answer.
  */
 export function dataPathAccess(input: DataPathAccessInput): 'node-address' | 'own-address' | 'denied' {
-  const { pod, port, policies, namespaceLabels, sources } = input;
+  const { pod, port, protocol = 'TCP', policies, namespaceLabels, sources } = input;
   const isolating = policies.filter(
     ({ spec }) =>
       restrictedDirections(spec).includes('ingress') &&
@@ -65,7 +67,7 @@ export function dataPathAccess(input: DataPathAccessInput): 'node-address' | 'ow
   if (isolating.length === 0 || pod.spec.hostNetwork) return 'node-address';
   const rules = isolating
     .flatMap(({ spec }) => spec.ingress ?? [])
-    .filter(({ ports = [] }) => ports.length === 0 || ports.some((each) => hasPort(each, pod, port)));
+    .filter(({ ports = [] }) => ports.length === 0 || ports.some((each) => hasPort(each, pod, port, protocol)));
   if (rules.some(({ from = [] }) => from.length === 0)) return 'node-address';
   if (!sources) return 'denied';
   const peers = rules.flatMap(({ from = [] }) => from);
@@ -80,11 +82,16 @@ export function dataPathAccess(input: DataPathAccessInput): 'node-address' | 'ow
   return isSelected || admits(sources.own) ? 'own-address' : 'denied';
 }
 
-function hasPort({ protocol = 'TCP', port, endPort }: NetworkPolicyPort, pod: Pod, number: number): boolean {
-  if (protocol !== 'TCP') return false;
+function hasPort(
+  { protocol = 'TCP', port, endPort }: NetworkPolicyPort,
+  pod: Pod,
+  number: number,
+  used: string,
+): boolean {
+  if (protocol !== used) return false;
   if (typeof port !== 'string') return port === undefined || (port <= number && number <= (endPort ?? port));
   return namedPortsOf(pod).some(
-    (each) => each.name === port && each.containerPort === number && (each.protocol ?? 'TCP') === 'TCP',
+    (each) => each.name === port && each.containerPort === number && (each.protocol ?? 'TCP') === used,
   );
 }
 

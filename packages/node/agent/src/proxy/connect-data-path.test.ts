@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createSystemWorld, metricsSocket, readMetrics } from '@trireme/adapter-machine';
-import { type HttpRouting, publicPortOf } from '@trireme/http-routing';
+import { type HttpRouting, nodePortOf } from '@trireme/http-routing';
 import { bundledProgram, freePorts, start } from '@trireme/programs';
 import { expect, it, onTestFinished } from 'vitest';
 import { connectDataPath } from './connect-data-path.ts';
@@ -12,7 +12,7 @@ it('keeps its routing without a proxy, ends for another revision, and gets the r
   onTestFinished(() => rmSync(directory, { recursive: true, force: true }));
   const socket = join(directory, 'control.sock');
   const [nodePort = 0] = await freePorts(1);
-  const port = publicPortOf(nodePort);
+  const port = nodePort - nodePortOf(0);
   const startProcess = (revision: string) => {
     const flags = ['--directory', directory, '--node-ip', '127.0.0.1', '--socket', socket, '--revision', revision];
     const running = start(process.execPath, [bundledProgram(), 'http-proxy', ...flags]);

@@ -85,10 +85,11 @@ export const componentRoles: readonly BootstrapRole[] = [
     name: 'system:ingress-data-path',
     rules: [
       rule('networking.k8s.io', 'ingresses ingressclasses', ['list', 'watch']),
-      rule('gateway.networking.k8s.io', 'gatewayclasses gateways grpcroutes httproutes referencegrants', [
-        'list',
-        'watch',
-      ]),
+      rule(
+        'gateway.networking.k8s.io',
+        'backendtlspolicies gatewayclasses gateways grpcroutes httproutes listenersets referencegrants tcproutes tlsroutes udproutes',
+        ['list', 'watch'],
+      ),
     ],
     subjects: [{ kind: 'User', name: 'system:kube-proxy' }],
   },

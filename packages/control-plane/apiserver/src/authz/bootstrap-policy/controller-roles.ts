@@ -265,8 +265,13 @@ const ownPermissions: typeof permissions = {
   'rollback-controller': [rule('apps', 'deployments', ['update']), rule('apps', 'replicasets', ['patch']), events],
   'flow-schema-controller': [rule('flowcontrol.apiserver.k8s.io', 'flowschemas/status', ['update'])],
   'gateway-controller': [
-    rule('apiextensions.k8s.io', 'customresourcedefinitions', ['create', 'patch']),
+    rule('apiextensions.k8s.io', 'customresourcedefinitions', ['create', 'patch', 'update']),
     rule('gateway.networking.k8s.io', 'gatewayclasses', ['create']),
+    rule('gateway.networking.k8s.io', 'backendtlspolicies/status listenersets/status', ['update']),
+    rule('gateway.networking.k8s.io', 'tcproutes/status tlsroutes/status udproutes/status', ['update']),
+    rule('', 'services', ['create', 'delete', 'update']),
+    rule('discovery.k8s.io', 'endpointslices', ['create', 'delete', 'update']),
+    events,
     rule('gateway.networking.k8s.io', 'gatewayclasses/status gateways/status grpcroutes/status httproutes/status', [
       'update',
     ]),
