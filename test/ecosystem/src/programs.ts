@@ -1,5 +1,9 @@
 import { argoCd } from './programs/argo-cd.ts';
 import { cloudNativePg } from './programs/cloudnative-pg.ts';
+import { gatewayConformance } from './programs/gateway-conformance.ts';
+import { gatewayDefinitionsProgram } from './programs/gateway-definitions.ts';
+import { h2spec } from './programs/h2spec.ts';
+import { ingressAnnotations } from './programs/ingress-annotations.ts';
 import { traefik } from './programs/traefik.ts';
 import type { Program } from './trial.ts';
 
@@ -7,5 +11,9 @@ import type { Program } from './trial.ts';
 export const programs: readonly Program[] = [
   argoCd,
   cloudNativePg,
+  gatewayConformance,
+  gatewayDefinitionsProgram,
+  h2spec,
+  ingressAnnotations,
   traefik,
 ];

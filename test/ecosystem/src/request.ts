@@ -8,6 +8,12 @@ interface RequestOptions {
   readonly ca?: string;
   /** `USER:PASSWORD`. */
   readonly auth?: string;
+  /** A client certificate and its key, as PEM. */
+  readonly cert?: string;
+  readonly key?: string;
+  /** Default: GET. */
+  readonly method?: string;
+  readonly headers?: Readonly<Record<string, string>>;
 }
 
 /** Gets `url` from `address`, as if the URL's host had that address. */
@@ -18,7 +24,7 @@ export async function request(address: string, url: string, options: RequestOpti
     host: address,
     port,
     path: pathname + search,
-    headers: { host },
+    headers: { host, ...options.headers },
     servername: hostname,
     agent: false,
     signal: AbortSignal.timeout(10_000),

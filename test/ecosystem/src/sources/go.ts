@@ -12,6 +12,8 @@ interface GoProgram {
   readonly package: string;
   /** Build the package's tests as a program. */
   readonly test?: boolean;
+  /** Go source to build instead of the package, with the dependencies of the module. */
+  readonly main?: string;
   readonly tags?: readonly string[];
   /** Values for the linker to set, such as the program's version, by the full name of the variable. */
   readonly variables?: Readonly<Record<string, string>>;
@@ -34,14 +36,21 @@ export async function goModule(module: string): Promise<string> {
 export async function goProgram(program: GoProgram): Promise<string> {
   const { module, test = false, tags = [], variables = {}, edits = [] } = program;
   const directory = await cached(module.slice(module.lastIndexOf('/') + 1), program, async (target) => {
-    const cwd = await goModule(module);
+    const root = await goModule(module);
+    // A module from before go.mod is built as a dependency of an empty one.
+    const isOld = !existsSync(join(root, 'go.mod'));
+    if (isOld) writeFileSync(join(target, 'go.mod'), `module build\nrequire ${module.replace('@', ' ')}\n`);
+    const cwd = isOld ? target : root;
     const modFile = await writableModFile(cwd, target, edits);
     const flags = ['-mod=mod', `-modfile=${modFile}`, `-tags=${tags.join(',')}`];
-    const list = ['list', ...flags, '-deps', ...(test ? ['-test'] : []), program.package];
+    const path = isOld ? join(module.replace(/@.*/, ''), program.package) : program.package;
+    const source = program.main ? join(target, 'main.go') : path;
+    if (program.main) writeFileSync(source, program.main);
+    const list = ['list', ...flags, '-deps', ...(test ? ['-test'] : []), source];
     await download(`the dependencies of ${module}`, 'go', list, { cwd, env });
     const linker = ['-s', '-w', ...Object.entries(variables).map(([name, value]) => `-X ${name}=${value}`)].join(' ');
     const build = [...(test ? ['test', '-c', '-vet=off'] : ['build']), ...flags, ...buildFlags, `-ldflags=${linker}`];
-    await outputOf('go', [...build, '-o', join(target, 'program'), program.package], { cwd, env, timeoutMs: buildMs });
+    await outputOf('go', [...build, '-o', join(target, 'program'), source], { cwd, env, timeoutMs: buildMs });
   });
   return join(directory, 'program');
 }
