@@ -1,4 +1,5 @@
 import { argoCd } from './programs/argo-cd.ts';
+import { certManager } from './programs/cert-manager.ts';
 import { cloudNativePg } from './programs/cloudnative-pg.ts';
 import { gatewayConformance } from './programs/gateway-conformance.ts';
 import { gatewayDefinitionsProgram } from './programs/gateway-definitions.ts';
@@ -10,6 +11,7 @@ import type { Program } from './trial.ts';
 // biome-ignore format: one line for each program
 export const programs: readonly Program[] = [
   argoCd,
+  certManager,
   cloudNativePg,
   gatewayConformance,
   gatewayDefinitionsProgram,
