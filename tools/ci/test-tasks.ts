@@ -32,6 +32,7 @@ export function quickTaskOf(root: string): TestTask {
 export const longFiles: readonly string[] = [
   'test/machines/src/backup.test.ts',
   'test/machines/src/egress-by-hand.test.ts',
+  'test/machines/src/failover.test.ts',
   'test/machines/src/firewalls.test.ts',
   'test/machines/src/healing.test.ts',
   'test/machines/src/setup.test.ts',

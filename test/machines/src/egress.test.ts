@@ -32,6 +32,37 @@ async function connect(outside: Machine, laptop: Machine): Promise<void> {
   );
 }
 
+/** The example of the guide to the network. The first server of the zone is dead. */
+async function checkCustomDns(
+  outside: Machine,
+  kubectl: (words: string) => Promise<string>,
+  laptop: Machine,
+): Promise<void> {
+  const [dead, alive] = ['203.0.113.54', '203.0.113.55'];
+  await outside.type(`ip address add ${alive}/32 dev lo`);
+  outside.start(`${internet} ${alive} wiki.corp.example ${webAddress}`);
+  const silence = `table inet dead {\n chain in { type filter hook prerouting priority 0; ip daddr ${dead} counter drop; }\n}\n`;
+  await outside.run('nft -f -', { input: silence });
+  const data = {
+    hosts: '192.168.1.20 nas.lan',
+    zones: `corp.example ${dead} ${alive}:53`,
+    rewrites: 'api.example.com kubernetes.default.svc.cluster.local\n*.old.example *.corp.example',
+  };
+  const input = JSON.stringify({
+    apiVersion: 'v1',
+    kind: 'ConfigMap',
+    metadata: { name: 'trireme-dns', namespace: 'kube-system' },
+    data,
+  });
+  expect(await laptop.run(`./trireme kubectl --name ${clusterName} apply -f -`, { input })).toMatchObject({ code: 0 });
+  const resolve = (name: string): Promise<string> => kubectl(`exec pod-1 -- nslookup -type=a ${name}.`);
+  expect(await eventually('the host', 60_000, () => resolve('nas.lan'))).toContain('Address: 192.168.1.20');
+  expect(await resolve('api.example.com')).toContain('Address: 10.96.0.1\n');
+  expect(await resolve('wiki.corp.example')).toContain(`Address: ${webAddress}`);
+  expect(await outside.type('nft list table inet dead')).not.toContain('packets 0 ');
+  expect(await resolve('wiki.old.example')).toContain(`Address: ${webAddress}`);
+}
+
 describe.skipIf(!canRunContainers('tests on several machines'))('egress of a cluster on one machine', () => {
   it('is open to pods of all nodes, beside firewalls too, and closed with --egress off', async () => {
     const all = await createMachines(clusterName, 'internet', 'laptop');
@@ -67,6 +98,8 @@ describe.skipIf(!canRunContainers('tests on several machines'))('egress of a clu
         expect(await fetchFrom(pod, `http://${host}/`), `${pod} to ${host}`).toMatchObject(page);
       }
     }
+
+    await checkCustomDns(outside, kubectl, laptop);
 
     await laptop.type(`./trireme down --grace-period 0 --name ${clusterName}`);
     await up(' --egress off');
