@@ -1,10 +1,13 @@
 import { argoCd } from './programs/argo-cd.ts';
 import { certManager } from './programs/cert-manager.ts';
 import { cloudNativePg } from './programs/cloudnative-pg.ts';
+import { existingContainerd } from './programs/cri-runtimes.ts';
+import { crun } from './programs/crun.ts';
 import { gatewayConformance } from './programs/gateway-conformance.ts';
 import { gatewayDefinitionsProgram } from './programs/gateway-definitions.ts';
 import { h2spec } from './programs/h2spec.ts';
 import { ingressAnnotations } from './programs/ingress-annotations.ts';
+import { kubeProxy } from './programs/kube-proxy.ts';
 import { traefik } from './programs/traefik.ts';
 import type { Program } from './trial.ts';
 
@@ -13,9 +16,12 @@ export const programs: readonly Program[] = [
   argoCd,
   certManager,
   cloudNativePg,
+  crun,
+  existingContainerd,
   gatewayConformance,
   gatewayDefinitionsProgram,
   h2spec,
   ingressAnnotations,
+  kubeProxy,
   traefik,
 ];

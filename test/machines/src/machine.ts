@@ -15,6 +15,9 @@ import { namesIn, pathsIn } from '@trireme/adapter-machine';
 import { type Done, type RunOptions, run } from '@trireme/programs';
 import { createImage, dropUnsyncedWrites, imageMount, untilUnmounted } from './disk-image.ts';
 
+/** Arguments that contain spaces need a list. */
+type Line = string | readonly string[];
+
 const checkout = join(import.meta.dirname, '../../..');
 
 /**
@@ -29,11 +32,11 @@ export interface Machine {
   /** The path by which the test reads or writes a file of the machine, while the machine is on. */
   path(inside: string): string;
   /** Starts a program in the background; `log()` returns its output, and the journal. */
-  start(line: string): void;
+  start(line: Line): void;
   log(): string;
-  run(line: string, options?: RunOptions): Promise<Done>;
+  run(line: Line, options?: RunOptions): Promise<Done>;
   /** Runs a command line and returns its output. Throws if it fails. */
-  type(line: string): Promise<string>;
+  type(line: Line): Promise<string>;
   /** Kills all processes at once. /run, mounts, links and rules are lost; with `diskImage`, also writes that were not synced. */
   powerOff(): Promise<void>;
   /** Stops the services in order, then powers off. Needs systemd. */
@@ -122,7 +125,10 @@ export function createMachine({ name, directory, systemd, plug, ...place }: Mach
     ...words,
   ];
   // Only a pipe needs a shell, which could change the words of other lines.
-  const wordsOf = (line: string) => (line.includes(' | ') ? ['sh', '-c', line] : line.split(' '));
+  const wordsOf = (line: Line): readonly string[] => {
+    if (typeof line !== 'string') return line;
+    return line.includes(' | ') ? ['sh', '-c', line] : line.split(' ');
+  };
   const spawnInside = (words: readonly string[], output?: 'pipe'): ChildProcess => {
     const log = openSync(logFile, 'a');
     const child = spawn('nsenter', inside(words), {

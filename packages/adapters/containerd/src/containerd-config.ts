@@ -1,3 +1,7 @@
+import { stringify } from 'smol-toml';
+import { type ConfigAddition, type TomlTable, withAdditions } from './config-additions.ts';
+import { type RuntimeHandler, runcShim } from './runtime-handlers.ts';
+
 /** Options for the containerd of one node. Paths are absolute. */
 export interface ContainerdConfigOptions {
   /** '1.6.20' or '2.0.1'. The format of the file depends on it. */
@@ -16,13 +20,15 @@ export interface ContainerdConfigOptions {
   readonly snapshotter: 'overlayfs' | 'native';
   /** Closes exec, attach and port-forward connections without traffic after this time. 0: never. */
   readonly streamIdleTimeoutMs: number;
+  /** For plugins of NRI, from containerd 1.7 on. */
+  readonly nriSocket: string;
+  /** Beside runc. */
+  readonly handlers?: readonly RuntimeHandler[] | undefined;
+  readonly additions?: readonly ConfigAddition[] | undefined;
 }
 
 /** For a node without the local sandbox image. */
 export const defaultSandboxImage = 'registry.k8s.io/pause:3.10';
-
-type TomlValue = string | number | boolean | readonly string[];
-type TomlTable = Readonly<Record<string, TomlValue>>;
 
 /** Plugins for devices and file systems that nodes do not use. They log errors at each start. */
 const disabledPlugins = [
@@ -42,18 +48,25 @@ const disabledPlugins = [
  */
 export function containerdConfig(options: ContainerdConfigOptions): string {
   const modern = isAtLeast(options.version, 2, 0);
-  const head: TomlTable = {
-    version: modern ? 3 : 2,
+  // The machine has one default socket for NRI, and each containerd that starts would take it from the others.
+  const nri = { 'io.containerd.nri.v1.nri': { disable: false, socket_path: options.nriSocket } };
+  const config = {
+    version: modern ? 3n : 2n,
     root: options.root,
     state: options.state,
     disabled_plugins: disabledPlugins,
+    grpc: { address: options.socket, max_recv_message_size: 16777216n, max_send_message_size: 16777216n },
+    plugins: {
+      ...(modern ? modernPlugins(options) : classicPlugins(options)),
+      ...(isAtLeast(options.version, 1, 7) && nri),
+    },
   };
-  const tables = [
-    table([], head),
-    table(['grpc'], { address: options.socket, max_recv_message_size: 16777216, max_send_message_size: 16777216 }),
-    ...(modern ? modernTables(options) : classicTables(options)),
-  ];
-  return tables.join('\n');
+  return stringify(withAdditions(config, options.additions ?? []), { numbersAsFloat: true });
+}
+
+/** Throws 'bad-containerd-config' if `containerdConfig` would refuse the additions. */
+export function checkAdditions(version: string, additions: readonly ConfigAddition[]): void {
+  withAdditions({ version: isAtLeast(version, 2, 0) ? 3n : 2n }, additions);
 }
 
 function isAtLeast(version: string, major: number, minor: number): boolean {
@@ -80,54 +93,48 @@ function runtimeTable(options: ContainerdConfigOptions): TomlTable {
   };
 }
 
-function runcOptions(options: ContainerdConfigOptions): TomlTable {
-  // The default root of runc is shared by the whole host. Nodes would remove each other's containers.
-  return { SystemdCgroup: false, Root: `${options.state}/runc` };
+function runtimes({ handlers = [], state }: ContainerdConfigOptions, more: TomlTable = {}): TomlTable {
+  const all: readonly RuntimeHandler[] = [{ name: 'runc', type: runcShim }, ...handlers];
+  const tables = all.map(({ name, type, binary }) => {
+    // The default root of runc is shared by the whole host. Nodes would remove each other's containers.
+    const options = { SystemdCgroup: false, Root: `${state}/${name}`, ...(binary && { BinaryName: binary }) };
+    return [name, { runtime_type: type, ...more, ...(type === runcShim && { options }) }];
+  });
+  return { default_runtime_name: 'runc', runtimes: Object.fromEntries(tables) };
 }
 
-function classicTables(options: ContainerdConfigOptions): readonly string[] {
-  const cri = ['plugins', 'io.containerd.grpc.v1.cri'];
-  const runc = [...cri, 'containerd', 'runtimes', 'runc'];
-  return [
-    table(cri, {
+function classicPlugins(options: ContainerdConfigOptions): TomlTable {
+  return {
+    'io.containerd.grpc.v1.cri': {
       sandbox_image: options.sandboxImage ?? defaultSandboxImage,
       ...runtimeTable(options),
       ...(isAtLeast(options.version, 1, 7) && { enable_cdi: true }),
       ...streamServer(options),
-    }),
-    table([...cri, 'containerd'], { snapshotter: options.snapshotter, default_runtime_name: 'runc' }),
-    table(runc, { runtime_type: 'io.containerd.runc.v2' }),
-    table([...runc, 'options'], runcOptions(options)),
-    table([...cri, 'cni'], { bin_dir: options.cniBin, conf_dir: options.cniConf, max_conf_num: 1 }),
-    table([...cri, 'registry'], { config_path: options.registryConfig }),
-  ];
+      // containerd 2.x has it on by default.
+      ...(isAtLeast(options.version, 1, 7) && { enable_cdi: true }),
+      containerd: { snapshotter: options.snapshotter, ...runtimes(options) },
+      cni: { bin_dir: options.cniBin, conf_dir: options.cniConf, max_conf_num: 1n },
+      registry: { config_path: options.registryConfig },
+    },
+  };
 }
 
-function modernTables(options: ContainerdConfigOptions): readonly string[] {
-  const images = ['plugins', 'io.containerd.cri.v1.images'];
-  const runtime = ['plugins', 'io.containerd.cri.v1.runtime'];
-  const runc = [...runtime, 'containerd', 'runtimes', 'runc'];
+function modernPlugins(options: ContainerdConfigOptions): TomlTable {
+  const { snapshotter } = options;
   const binaries = isAtLeast(options.version, 2, 1) ? { bin_dirs: [options.cniBin] } : { bin_dir: options.cniBin };
-  return [
-    table(images, { snapshotter: options.snapshotter }),
-    table([...images, 'pinned_images'], { sandbox: options.sandboxImage ?? defaultSandboxImage }),
-    table([...images, 'registry'], { config_path: options.registryConfig }),
-    table(runtime, runtimeTable(options)),
-    table([...runtime, 'containerd'], { default_runtime_name: 'runc' }),
-    table(runc, { runtime_type: 'io.containerd.runc.v2', snapshotter: options.snapshotter }),
-    table([...runc, 'options'], runcOptions(options)),
-    table([...runtime, 'cni'], { ...binaries, conf_dir: options.cniConf, max_conf_num: 1 }),
-    table(['plugins', 'io.containerd.grpc.v1.cri'], streamServer(options)),
-    // A machine has one socket for NRI, and each containerd that starts takes it from the others.
-    table(['plugins', 'io.containerd.nri.v1.nri'], { disable: true }),
-  ];
-}
-
-function table(path: readonly string[], values: TomlTable): string {
-  const name = path.map((part) => (/^[\w-]+$/.test(part) ? part : JSON.stringify(part))).join('.');
-  // Strings, numbers, booleans and flat arrays are the same in JSON and TOML.
-  const lines = Object.entries(values).map(([key, value]) => `${key} = ${JSON.stringify(value)}`);
-  return `${path.length > 0 ? `[${name}]\n` : ''}${lines.join('\n')}\n`;
+  return {
+    'io.containerd.cri.v1.images': {
+      snapshotter,
+      pinned_images: { sandbox: options.sandboxImage ?? defaultSandboxImage },
+      registry: { config_path: options.registryConfig },
+    },
+    'io.containerd.cri.v1.runtime': {
+      ...runtimeTable(options),
+      containerd: runtimes(options, { snapshotter }),
+      cni: { ...binaries, conf_dir: options.cniConf, max_conf_num: 1n },
+    },
+    'io.containerd.grpc.v1.cri': streamServer(options),
+  };
 }
 
 /** No server listens on the discard port, so connections fail at once. */

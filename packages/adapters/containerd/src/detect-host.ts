@@ -1,9 +1,10 @@
 import { mkdir, mkdtemp, readFile, rm, stat, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { isAbsolute, join } from 'node:path';
 import { type CgroupHierarchies, type CgroupMode, readCgroupHierarchies } from '@trireme/adapter-node-os';
 import { commandEnvironment, runCommand } from '@trireme/adapter-system';
 import { missingCapabilities, unwritable } from './host-rights.ts';
+import { findRuntimeHandlers, type RuntimeHandler } from './runtime-handlers.ts';
 
 export interface HostFacts {
   readonly linux: boolean;
@@ -17,6 +18,8 @@ export interface HostFacts {
   /** Undefined if it is not installed. */
   readonly containerdVersion: string | undefined;
   readonly runcVersion: string | undefined;
+  /** The runtimes beside runc. */
+  readonly handlers?: readonly RuntimeHandler[];
   /** The directory with the CNI plugins. */
   readonly cniBin: string | undefined;
   readonly busybox: string | undefined;
@@ -64,9 +67,10 @@ export async function detectHost(options: { readonly probeDirectory?: string | u
     linux,
     root,
     lacks: linux && root ? await missingRights(cgroups.mounts.map(({ path }) => path)) : [],
-    distribution: (await firstDirectory(commandEnvironment().PATH?.split(':') ?? [], manager)) ? family : undefined,
+    distribution: (await locate(manager)) ? family : undefined,
     containerdVersion: containerd,
     runcVersion: runc,
+    handlers: await findRuntimeHandlers(locate),
     cniBin,
     busybox,
     nft,
@@ -126,6 +130,11 @@ async function answers(command: string, args: readonly string[]): Promise<boolea
 async function versionOf(command: string, args: readonly string[]): Promise<string | undefined> {
   const { code, stdout } = await runCommand(command, args, { timeoutMs: answerLimitMs });
   return code === 0 ? (/\bv?(\d+\.\d+[^\s]*)/.exec(stdout)?.[1] ?? 'unknown') : undefined;
+}
+
+async function locate(program: string): Promise<string | undefined> {
+  const directory = await firstDirectory(commandEnvironment().PATH?.split(':').filter(isAbsolute) ?? [], program);
+  return directory && join(directory, program);
 }
 
 async function firstDirectory(directories: readonly string[], file: string): Promise<string | undefined> {

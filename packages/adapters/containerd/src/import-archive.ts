@@ -13,7 +13,7 @@ const limitMs = 10_000;
 export async function importArchive(paths: NodePaths, archive: Readable, names: readonly string[]): Promise<void> {
   // The layers must be unpacked for the node's own snapshotter, or its containers cannot be created.
   const [, snapshotter = 'overlayfs'] =
-    /^snapshotter = "(\w+)"/m.exec(await readFile(paths.containerdConfig, 'utf8')) ?? [];
+    /^snapshotter = "(\w+)"/m.exec(await readFile(paths.containerdConfig, 'utf8').catch(() => '')) ?? [];
   await ctr(paths, ['images', 'import', '--snapshotter', snapshotter, '-'], archive);
   const deadlineMs = performance.now() + limitMs;
   for (;;) {

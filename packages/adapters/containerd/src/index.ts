@@ -9,6 +9,7 @@
  * await startContainerd(paths);
  * await removeNode(paths);
  */
+export { type ConfigAddition, readConfigAdditions } from './config-additions.ts';
 export { closedPullEnvironment, defaultSandboxImage } from './containerd-config.ts';
 export { detectHost, type HostFacts, unpackedBusyboxPath } from './detect-host.ts';
 export { busyboxNames, ensureBusyboxArchive, localBusyboxImage, localImages } from './image/busybox-images.ts';
@@ -18,7 +19,15 @@ export { createTar } from './image/tar.ts';
 export { importArchive } from './import-archive.ts';
 export { importImages, releaseOfficialNames } from './import-images.ts';
 export { cgroupObstacle, type HostVerdict, judgeHost, selinuxWarning } from './judge-host.ts';
-export { type NodeSetup, nodeCommand, prepareNode, startContainerd, waitForContainerd } from './node.ts';
+export {
+  checkConfigAdditions,
+  type NodeSetup,
+  nodeCommand,
+  prepareForAnyRuntime,
+  prepareNode,
+  startContainerd,
+  waitForContainerd,
+} from './node.ts';
 export { type NodePaths, nodePaths, shortTag } from './node-paths.ts';
 export { containerdOf, shimsOf } from './node-processes.ts';
 export { changeNodeRecord, type PathChoice, readNodeRecord } from './node-record.ts';

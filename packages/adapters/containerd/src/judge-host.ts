@@ -17,14 +17,21 @@ export interface HostProblem {
   readonly remedy: string;
 }
 
+interface HostWishes {
+  readonly busybox?: 'optional';
+  /** The node uses an existing runtime, so it needs neither containerd nor runc. */
+  readonly hasRuntime?: boolean | undefined;
+}
+
 /** Decides whether the host can run real nodes, and lists missing packages. A node needs busybox only to work offline. */
-export function judgeHost(facts: HostFacts, options: { readonly busybox?: 'optional' } = {}): HostVerdict {
+export function judgeHost(facts: HostFacts, options: HostWishes = {}): HostVerdict {
+  const needsRuntime = !options.hasRuntime;
   const isDnf = facts.distribution === 'fedora' || facts.distribution === 'rhel';
   const isRhel = facts.distribution === 'rhel';
   const missing: readonly [boolean, string][] = [
     // Docker's package containerd.io contains runc, and conflicts with the package of that name.
-    [facts.containerdVersion === undefined, isRhel ? 'containerd.io' : 'containerd'],
-    [facts.runcVersion === undefined && !(isRhel && facts.containerdVersion === undefined), 'runc'],
+    [needsRuntime && facts.containerdVersion === undefined, isRhel ? 'containerd.io' : 'containerd'],
+    [needsRuntime && facts.runcVersion === undefined && !(isRhel && facts.containerdVersion === undefined), 'runc'],
     [facts.cniBin === undefined, 'containernetworking-plugins'],
     [!facts.nft, 'nftables'],
     [!facts.conntrack, isDnf ? 'conntrack-tools' : 'conntrack'],

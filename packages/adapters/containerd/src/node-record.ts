@@ -9,6 +9,8 @@ export type PathChoice = 'standard' | 'own';
 export interface NodeRecord {
   /** Absent until the node has had a real runtime. */
   readonly paths?: PathChoice | undefined;
+  /** The socket of an existing runtime. Absent: the node runs its own containerd. */
+  readonly runtimeSocket?: string | undefined;
   /** The CNI plugins that the node has copied, each with the `stampOf` its copy. */
   readonly cniPlugins?: Readonly<Record<string, string>> | undefined;
 }

@@ -7,13 +7,14 @@ import { commandEnvironment } from '@trireme/adapter-system';
 import { CodedError } from '@trireme/base';
 import { cniConfig, cniConfigName } from './cni-config.ts';
 import { removeTornCniResults } from './cni-results.ts';
-import { containerdConfig } from './containerd-config.ts';
-import type { HostFacts } from './detect-host.ts';
+import { type ConfigAddition, readConfigAdditions } from './config-additions.ts';
+import { checkAdditions, containerdConfig } from './containerd-config.ts';
+import { detectHost, type HostFacts } from './detect-host.ts';
 import { localSandboxImage } from './image/busybox-images.ts';
 import type { NodePaths } from './node-paths.ts';
 import { containerdOf } from './node-processes.ts';
 import { releaseLostAddresses } from './pod-sandboxes.ts';
-import { findMountNamespace, standardPaths } from './standard-paths.ts';
+import { findMountNamespace, removeCniConfig, standardPaths } from './standard-paths.ts';
 
 export interface NodeSetup {
   readonly paths: NodePaths;
@@ -21,6 +22,9 @@ export interface NodeSetup {
   readonly podCidr: string;
   /** Call `mountStandardPaths` first. Default false. */
   readonly hasStandardPaths?: boolean | undefined;
+  /** False: another program writes the configuration of CNI. Default true. */
+  readonly hasPodNetwork?: boolean | undefined;
+  readonly additions?: readonly ConfigAddition[] | undefined;
   /** Default: the local image if the machine has a busybox to build it, else the official image. */
   readonly sandboxImage?: string | undefined;
   readonly mtu?: number | undefined;
@@ -44,12 +48,8 @@ export async function prepareNode(setup: NodeSetup): Promise<void> {
   if (host.containerdVersion === undefined || host.cniBin === undefined) {
     throw new CodedError('not-installed', `prepare node ${paths.node}: install containerd and the CNI plugins first`);
   }
-  const { containerdRoot, containerdLog, state, cniIpam, registryConfig } = paths;
   const { cniConf, cniBin } = setup.hasStandardPaths ? standardPaths : { ...paths, cniBin: host.cniBin };
-  const directories = [containerdRoot, dirname(containerdLog), state, cniConf, cniIpam, registryConfig];
-  for (const directory of directories) await mkdir(directory, { recursive: true, mode: 0o711 });
-  // The CNI plugin creates files there that every user could read.
-  await chmod(cniIpam, 0o700);
+  await prepareForAnyRuntime(setup);
   const config = containerdConfig({
     version: host.containerdVersion,
     root: paths.containerdRoot,
@@ -63,19 +63,34 @@ export async function prepareNode(setup: NodeSetup): Promise<void> {
     selinux: host.selinux === 'enforcing',
     snapshotter: host.overlayfs ? 'overlayfs' : 'native',
     streamIdleTimeoutMs: setup.streamIdleTimeoutMs ?? defaultStreamIdleTimeoutMs,
-  });
-  const network = cniConfig({
-    network: paths.cniNetwork,
-    podCidr: setup.podCidr,
-    ipamDirectory: paths.cniIpam,
-    mtu: setup.mtu,
+    nriSocket: join(paths.state, 'nri', 'nri.sock'),
+    handlers: host.handlers,
+    additions: setup.additions,
   });
   await writePrivateFile(paths.containerdConfig, config);
-  await writePrivateFile(join(cniConf, cniConfigName), network);
-  await ensureCgroup(await readCgroupHierarchies(), paths.cgroupParent);
   if (containerdOf(await listProcesses(), paths).length > 0) return;
   await releaseLostAddresses(paths);
   await removeTornCniResults(paths);
+}
+
+/** Throws 'bad-containerd-config' if the machine's containerd cannot have the additions in this directory. */
+export async function checkConfigAdditions(directory: string): Promise<void> {
+  checkAdditions((await detectHost()).containerdVersion ?? '', await readConfigAdditions(directory));
+}
+
+/** The part of `prepareNode` that a node with an existing runtime needs too: directories, cgroup and the network of pods. */
+export async function prepareForAnyRuntime(setup: NodeSetup): Promise<void> {
+  const { paths, podCidr, mtu, hasPodNetwork = true } = setup;
+  const { containerdRoot, containerdLog, state, cniIpam, registryConfig } = paths;
+  const { cniConf } = setup.hasStandardPaths ? standardPaths : paths;
+  const directories = [containerdRoot, dirname(containerdLog), state, cniConf, cniIpam, registryConfig];
+  for (const directory of directories) await mkdir(directory, { recursive: true, mode: 0o711 });
+  // The CNI plugin creates files there that every user could read.
+  await chmod(cniIpam, 0o700);
+  await ensureCgroup(await readCgroupHierarchies(), paths.cgroupParent);
+  if (!hasPodNetwork) return await removeCniConfig(paths, cniConf);
+  const network = cniConfig({ network: paths.cniNetwork, podCidr, ipamDirectory: cniIpam, mtu });
+  await writePrivateFile(join(cniConf, cniConfigName), network);
 }
 
 /** Only root can read these files. chmod is for files of older versions, which other users could read. */

@@ -24,6 +24,8 @@ export type PathScope = 'machine' | 'namespace';
 export interface StandardSetup {
   readonly paths: NodePaths;
   readonly scope: PathScope;
+  /** A network plugin replaces the built-in network. */
+  readonly hasPlugin: boolean;
   /** Has the directories `pods` and `containers`. */
   readonly logDirectory: string;
 }
@@ -37,13 +39,17 @@ function machineBinds({ kubelet, state }: NodePaths): readonly Bind[] {
   ];
 }
 
-function bindsOf({ paths, scope, logDirectory }: StandardSetup): readonly Bind[] {
+/** Where flannel, Calico, Cilium and CNI's own plugins keep the state of a node. */
+const pluginDirectories = ['/run/flannel', '/run/calico', '/var/lib/calico', '/run/cilium', '/var/lib/cni/networks'];
+
+function bindsOf({ paths, scope, hasPlugin, logDirectory }: StandardSetup): readonly Bind[] {
   if (scope === 'machine') return machineBinds(paths);
   const logs = logDirectory === standardPaths.logs ? [] : ['pods', 'containers'];
   return [
     ...machineBinds(paths),
     [paths.cniConf, standardPaths.cniConf],
     [paths.cniBin, standardPaths.cniBin],
+    ...(hasPlugin ? pluginDirectories : []).map((path): Bind => [join(paths.state, 'plugins', path), path]),
     ...logs.map((name): Bind => [join(logDirectory, name), join(standardPaths.logs, name)]),
   ];
 }
@@ -105,9 +111,14 @@ export async function mountStandardPaths(setup: StandardSetup, cniPlugins: strin
 export async function releaseStandardPaths(paths: NodePaths): Promise<void> {
   for (const [source, target] of machineBinds(paths))
     if ((await isSameFile(source, target)) && (await isMountPoint(target))) await unmountBelow(target);
-  const network = join(standardPaths.cniConf, cniConfigName);
-  if ((await readFile(network, 'utf8').catch(() => '')).includes(JSON.stringify(paths.cniIpam))) await rm(network);
+  await removeCniConfig(paths, standardPaths.cniConf);
   await removeCniPlugins(paths, standardPaths.cniBin);
+}
+
+/** Removes the configuration of the built-in network, unless it is another node's. */
+export async function removeCniConfig({ cniIpam }: NodePaths, directory: string): Promise<void> {
+  const file = join(directory, cniConfigName);
+  if ((await readFile(file, 'utf8').catch(() => '')).includes(JSON.stringify(cniIpam))) await rm(file);
 }
 
 /** The file of the node's mount namespace, if its containerd or one of its containers runs in one. */

@@ -8,6 +8,7 @@ package runtime.v1;
 service RuntimeService {
   rpc Version(VersionRequest) returns (VersionResponse);
   rpc Status(StatusRequest) returns (StatusResponse);
+  rpc RuntimeConfig(RuntimeConfigRequest) returns (RuntimeConfigResponse);
   rpc RunPodSandbox(RunPodSandboxRequest) returns (RunPodSandboxResponse);
   rpc StopPodSandbox(StopPodSandboxRequest) returns (StopPodSandboxResponse);
   rpc RemovePodSandbox(RemovePodSandboxRequest) returns (RemovePodSandboxResponse);
@@ -79,6 +80,10 @@ message StatusResponse {
   RuntimeStatus status = 1; map<string, string> info = 2; repeated RuntimeHandler runtime_handlers = 3;
   RuntimeFeatures features = 4;
 }
+enum CgroupDriver { SYSTEMD = 0; CGROUPFS = 1; }
+message RuntimeConfigRequest {}
+message RuntimeConfigResponse { LinuxRuntimeConfiguration linux = 1; }
+message LinuxRuntimeConfiguration { CgroupDriver cgroup_driver = 1; }
 message RuntimeHandlerFeatures { bool recursive_read_only_mounts = 1; bool user_namespaces = 2; }
 message RuntimeHandler { string name = 1; RuntimeHandlerFeatures features = 2; }
 message RuntimeFeatures { bool supplemental_groups_policy = 1; }

@@ -22,6 +22,15 @@ async function setup(
 const fail = (code: number, details: string) => () => Promise.reject({ code, details });
 const second = 1_000_000_000;
 
+test.each([
+  [{ RuntimeConfig: () => ({ linux: {} }) }, 'systemd'],
+  [{ RuntimeConfig: () => ({ linux: { cgroupDriver: 'CGROUPFS' } }) }, 'cgroupfs'],
+  [{ RuntimeConfig: () => ({}) }, undefined],
+  [{}, undefined],
+])('reads the cgroup driver %#', async (answers, driver) => {
+  expect(await (await setup(answers)).runtime.cgroupDriver()).toBe(driver);
+});
+
 test('sends a complete sandbox and reads it back', async () => {
   let asked: Record<string, unknown> = {};
   const { runtime } = await setup({

@@ -14,6 +14,8 @@ export interface CriRuntimeOptions {
 }
 
 export interface CriRuntime extends ContainerRuntime {
+  /** Undefined if the runtime does not tell, as containerd 1.x. */
+  cgroupDriver(): Promise<'systemd' | 'cgroupfs' | undefined>;
   /** Closes the connection; running calls fail. Can be repeated. */
   close(): void;
 }
@@ -37,6 +39,12 @@ export function createCriRuntime(options: CriRuntimeOptions): CriRuntime {
     ...containerCalls(calls),
     ...streamCalls(calls, channel),
     ...imageCalls(calls),
+    async cgroupDriver() {
+      type Answer = { readonly linux: { readonly cgroupDriver: string } | null };
+      const answer = await calls.runtime<Answer>('RuntimeConfig', {}).catch(() => undefined);
+      if (!answer?.linux) return undefined;
+      return answer.linux.cgroupDriver === 'SYSTEMD' ? 'systemd' : 'cgroupfs';
+    },
     close: () => channel.close(),
   };
 }

@@ -14,5 +14,5 @@ export {
   withFencing,
 } from './fencing.ts';
 export { forbiddenLabelChanges } from './node-labels.ts';
-export { isNodeReady } from './node-state.ts';
+export { awaitsNetworkPlugin, isNodeReady, networkPoliciesAnnotation } from './node-state.ts';
 export { portsOfNodes } from './ports-of-nodes.ts';

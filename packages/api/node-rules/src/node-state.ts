@@ -5,3 +5,12 @@ import type { Node } from '@trireme/schema/types/core/v1';
 export function isNodeReady({ status }: Pick<Node, 'status'>): boolean {
   return isConditionTrue(status?.conditions, 'Ready');
 }
+
+/** The node would be Ready if its runtime had a network for pods. The kubelet lists the runtime's own problems first. */
+export function awaitsNetworkPlugin(node: Node | undefined): boolean {
+  const ready = node?.status?.conditions?.find(({ type }) => type === 'Ready');
+  return ready?.status === 'False' && ready.message?.startsWith('container runtime network not ready') === true;
+}
+
+/** On a Node: 'off' if it leaves NetworkPolicies to a network plugin. */
+export const networkPoliciesAnnotation = 'trireme.dev/network-policies';

@@ -6,6 +6,8 @@ export interface BaseContext {
   readonly podCidr?: string | undefined;
   readonly clusterCidr: string;
   readonly serviceCidr?: string | undefined;
+  /** A network plugin masquerades the traffic of pods, and may give them any address of `clusterCidr`. */
+  readonly hasPlugin?: boolean | undefined;
   readonly nodePortsOn: 'every-address' | 'node-addresses';
   /** The only addresses outside the cluster's ranges that pods may connect to. Absent: no restriction. */
   readonly clusterAddresses?: Iterable<string> | undefined;
@@ -80,13 +82,14 @@ function egressChains({
   clusterCidr,
   serviceCidr,
   clusterAddresses,
+  hasPlugin,
 }: BaseContext): readonly NftChain[] {
   if (clusterAddresses === undefined || podCidr === undefined) return [{ name: 'egress', rules: [] }];
   const addresses = [...new Set(clusterAddresses)].filter((each) => isOfFamily(each, family)).sort();
   const ranges = [podCidr, clusterCidr, ...(serviceCidr === undefined ? [] : [serviceCidr]), ...linkRanges[family]];
   const others = ranges.map((range) => `${family} daddr != ${range}`);
   const toOthers = [...others, ...(addresses.length > 0 ? [`${family} daddr != { ${addresses.join(', ')} }`] : [])];
-  const opening = `ct state invalid,new,untracked ${family} saddr ${podCidr}`;
+  const opening = `ct state invalid,new,untracked ${family} saddr ${hasPlugin ? clusterCidr : podCidr}`;
   return [{ name: 'egress', rules: [`${opening} ${toOthers.join(' ')} goto reject-chain`] }];
 }
 
@@ -112,7 +115,7 @@ function lookupChains({ family, nodeAddresses, serviceCidr, nodePortsOn }: BaseC
   ];
 }
 
-function masqueradeChains({ family, podCidr, clusterCidr }: BaseContext): readonly NftChain[] {
+function masqueradeChains({ family, podCidr, clusterCidr, hasPlugin }: BaseContext): readonly NftChain[] {
   const multicast = family === 'ip' ? '224.0.0.0/4' : 'ff00::/8';
   const own = podCidr === undefined || podCidr === clusterCidr ? '' : `${family} daddr != ${podCidr} `;
   const leaving = `${family} daddr != ${clusterCidr} ${own}${family} daddr != ${multicast}`;
@@ -125,7 +128,9 @@ function masqueradeChains({ family, podCidr, clusterCidr }: BaseContext): readon
         `meta mark and ${masqueradeMark} == ${masqueradeMark} meta mark set meta mark xor ${masqueradeMark} masquerade fully-random`,
         // A pod that reaches itself through a shared chain would drop packets with its own source address.
         `ct status dnat ${family} saddr . ${family} daddr @hairpins masquerade fully-random`,
-        ...(podCidr === undefined ? [] : [`${family} saddr ${podCidr} ${leaving} masquerade fully-random`]),
+        ...(podCidr === undefined || hasPlugin
+          ? []
+          : [`${family} saddr ${podCidr} ${leaving} masquerade fully-random`]),
       ],
     },
   ];

@@ -40,6 +40,8 @@ export interface ServiceRulesOptions {
   readonly nodePortsOn?: 'every-address' | 'node-addresses' | undefined;
   /** Masquerades all traffic to cluster IPs, for networks that do not route pods to pods. Default false. */
   readonly masqueradeAll?: boolean | undefined;
+  /** A network plugin gives pods their addresses and masquerades their traffic. Default false. */
+  readonly hasPlugin?: boolean | undefined;
 }
 
 /** An empty table for `setBaseRules` and `setServiceRules`. */
@@ -49,9 +51,9 @@ export function createServiceTable({ family = 'ip', table = 'trireme' }: Service
 
 /** Sets the part that does not depend on Services. */
 export function setBaseRules(table: RuleTable, node: NodeRulesInput): void {
-  const { family = 'ip', nodePortsOn = 'node-addresses' } = node.options ?? {};
+  const { family = 'ip', nodePortsOn = 'node-addresses', hasPlugin } = node.options ?? {};
   table.set('', {
-    chains: baseChains({ ...node, family, nodePortsOn }),
+    chains: baseChains({ ...node, family, nodePortsOn, hasPlugin }),
     sets: lookupSets(family),
     elements: [],
     udp: [],

@@ -35,6 +35,10 @@ export interface AgentOptions
   readonly nodeIp?: string;
   readonly join: readonly string[];
   readonly runtime: 'containerd' | 'simulated';
+  /** The path of its socket. Absent: the node runs its own containerd. */
+  readonly containerRuntimeEndpoint?: string;
+  /** False: `--no-config`. */
+  readonly config?: string | false;
   readonly kubeletPort: number;
   readonly podCidr?: string;
   readonly pullProxy?: string;
@@ -44,8 +48,20 @@ export interface AgentOptions
   readonly joinTimeout: number;
 }
 
-/** The kubelet's flags that restrict containers and their records. An absent flag has the kubelet's default. */
-export interface ContainerOptions {
+/** The built-in parts of a node's network. Absent: on. */
+export interface NetworkParts {
+  readonly podNetwork?: 'on' | 'off';
+  readonly serviceProxy?: 'on' | 'off';
+  readonly networkPolicies?: 'on' | 'off';
+}
+
+export function networkPartFlags({ podNetwork, serviceProxy, networkPolicies }: NetworkParts): readonly string[] {
+  const parts = { 'pod-network': podNetwork, 'service-proxy': serviceProxy, 'network-policies': networkPolicies };
+  return Object.entries(parts).flatMap(([name, state]) => (state === 'off' ? [`--${name}=off`] : []));
+}
+
+/** The flags of a node that `up` has too. An absent flag has the agent's default. */
+export interface ContainerOptions extends NetworkParts {
   readonly seccompDefault?: boolean;
   /** -1: no limit. */
   readonly podMaxPids?: number;
@@ -54,17 +70,20 @@ export interface ContainerOptions {
   readonly logsMaxSize?: number;
   /** Absent: those that the node had. A new node takes the standard ones if they are free. */
   readonly nodePaths?: PathChoice;
+  readonly containerdConfigDir?: string;
 }
 
 /** The same options as flags of another process. */
 export function containerFlags(options: ContainerOptions): readonly string[] {
-  const { seccompDefault, podMaxPids, usageMaxSize, logsMaxSize, nodePaths } = options;
+  const { seccompDefault, podMaxPids, usageMaxSize, logsMaxSize, nodePaths, containerdConfigDir } = options;
   return [
     ...(seccompDefault === undefined ? [] : [`--seccomp-default=${seccompDefault}`]),
     ...(podMaxPids === undefined ? [] : [`--pod-max-pids=${podMaxPids}`]),
     ...(usageMaxSize === undefined ? [] : [`--usage-max-size=${usageMaxSize}`]),
     ...(logsMaxSize === undefined ? [] : [`--logs-max-size=${logsMaxSize}`]),
     ...(nodePaths === undefined ? [] : [`--node-paths=${nodePaths}`]),
+    ...(containerdConfigDir === undefined ? [] : [`--containerd-config-dir=${containerdConfigDir}`]),
+    ...networkPartFlags(options),
   ];
 }
 

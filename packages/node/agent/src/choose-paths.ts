@@ -7,6 +7,8 @@ export interface PathFacts {
   readonly asked?: PathChoice | undefined;
   /** Absent for a new node. */
   readonly recorded?: PathChoice | undefined;
+  /** A flag that works only with the standard paths. */
+  readonly neededBy?: string | undefined;
   readonly hasContainers: boolean;
   /** Why the node cannot have the standard paths. */
   readonly obstacle?: string | undefined;
@@ -14,12 +16,19 @@ export interface PathFacts {
 
 /** A node keeps its paths while it has containers, because their volumes are mounted there. Throws 'paths-taken'. */
 export function choosePaths(facts: PathFacts): { readonly choice: PathChoice; readonly warning?: string } {
-  const { node, asked, recorded, hasContainers, obstacle } = facts;
+  const { node, neededBy, asked = neededBy ? 'standard' : undefined, recorded, hasContainers, obstacle } = facts;
   const wanted = (hasContainers ? recorded : undefined) ?? asked ?? recorded;
+  if (neededBy && wanted === 'own') {
+    const remedy =
+      asked === 'own'
+        ? 'Remove --node-paths own'
+        : 'The node gets them when it starts without containers, as after a reboot';
+    throw new CodedError('paths-taken', `start ${node}: ${neededBy} needs the standard paths. ${remedy}`);
+  }
   if (wanted === 'standard' && obstacle)
     throw new CodedError(
       'paths-taken',
-      `give ${node} the standard paths: ${obstacle}. Remove that, or use --node-paths own`,
+      `give ${node} the standard paths: ${obstacle}. Remove that${neededBy ? '' : ', or use --node-paths own'}`,
     );
   if (asked && wanted && wanted !== asked)
     return {

@@ -1,8 +1,9 @@
 import { readMachineLink, readPodMtu } from '@trireme/adapter-host-network';
 import { ipFamilyOf, splitRanges } from '@trireme/base';
+import { networkPoliciesAnnotation } from '@trireme/node-rules';
 import type { Logger } from '@trireme/ports';
 import { type NodeLink, nftFamily, nodeLinkAnnotation, podMtu } from '@trireme/service-proxy';
-import type { AgentOptions } from './agent-options.ts';
+import type { NetworkOptions, NetworkParts } from './agent-options.ts';
 
 export interface NodeNetwork {
   /** Annotations for the Node. The proxies of all nodes, this one included, choose their routes by them. */
@@ -13,15 +14,23 @@ export interface NodeNetwork {
 
 export async function readNodeNetwork(
   logger: Logger,
-  { nodeRoutes = 'auto', networkMtu }: Pick<AgentOptions, 'nodeRoutes' | 'networkMtu'>,
+  { nodeRoutes = 'auto', networkMtu, podNetwork, networkPolicies = 'on' }: NetworkOptions & NetworkParts,
   addresses: readonly string[],
   podCidr: string,
 ): Promise<NodeNetwork> {
   const [machine, running] = await Promise.all([readMachineLink({ logger }, addresses), readPodMtu({ logger })]);
-  const link: NodeLink = { routes: nodeRoutes, networks: machine.networks, mtu: networkMtu ?? machine.mtu };
+  const link: NodeLink = {
+    routes: podNetwork === 'off' ? 'off' : nodeRoutes,
+    networks: machine.networks,
+    mtu: networkMtu ?? machine.mtu,
+  };
   const wanted = podMtu(link, splitRanges(podCidr).map(ipFamilyOf).map(nftFamily));
   // The bridge drops large packets between pods with different MTUs, and tells neither of them.
   const mtu = running ?? wanted;
-  if (mtu !== wanted) logger.log('info', 'pods keep their MTU until the agent starts without pods', { mtu, wanted });
-  return { annotations: { [nodeLinkAnnotation]: JSON.stringify(link) }, mtu };
+  if (mtu !== wanted && podNetwork !== 'off')
+    logger.log('info', 'pods keep their MTU until the agent starts without pods', { mtu, wanted });
+  return {
+    annotations: { [nodeLinkAnnotation]: JSON.stringify(link), [networkPoliciesAnnotation]: networkPolicies },
+    mtu,
+  };
 }

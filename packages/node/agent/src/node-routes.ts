@@ -4,14 +4,19 @@ import { utf8 } from '@trireme/base';
 import { answerLogRequest, type LogSource, logFileIn, type NodePart, nodeLogsRoot, ownLog } from '@trireme/logs';
 import type { HttpRequest, HttpResponse } from '@trireme/ports';
 import { imagesRoot } from './agent-options.ts';
+import { type NodeRuntime, simulatedText } from './node-runtime.ts';
 
 type Route = (request: HttpRequest) => Promise<HttpResponse>;
 
 /** The agent's additions to the kubelet's API. The kubelet authorizes their requests, and turns errors into status 500. */
-export function nodeRoutes(paths: NodePaths, isSimulated: boolean, ending: AbortSignal): ReadonlyMap<string, Route> {
-  const simulated = 'the node is simulated, and runs neither a proxy nor containerd';
+export function nodeRoutes(
+  paths: NodePaths,
+  { imageStore }: NodeRuntime,
+  ending: AbortSignal,
+): ReadonlyMap<string, Route> {
+  const isSimulated = imageStore === simulatedText;
   const logOf = (part: Exclude<NodePart, 'agent'>): LogSource =>
-    isSimulated ? { type: 'none', why: simulated } : logFileIn(paths.root, part);
+    isSimulated ? { type: 'none', why: simulatedText } : logFileIn(paths.root, part);
   const logs: Record<NodePart, LogSource> = {
     agent: ownLog(),
     proxy: logOf('proxy'),
@@ -22,10 +27,14 @@ export function nodeRoutes(paths: NodePaths, isSimulated: boolean, ending: Abort
     request.method === 'GET' ? answerLogRequest(logs, `/${nodeLogsRoot}/`, request, ending) : text(405, 'use GET');
   const loadImages: Route = async ({ method, path, body }) => {
     if (method !== 'POST') return text(405, 'use POST');
-    if (isSimulated) return text(409, simulated);
+    if (typeof imageStore === 'string') return text(409, imageStore);
     const names = new URLSearchParams(path.split('?')[1]).getAll('name');
     if (!body || names.length === 0) return text(400, 'send a tar archive, and each of its images as ?name=');
-    await importArchive(paths, Readable.from(body instanceof Uint8Array ? [body] : body, { objectMode: false }), names);
+    await importArchive(
+      imageStore,
+      Readable.from(body instanceof Uint8Array ? [body] : body, { objectMode: false }),
+      names,
+    );
     return text(200, 'ok');
   };
   return new Map([

@@ -1,8 +1,11 @@
 import { hash } from 'node:crypto';
+import { existsSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import {
+  type ConfigAddition,
   detectHost,
+  earlierCniConfig,
   ensureBusyboxArchive,
   type HostFacts,
   importImages,
@@ -10,20 +13,21 @@ import {
   localImages,
   type NodePaths,
   type NodeSetup,
+  prepareForAnyRuntime,
   prepareNode,
+  readConfigAdditions,
   releaseOfficialNames,
   selinuxWarning,
   waitForContainerd,
 } from '@trireme/adapter-containerd';
-import { createCriRuntime } from '@trireme/adapter-cri';
+import { type CriRuntime, createCriRuntime } from '@trireme/adapter-cri';
 import { createStorageDrivers } from '@trireme/adapter-csi';
 import { createDevicePlugins } from '@trireme/adapter-devices';
 import { enableForwarding } from '@trireme/adapter-host-network';
 import type { World } from '@trireme/adapter-machine';
 import { createNodeFiles, createNodePrograms } from '@trireme/adapter-node-os';
 import { createProber } from '@trireme/adapter-probes';
-import type { Supervisor } from '@trireme/adapter-supervisor';
-import { cacheDirectory } from '@trireme/adapter-supervisor';
+import { cacheDirectory, type Supervisor } from '@trireme/adapter-supervisor';
 import { commandEnvironment } from '@trireme/adapter-system';
 import { CodedError, ipFamilyOf, splitRanges } from '@trireme/base';
 import { createAnsweringProber, createMemoryNodeFiles } from '@trireme/kubelet/testing';
@@ -38,7 +42,9 @@ import type {
   Time,
 } from '@trireme/ports';
 import { createSimulatedRuntime } from '@trireme/simulated-runtime';
+import type { AgentOptions } from './agent-options.ts';
 import { withDashboardImage } from './dashboard-image.ts';
+import { connectToRuntime } from './existing-runtime.ts';
 import { createProcessWatchdog } from './process-watchdog.ts';
 import { withStartCheck } from './with-start-check.ts';
 
@@ -55,30 +61,110 @@ export interface NodeRuntime {
   readonly devicePlugins?: DevicePlugins;
   readonly programs?: NodePrograms;
   readonly localImages?: typeof localImages;
+  /** The containerd into which images can be loaded, or why there is none. */
+  readonly imageStore: NodePaths | string;
   close(): void;
 }
 
 /**
  * Checks that real containers can run on this machine. Throws 'no-containers' otherwise, before the cluster knows of the node.
  */
-export async function requireContainerHost(nodeDirectory: string): Promise<HostFacts> {
+export async function requireContainerHost(nodeDirectory: string, hasRuntime: boolean): Promise<HostFacts> {
   const host = await detectHost({ probeDirectory: nodeDirectory });
-  const { ready, reasons, missingPackages, installAdvice } = judgeHost(host, { busybox: 'optional' });
+  const { ready, reasons, missingPackages, installAdvice } = judgeHost(host, { busybox: 'optional', hasRuntime });
   if (ready) return host;
   const remedy = missingPackages.length > 0 && host.linux ? installAdvice : 'Correct that, or use --runtime simulated';
   throw new CodedError('no-containers', `containers cannot run on this machine: ${reasons.join(', ')}. ${remedy}`);
 }
 
-/** Starts the node's own containerd, keeps it running beside the kubelet, and imports the local images. */
+const defaultConfigDirectory = '/etc/trireme/containerd.d';
+
+/** The user's additions to containerd's configuration. */
+export async function readAdditions(options: AgentOptions): Promise<readonly ConfigAddition[]> {
+  const usesDefault =
+    options.config !== false && !options.containerRuntimeEndpoint && existsSync(defaultConfigDirectory);
+  const directory = options.containerdConfigDir ?? (usesDefault ? defaultConfigDirectory : undefined);
+  return directory === undefined ? [] : await readConfigAdditions(directory);
+}
+
+interface RuntimeSetup extends NodeSetup {
+  /** The socket of an existing runtime. Absent: the node runs its own containerd. */
+  readonly endpoint: string | undefined;
+}
+
+interface StartedRuntime {
+  readonly runtime: CriRuntime;
+  readonly imageStore: NodeRuntime['imageStore'];
+}
+
+/** Starts or connects to the runtime, and imports the local images if it is a containerd. */
 export async function startRealRuntime(
+  world: World,
+  supervisor: Supervisor,
+  setup: RuntimeSetup,
+  pullEnvironment: Readonly<Record<string, string>>,
+): Promise<NodeRuntime> {
+  const { paths, host, endpoint, hasPodNetwork } = setup;
+  await enableForwarding(splitRanges(setup.podCidr).map(ipFamilyOf));
+  const { runtime, imageStore } = endpoint
+    ? await useExistingRuntime(world, supervisor, setup, endpoint)
+    : await startOwnContainerd(world, supervisor, setup, pullEnvironment);
+  const other = setup.hasStandardPaths && hasPodNetwork ? await earlierCniConfig() : undefined;
+  if (other) world.logger.log('warn', 'pods get the network of this file, and not the built-in one', { file: other });
+  const store = typeof imageStore === 'string' ? undefined : imageStore;
+  if (store && host.busybox) {
+    const archive = await ensureBusyboxArchive({
+      directory: join(cacheDirectory(), 'images'),
+      busyboxPath: host.busybox,
+    });
+    await importImages(store, archive, Object.keys(localImages));
+  }
+  return {
+    runtime: withStartCheck(
+      world,
+      store ? withDashboardImage(runtime, store) : runtime,
+      paths.cgroupParent,
+      hasPodNetwork,
+    ),
+    files: createNodeFiles({ logger: world.logger }),
+    prober: createProber(),
+    watchdog: createProcessWatchdog(world.time, supervisor, paths),
+    storage: createStorageDrivers(),
+    devicePlugins: createDevicePlugins(),
+    programs: createNodePrograms(),
+    ...(store && { localImages }),
+    imageStore,
+    close: () => runtime.close(),
+  };
+}
+
+async function useExistingRuntime(
+  world: World,
+  supervisor: Supervisor,
+  setup: NodeSetup,
+  socket: string,
+): Promise<StartedRuntime> {
+  await supervisor.drop('containerd');
+  await prepareForAnyRuntime(setup);
+  const { runtime, name } = await connectToRuntime(world, socket);
+  const hasCtr = name === 'containerd' && setup.host.containerdVersion !== undefined;
+  const reason = `the node uses ${name} at ${socket}. Load the image with that runtime's tools, or push it to a registry`;
+  return { runtime, imageStore: hasCtr ? { ...setup.paths, socket } : reason };
+}
+
+/** Keeps the node's own containerd running beside the kubelet. */
+async function startOwnContainerd(
   world: World,
   supervisor: Supervisor,
   setup: NodeSetup,
   pullEnvironment: Readonly<Record<string, string>>,
-): Promise<NodeRuntime> {
+): Promise<StartedRuntime> {
   const { paths, host } = setup;
-  await enableForwarding(splitRanges(setup.podCidr).map(ipFamilyOf));
   await prepareNode(setup);
+  if (host.handlers?.length)
+    world.logger.log('info', 'found handlers for RuntimeClasses', {
+      handlers: host.handlers.map(({ name }) => name).join(),
+    });
   const unlabelled = selinuxWarning(host);
   if (unlabelled) world.logger.log('warn', unlabelled.problem, { remedy: unlabelled.remedy });
   // containerd reads its configuration only at its start. Containers continue while it restarts.
@@ -94,25 +180,7 @@ export async function startRealRuntime(
   });
   await waitForContainerd(paths, await pidOfContainerd(world.time, supervisor, paths, revision));
   await releaseOfficialNames(paths);
-  if (host.busybox) {
-    const archive = await ensureBusyboxArchive({
-      directory: join(cacheDirectory(), 'images'),
-      busyboxPath: host.busybox,
-    });
-    await importImages(paths, archive, Object.keys(localImages));
-  }
-  const runtime = createCriRuntime({ socketPath: paths.socket, logger: world.logger });
-  return {
-    runtime: withStartCheck(world, withDashboardImage(runtime, paths), paths.cgroupParent),
-    files: createNodeFiles({ logger: world.logger }),
-    prober: createProber(),
-    watchdog: createProcessWatchdog(world.time, supervisor, paths),
-    storage: createStorageDrivers(),
-    devicePlugins: createDevicePlugins(),
-    programs: createNodePrograms(),
-    localImages,
-    close: () => runtime.close(),
-  };
+  return { runtime: createCriRuntime({ socketPath: paths.socket, logger: world.logger }), imageStore: paths };
 }
 
 /** Waits up to 15 s, because a containerd of another revision gets 10 s to end. */
@@ -133,6 +201,8 @@ async function pidOfContainerd(
   );
 }
 
+export const simulatedText = 'the node is simulated, and runs neither a proxy nor containerd';
+
 /** Simulates containers in memory: they start, log and exit. */
 export function startSimulatedRuntime(world: World, podCidr: string): NodeRuntime {
   const files = createMemoryNodeFiles();
@@ -143,6 +213,7 @@ export function startSimulatedRuntime(world: World, podCidr: string): NodeRuntim
     staticPodFiles: createNodeFiles({ logger: world.logger }),
     prober: createAnsweringProber(runtime.answer),
     watchdog: runtime.watchdog,
+    imageStore: simulatedText,
     close: () => undefined,
   };
 }

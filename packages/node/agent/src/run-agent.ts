@@ -29,7 +29,7 @@ import type { HttpHandler } from '@trireme/ports';
 import type { Taint } from '@trireme/schema/types/core/v1';
 import { kubeletVersionOf } from '@trireme/upgrade-api';
 import { addVersionMetric, withUpgradeRoutes } from '@trireme/upgrade-api/node';
-import { type AgentOptions, cloudNodeOf, type ReservedResources } from './agent-options.ts';
+import { type AgentOptions, cloudNodeOf, networkPartFlags, type ReservedResources } from './agent-options.ts';
 import { evictionPolicy, imageDiskLimits } from './eviction-policy.ts';
 import { connectNode } from './identity/connect-node.ts';
 import { type HeldIdentity, holdIdentity } from './identity/held-identity.ts';
@@ -41,7 +41,13 @@ import { checkKernelParameters } from './kernel-parameters.ts';
 import { readMachineResolvConf } from './machine-resolv-conf.ts';
 import { readNodeNetwork } from './node-network.ts';
 import { nodeRoutes } from './node-routes.ts';
-import { type NodeRuntime, requireContainerHost, startRealRuntime, startSimulatedRuntime } from './node-runtime.ts';
+import {
+  type NodeRuntime,
+  readAdditions,
+  requireContainerHost,
+  startRealRuntime,
+  startSimulatedRuntime,
+} from './node-runtime.ts';
 import { podRangeOf } from './pod-range.ts';
 import { rootCgroupOf } from './process-watchdog.ts';
 import { pullEnvironment } from './pull-environment.ts';
@@ -60,6 +66,8 @@ export async function runAgent(flags: AgentOptions): Promise<void> {
   // Check these options first, so that a mistake ends the command before it changes anything.
   const health = { eviction: evictionPolicy(options), imageDiskLimits: imageDiskLimits(options) };
   const grace = shutdownGrace(options);
+  const additions = await readAdditions(options);
+  const { containerRuntimeEndpoint: endpoint } = options;
   const world = createSystemWorld(options.logLevel);
   const { time, logger } = world;
   const nodeName = options.nodeName ?? hostname().toLowerCase();
@@ -71,7 +79,7 @@ export async function runAgent(flags: AgentOptions): Promise<void> {
     await enterMountNamespace(pathsIn(readNodeIdentity(root)?.clusterName), options);
   hideToken();
   await checkKernelParameters(logger, options.protectKernelDefaults ?? false);
-  const host = options.runtime === 'containerd' ? await requireContainerHost(root) : undefined;
+  const host = options.runtime === 'containerd' ? await requireContainerHost(root, endpoint !== undefined) : undefined;
   mkdirSync(root, { recursive: true, mode: 0o711 });
   const identity = await identifyNode({ time, logger, connect: connectToMembers }, options, root, nodeName, address);
   const tasks = createProcessTasks(world);
@@ -96,17 +104,32 @@ export async function runAgent(flags: AgentOptions): Promise<void> {
   const supervisor = createSupervisor(world, { tableFile: join(root, 'run', 'agent.json') });
   const egress = options.egress ?? identity.network.egress ?? 'on';
   const pulls = pullEnvironment(options.pullProxy, egress, [identity.network.podCidr, identity.network.serviceCidr]);
-  const streamIdleTimeoutMs = options.streamingConnectionIdleTimeout;
+  const setup = {
+    paths,
+    podCidr,
+    endpoint,
+    additions,
+    hasPodNetwork: options.podNetwork !== 'off',
+    streamIdleTimeoutMs: options.streamingConnectionIdleTimeout,
+  };
   const network = host && (await readNodeNetwork(logger, options, addresses, podCidr));
   const runtime = host
     ? await startRealRuntime(
         world,
         supervisor,
-        { paths, host, podCidr, mtu: network?.mtu, streamIdleTimeoutMs, hasStandardPaths: seen.choice === 'standard' },
+        { ...setup, host, mtu: network?.mtu, hasStandardPaths: seen.choice === 'standard' },
         pulls,
       )
     : startSimulatedRuntime(world, podCidr);
-  const proxyFlags = ['--node-ip', addresses.join(), '--pod-cidr', podCidr, '--egress', egress];
+  const proxyFlags = [
+    '--node-ip',
+    addresses.join(),
+    '--pod-cidr',
+    podCidr,
+    '--egress',
+    egress,
+    ...networkPartFlags(options),
+  ];
   if (host) keepProxy(supervisor, root, [...proxyFlags, '--http-access-log', options.httpAccessLog ?? 'off']);
   // PersistentVolumes name this path, so it is the same with either choice of paths.
   const volumesDirectory = persistentVolumesDirectory({ rootDirectory: paths.kubelet });
@@ -116,7 +139,7 @@ export async function runAgent(flags: AgentOptions): Promise<void> {
     tasks.signal,
   );
   tasks.start('back up volumes', backups.keep);
-  const routes = nodeRoutes(paths, !host, tasks.signal);
+  const routes = nodeRoutes(paths, runtime, tasks.signal);
   const place = {
     held,
     paths,

@@ -22,7 +22,7 @@ import type { Logger } from '@trireme/ports';
 import { type AgentOptions, mountNamespaceVariable } from './agent-options.ts';
 import { choosePaths } from './choose-paths.ts';
 
-type Options = Pick<AgentOptions, 'nodePaths' | 'logDir'>;
+type Options = Pick<AgentOptions, 'nodePaths' | 'logDir' | 'podNetwork' | 'containerRuntimeEndpoint'>;
 
 /** The directories of the kubelet, as it and its pods see them. */
 export interface KubeletPaths {
@@ -41,8 +41,7 @@ export function ownPaths(paths: NodePaths, { logDir }: Options): KubeletPaths {
  */
 export async function enterMountNamespace(paths: NodePaths, options: Options): Promise<void> {
   if (process.env[mountNamespaceVariable] !== 'wanted') return;
-  const setup: StandardSetup = { paths, scope: 'namespace', logDirectory: options.logDir };
-  if ((await decide(setup, options)).choice === 'own') return;
+  if ((await decide(setupOf(paths, options), options)).choice === 'own') return;
   const existing = await findMountNamespace(paths);
   const enter = existing ? ['nsenter', `--mount=${existing}`] : ['unshare', '--mount', '--propagation', 'slave'];
   const self = thisProgram();
@@ -59,8 +58,8 @@ export async function takePaths(
   host: HostFacts,
   options: Options,
 ): Promise<KubeletPaths> {
-  const scope = process.env[mountNamespaceVariable] ? 'namespace' : 'machine';
-  const setup: StandardSetup = { paths, scope, logDirectory: options.logDir };
+  const setup = setupOf(paths, options);
+  const { scope } = setup;
   const runDirectory = dirname(dirname(paths.state));
   mkdirSync(runDirectory, { recursive: true, mode: 0o711 });
   // Of two agents that start together, only one may find the machine's paths free.
@@ -71,7 +70,7 @@ export async function takePaths(
     if (choice === 'standard' && process.env[mountNamespaceVariable] === 'wanted')
       throw new CodedError('paths-changed', `choose the paths of ${paths.node}: the machine changed. Start it again`);
     if (choice === 'own' && readNodeRecord(paths).paths === 'standard') await releaseStandardPaths(paths);
-    changeNodeRecord(paths, { paths: choice });
+    changeNodeRecord(paths, { paths: choice, runtimeSocket: options.containerRuntimeEndpoint });
     if (choice === 'own') return ownPaths(paths, options);
     await mountStandardPaths(setup, host.cniBin);
     const logs = scope === 'machine' ? options.logDir : standardPaths.logs;
@@ -81,15 +80,28 @@ export async function takePaths(
   }
 }
 
-async function decide(setup: StandardSetup, { nodePaths: asked }: Options): Promise<ReturnType<typeof choosePaths>> {
-  const { paths, scope } = setup;
-  const recorded = readNodeRecord(paths).paths;
+function setupOf(paths: NodePaths, { logDir, podNetwork }: Options): StandardSetup {
+  const scope = process.env[mountNamespaceVariable] ? 'namespace' : 'machine';
+  return { paths, scope, hasPlugin: podNetwork === 'off', logDirectory: logDir };
+}
+
+async function decide(setup: StandardSetup, options: Options): Promise<ReturnType<typeof choosePaths>> {
+  const { paths, scope, hasPlugin } = setup;
+  const { nodePaths: asked, containerRuntimeEndpoint: endpoint } = options;
+  const { paths: recorded, runtimeSocket } = readNodeRecord(paths);
   const hasContainers = (await cgroupProcesses(await readCgroupHierarchies(), paths.cgroupParent)).length > 0;
-  const facts = { node: paths.node, asked, recorded, hasContainers };
+  // The new runtime would start each pod a second time, on the same volumes.
+  if (hasContainers && recorded && endpoint !== runtimeSocket)
+    throw new CodedError(
+      'runtime-in-use',
+      `change the container runtime of ${paths.node}: containers still run in ${runtimeSocket ?? 'its own containerd'}. Reboot the machine first`,
+    );
+  const neededBy = hasPlugin ? '--pod-network off' : endpoint && '--container-runtime-endpoint';
+  const facts = { node: paths.node, neededBy, asked, recorded, hasContainers };
   const unhindered = choosePaths(facts);
   if (unhindered.choice === 'own') return unhindered;
   // Later, such a file is the work of a plugin that wraps the built-in network, such as Multus.
-  const foreign = scope === 'machine' && recorded !== 'standard' ? await earlierCniConfig() : undefined;
+  const foreign = scope === 'machine' && recorded !== 'standard' && !hasPlugin ? await earlierCniConfig() : undefined;
   const obstacle = foreign ? `${foreign} configures another network` : await prepareStandardPaths(setup);
   return choosePaths({ ...facts, obstacle });
 }

@@ -15,6 +15,7 @@ export function withStartCheck(
   { time, logger }: { readonly time: Time; readonly logger: Logger },
   runtime: ContainerRuntime,
   cgroupParent: string,
+  hasPodNetwork = true,
 ): ContainerRuntime {
   let problem: string | undefined = 'the first one has not started yet';
   let hasStartFailed = false;
@@ -27,7 +28,7 @@ export function withStartCheck(
     isChecking = true;
     hasStartFailed = false;
     try {
-      await startSandbox(runtime, cgroupParent, isFirst);
+      await startSandbox(runtime, cgroupParent, isFirst, hasPodNetwork);
       problem = undefined;
     } catch (error) {
       // The kubelet reports by itself that the runtime is down.
@@ -62,7 +63,12 @@ export function withStartCheck(
   };
 }
 
-async function startSandbox(runtime: ContainerRuntime, cgroupParent: string, trustsRunning: boolean): Promise<void> {
+async function startSandbox(
+  runtime: ContainerRuntime,
+  cgroupParent: string,
+  trustsRunning: boolean,
+  hasPodNetwork: boolean,
+): Promise<void> {
   const remove = async (id: string): Promise<void> => {
     await runtime.stopPodSandbox(id);
     await runtime.removePodSandbox(id);
@@ -72,8 +78,8 @@ async function startSandbox(runtime: ContainerRuntime, cgroupParent: string, tru
   for (const { id } of sandboxes.filter((each) => each.uid === uid)) await remove(id);
   const hasPods = sandboxes.some((each) => each.ready && each.uid !== uid);
   if (hasPods && trustsRunning) return;
-  // Pods may have all addresses of the node, which is no reason to evict them.
-  await remove(await runtime.runPodSandbox(emptySandbox(cgroupParent, hasPods ? 'node' : 'pod')));
+  // Pods may have all addresses of the node, which is no reason to evict them. A network plugin runs in pods itself.
+  await remove(await runtime.runPodSandbox(emptySandbox(cgroupParent, hasPods || !hasPodNetwork ? 'node' : 'pod')));
 }
 
 function emptySandbox(cgroupParent: string, network: 'node' | 'pod'): PodSandboxConfig {

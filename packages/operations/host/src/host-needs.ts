@@ -13,6 +13,8 @@ export interface NeededPort extends FirewallPort {
 export interface HostNeeds {
   /** It runs real containers. */
   readonly node: boolean;
+  /** The node uses an existing container runtime. */
+  readonly hasRuntime?: boolean;
   readonly ports: readonly NeededPort[];
   /** It need not exist yet. */
   readonly dataDir: string;

@@ -85,11 +85,12 @@ function judgeKernel({ host, kernel, kernelRelease }: Measurements): readonly Re
   ];
 }
 
-function judgePackages({ host }: Measurements): readonly Result[] {
-  const needed = judgeHost(host, { busybox: 'optional' });
+function judgePackages({ host }: Measurements, { hasRuntime }: HostNeeds): readonly Result[] {
+  const needed = judgeHost(host, { busybox: 'optional', hasRuntime });
+  const runtime = hasRuntime ? '' : `containerd ${host.containerdVersion}, runc ${host.runcVersion}, `;
   const results = [
     needed.missingPackages.length === 0
-      ? ok(`containerd ${host.containerdVersion}, runc ${host.runcVersion}, CNI plugins in ${host.cniBin}`)
+      ? ok(`${runtime}CNI plugins in ${host.cniBin}`)
       : obstacle(`missing: ${needed.missingPackages.join(', ')}`, needed.installAdvice),
   ];
   if (!host.nsenter) results.push(obstacle('nsenter is missing', 'Install the package util-linux'));

@@ -8,8 +8,8 @@ import { commandEnvironment, mustRun, runCommand } from '@trireme/adapter-system
 import { CodedError, messageOf } from '@trireme/base';
 
 /** Checks whether real containers can run on this machine, and lists the missing packages. */
-export async function checkContainerHost(): Promise<HostVerdict> {
-  return judgeHost(await detectHost());
+export async function checkContainerHost(hasRuntime = false): Promise<HostVerdict> {
+  return judgeHost(await detectHost(), { hasRuntime });
 }
 
 /** Installs `missingPackages` of a verdict with apt or dnf. `onLine` gets the lines that they print. */

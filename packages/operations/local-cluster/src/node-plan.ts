@@ -18,5 +18,6 @@ export function networkPlanOf(home: Home, spec: ClusterSpec): NodeNetworkPlan {
     podCidr: spec.podCidr,
     serviceCidr: spec.serviceCidr,
     uplink: spec.egress !== 'off',
+    hasPlugin: spec.podNetwork === 'off',
   });
 }

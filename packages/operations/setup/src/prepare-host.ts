@@ -26,7 +26,7 @@ export async function prepareHost(
   { opensPorts }: { readonly opensPorts: boolean },
 ): Promise<void> {
   const needs = needsOf(server, agent);
-  const host = needs.node ? await checkContainerHost() : undefined;
+  const host = needs.node ? await checkContainerHost(needs.hasRuntime) : undefined;
   if (host?.capable && !host.ready)
     await progress.stage('install system packages', (note) => installPackages(host.missingPackages, note));
   if (server?.backupRepository && (await runCommand('restic', ['version'])).code !== 0)
@@ -49,6 +49,7 @@ function needsOf(server: ServerOptions | undefined, agent: AgentOptions): HostNe
   const founds = server?.join.length === 0 && !partIn(server.dataDir);
   return {
     node,
+    hasRuntime: agent.containerRuntimeEndpoint !== undefined,
     ports: portsOfRoles({ server: server !== undefined, node }, { ...own, kubelet: agent.kubeletPort }),
     dataDir: (server ?? agent).dataDir,
     ...(founds && { podCidr: server.podCidr, serviceCidr: server.serviceCidr }),

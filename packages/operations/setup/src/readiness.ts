@@ -6,6 +6,7 @@ import { nodeTransport, readNodeIdentity } from '@trireme/agent';
 import { getCondition } from '@trireme/api-machinery';
 import type { MemberReport } from '@trireme/membership';
 import { getJson, memberKubeconfig, readMemberRecord } from '@trireme/membership/node';
+import { awaitsNetworkPlugin } from '@trireme/node-rules';
 import type { HttpTransport } from '@trireme/ports';
 import type { Node } from '@trireme/schema/types/core/v1';
 import { memberAddresses, type ServerOptions } from '@trireme/server';
@@ -45,8 +46,13 @@ export async function memberProblem(options: ServerOptions): Promise<string | un
   return report.ready ? undefined : 'it waits for the other members';
 }
 
-/** Why the node is not Ready; undefined if it is. A report from before `sinceMs` does not count. */
-export async function nodeProblem(nodeDirectory: string, sinceMs: number): Promise<string | undefined> {
+/** Why the node is not Ready; undefined if it is. A report from before `sinceMs` does not count. With `hasPlugin`, a missing
+ * network is no problem: the user installs the plugin afterwards. */
+export async function nodeProblem(
+  nodeDirectory: string,
+  sinceMs: number,
+  hasPlugin = false,
+): Promise<string | undefined> {
   const identity = readNodeIdentity(nodeDirectory);
   if (!identity) return 'it has not joined yet';
   const node = await using(
@@ -57,7 +63,9 @@ export async function nodeProblem(nodeDirectory: string, sinceMs: number): Promi
   // The API's times are whole seconds.
   if (!ready || Date.parse(ready.lastHeartbeatTime ?? '') < Math.floor(sinceMs / 1000) * 1000)
     return 'it has not reported yet';
-  return ready.status === 'True' ? undefined : (ready.message ?? 'it is not Ready');
+  return ready.status === 'True' || (hasPlugin && awaitsNetworkPlugin(node))
+    ? undefined
+    : (ready.message ?? 'it is not Ready');
 }
 
 export function getNode(transport: HttpTransport, name: string): Promise<Node | undefined> {

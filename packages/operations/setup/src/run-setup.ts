@@ -111,15 +111,17 @@ async function setUpAgent(setup: Setup, server: ServerOptions | undefined): Prom
   const agent = flags.optionsOf('agent', setup.config);
   const name = agent.nodeName ?? hostname().toLowerCase();
   const directory = join(agent.dataDir, 'nodes', name);
-  await progress.stage(`node ${name} Ready`, async (note) => {
+  const hasPlugin = agent.podNetwork === 'off';
+  await progress.stage(`node ${name} ${hasPlugin ? 'started' : 'Ready'}`, async (note) => {
     const isNew = server && !readNodeIdentity(directory);
     const { config, token } = isNew
       ? await inviteNode(setup, server, agent, name)
       : { ...setup, token: setup.tokens.agent };
     const inputs = flags.optionsOf('agent', config);
     const startedMs = await takeOver(setup, { part: 'agent', token, inputs, shutdownMs: agent.shutdownGracePeriod });
-    await waitForService('agent', setup.timeoutMs, () => nodeProblem(directory, startedMs), note);
+    await waitForService('agent', setup.timeoutMs, () => nodeProblem(directory, startedMs, hasPlugin), note);
   });
+  if (hasPlugin) progress.line('  The node is Ready when your network plugin runs.');
 }
 
 /** Starts the service in place of a process that was started by hand. */

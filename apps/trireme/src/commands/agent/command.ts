@@ -1,6 +1,6 @@
 import type { AgentOptions } from '@trireme/agent';
 import { pullProxyVariable } from '@trireme/membership';
-import { type Command, Option } from 'commander';
+import { type Command, InvalidArgumentError, Option } from 'commander';
 import { withConfig } from '../config/apply-config.ts';
 import { egressOption } from '../options/egress.ts';
 import {
@@ -74,6 +74,14 @@ export function registerAgent(program: Command): void {
         .default('containerd'),
     )
     .addOption(
+      new Option(
+        '--container-runtime-endpoint <socket>',
+        'use an existing containerd, CRI-O or cri-dockerd, like unix:///run/crio/crio.sock (default: run a containerd)',
+      )
+        .argParser(runtimeSocket)
+        .conflicts(['containerdConfigDir', 'pullProxy']),
+    )
+    .addOption(
       new Option('--kubelet-port <port>', "the port of the kubelet's API")
         .default(10250)
         .argParser(integerIn(0, 65535)),
@@ -100,4 +108,10 @@ export function registerAgent(program: Command): void {
       const { runAgent } = await import('@trireme/agent/agent');
       await runAgent(options);
     });
+}
+
+function runtimeSocket(text: string): string {
+  const path = text.replace(/^unix:(\/\/)?/, '');
+  if (/^\/.*[^/]$/.test(path)) return path;
+  throw new InvalidArgumentError('Give the full path of a Unix socket, like unix:///run/containerd/containerd.sock.');
 }

@@ -1,10 +1,12 @@
 import { type Command, InvalidArgumentError, Option } from 'commander';
+import { containerdConfigDirOption, withNetworkParts } from './node-part-options.ts';
 import { recordSize } from './numbers.ts';
 import { trueOrFalse } from './true-or-false.ts';
 
 /** For every command that runs nodes. */
 export function withContainers(command: Command): Command {
-  return command
+  return withNetworkParts(command)
+    .addOption(containerdConfigDirOption())
     .addOption(
       new Option(
         '--seccomp-default [boolean]',

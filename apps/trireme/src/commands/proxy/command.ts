@@ -3,11 +3,11 @@ import { dnsUpstreamVariable } from '@trireme/membership';
 import { type Command, Option } from 'commander';
 import { egressOption } from '../options/egress.ts';
 import { httpAccessLogOption } from '../options/http-access-log.ts';
+import { withNetworkParts } from '../options/node-part-options.ts';
 
 /** Internal: `agent` keeps this process running beside the kubelet. */
 export function registerProxy(program: Command): void {
-  program
-    .command('proxy', { hidden: true })
+  withNetworkParts(program.command('proxy', { hidden: true }))
     .description('run the service proxy, the routes and the DNS of a node')
     .requiredOption('--directory <path>', "the node's directory")
     .requiredOption('--node-ip <addresses>', 'the addresses of the node', (text) => text.split(','))

@@ -24,6 +24,8 @@ export interface NodeNetworkOptions {
   readonly serviceCidr: string;
   /** Nodes and pods can reach other networks through the host, with masquerading. Default false. */
   readonly uplink?: boolean | undefined;
+  /** A network plugin makes the routes between the pods of nodes. Default false. */
+  readonly hasPlugin?: boolean | undefined;
 }
 
 export interface PlannedNode {
@@ -98,7 +100,7 @@ export function nodeNetworkPlan(options: NodeNetworkOptions): NodeNetworkPlan {
       { do: 'ip', args: ['link', 'set', bridge, 'up'] },
       ...nodes.flatMap((node) => [
         ...linkSteps(node, bridge),
-        ...networks.flatMap((network) => nodeSteps(network, node, nodes)),
+        ...networks.flatMap((network) => nodeSteps(network, node, nodes, options.hasPlugin)),
       ]),
       ...networks.flatMap((network) =>
         nodes.flatMap((node) => podRoute(network, node, bridge)).map((args) => ip(network, ...args)),
@@ -184,7 +186,12 @@ function linkSteps({ netns, hostLink }: PlannedNode, bridge: string): readonly N
   ];
 }
 
-function nodeSteps(network: FamilyNetwork, node: PlannedNode, all: readonly PlannedNode[]): readonly NetworkStep[] {
+function nodeSteps(
+  network: FamilyNetwork,
+  node: PlannedNode,
+  all: readonly PlannedNode[],
+  hasPlugin = false,
+): readonly NetworkStep[] {
   const { netns } = node;
   const { family, podCidr, serviceCidr, uplink } = network;
   const address = ofFamily(node.address, network) ?? '';
@@ -202,9 +209,11 @@ function nodeSteps(network: FamilyNetwork, node: PlannedNode, all: readonly Plan
     // the bridge, where no host has these addresses.
     ...(serviceCidr ? [inside('route', 'replace', serviceCidr, 'dev', 'eth0', 'src', address)] : []),
     ...all
-      .filter(({ name }) => name !== node.name)
+      .filter(({ name }) => name !== node.name && !hasPlugin)
       .flatMap((other) => podRoute(network, other, 'eth0').map((args) => inside(...args))),
     ...(uplink ? [inside('route', 'replace', 'default', 'via', hostAddressOf(network), 'dev', 'eth0')] : []),
+    // Plugins find the node's link by its default route. Without a gateway, its packets also end at the bridge.
+    ...(hasPlugin && !uplink ? [inside('route', 'replace', 'default', 'dev', 'eth0')] : []),
   ];
 }
 

@@ -83,6 +83,8 @@ export interface NodeFacts {
   /** The check runs outside the cluster, where a missing answer says nothing about it. */
   readonly isRemote?: boolean;
   readonly isSimulated: boolean;
+  /** It runs with `--network-policies off`. */
+  readonly leavesPolicies?: boolean;
   /** The KubeletConfiguration at /configz, read through the API server. */
   readonly configuration: KubeletSettings | undefined;
   readonly kubeletPort: number | undefined;

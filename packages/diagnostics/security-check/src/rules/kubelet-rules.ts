@@ -112,7 +112,12 @@ export const kubeletRules: readonly Rule[] = [
     title: 'The network supports NetworkPolicies',
     judge: (facts) =>
       unlessWrong(facts, 'the proxy of each node enforces them; the check sends no traffic between pods', {
-        isRight: ({ isSimulated, local }) => (isSimulated ? noContainers : local?.hasProxy !== false),
+        isRight({ isSimulated, leavesPolicies, local }) {
+          if (isSimulated) return noContainers;
+          return leavesPolicies
+            ? notMeasured('with --network-policies off, that depends on your network plugin')
+            : local?.hasProxy !== false;
+        },
         found: () => 'the proxy that enforces them does not run',
         remedy: 'see ./trireme status, and the log of the proxy',
       }),

@@ -44,6 +44,22 @@ describe('createProxyHost', () => {
     expect(kernel.scripts).toHaveLength(2);
   });
 
+  it.each([
+    ['Services', { servesServices: false }, /10\.96\./],
+    ['masquerading', { rules: { hasPlugin: true } }, /ip saddr 10\.244\.0\.0\/24 .* masquerade/],
+  ])('can leave %s to another program, and still restricts egress', async (_, change, rule) => {
+    const scripts: string[] = [];
+    for (const options of [{}, change]) {
+      const world = createWorld();
+      await world.addService('web');
+      const proxy = await started(world, { ...proxyOptions, podCidr: '10.244.0.0/24', egress: 'off', ...options });
+      scripts.push(world.kernel.scripts.join(''));
+      await proxy.stop();
+    }
+    expect(scripts.map((script) => rule.test(script))).toEqual([true, false]);
+    expect(scripts[1]).toContain(`untracked ip saddr 10.244.0.0/${'rules' in change ? 16 : 24} `);
+  });
+
   it('applies many changes in one transaction', async () => {
     const world = createWorld();
     const proxy = await started(world);

@@ -43,6 +43,8 @@ export interface ProxyHostOptions {
   readonly serviceCidr: string;
   /** 'off': this node's pods can connect only to pods, Services, nodes and API servers. Default 'on'. */
   readonly egress?: 'on' | 'off' | undefined;
+  /** False: another program makes Services work. Routes, masquerading and `egress` stay. Default true. */
+  readonly servesServices?: boolean | undefined;
   readonly rules?: ServiceRulesOptions | undefined;
   /** The minimum time between two changes of the kernel's rules. Default 50. */
   readonly minSyncMs?: number | undefined;
@@ -80,7 +82,7 @@ export function createProxyHost(deps: ProxyHostDeps, options: ProxyHostOptions):
   const node = (): Node | undefined => nodeInformer.lister.get(nodeName);
   const health =
     open && createHealthService({ open, node, families, time, logger }, options.nodeAddresses[0] ?? '0.0.0.0');
-  const wanted = followServiceTables(serviceInformer, sliceInformer, nodeName);
+  const wanted = followServiceTables(serviceInformer, sliceInformer, nodeName, options.servesServices);
   const unsubscribers = [wanted.stop];
 
   const nodeInput = (family: IpFamily): NodeRulesInput => ({
@@ -138,7 +140,7 @@ function nodeRulesInput(options: ProxyHostOptions, node: Node | undefined, famil
     nodeAddresses: options.nodeAddresses,
     clusterCidr: rangeOfFamily(options.clusterCidr, family) ?? '',
     // A cluster with one range for Services has no Services of the other family.
-    serviceCidr: rangeOfFamily(options.serviceCidr, family),
+    serviceCidr: options.servesServices === false ? undefined : rangeOfFamily(options.serviceCidr, family),
     podCidr: rangeOfFamily(options.podCidr ?? rangesOf(node) ?? '', family),
     zone: zoneOf(node),
     externalAddresses: node?.status?.addresses

@@ -19,10 +19,12 @@ export interface ServiceTables {
   stop(): void;
 }
 
+/** Without `servesServices`, the tables get only the rules that do not depend on Services. */
 export function followServiceTables(
   services: Informer<Service>,
   endpointSlices: Informer<EndpointSlice>,
   nodeName: string,
+  servesServices = true,
 ): ServiceTables {
   const changed = new Set<string>();
   const checks = new Map<string, ServiceHealthCheck>();
@@ -38,7 +40,7 @@ export function followServiceTables(
       lastPlace = place;
       for (const { table, node } of tables) setBaseRules(table, node);
       for (const key of slices.takeChanged()) changed.add(key);
-      for (const key of changed) {
+      for (const key of servesServices ? changed : []) {
         const { namespace, name } = splitObjectKey(key);
         const [service, own] = [services.lister.get(name, namespace), slices.of(key)];
         for (const { table, node } of tables) {

@@ -21,6 +21,7 @@ export function createNodeServices(context: NodeContext): NodePart {
   const { logger, identity, options } = context;
   const { clusterName, nodeName, network } = identity;
   const ranges = splitRanges(network.podCidr);
+  const servesServices = options.serviceProxy !== 'off';
   const proxy = createProxyHost(
     {
       ...context,
@@ -28,7 +29,8 @@ export function createNodeServices(context: NodeContext): NodePart {
       conntrack: createConntrack({ logger }),
       routes: createRoutes({ logger }, { families: ranges.map((range) => nftFamily(ipFamilyOf(range))) }),
       tunnels: { devices: createTunnels({ logger }), nft: createNftables({ logger }, { table: tunnelTable }) },
-      openHealthPort,
+      // The program that replaces the proxy needs its ports.
+      openHealthPort: servesServices ? openHealthPort : undefined,
     },
     {
       nodeName,
@@ -37,13 +39,14 @@ export function createNodeServices(context: NodeContext): NodePart {
       clusterCidr: network.podCidr,
       serviceCidr: network.serviceCidr,
       egress: options.egress,
-      rules: { nodePortsOn: options.nodePortsOn === 'all' ? 'every-address' : 'node-addresses' },
+      servesServices,
+      rules: {
+        hasPlugin: options.podNetwork === 'off',
+        nodePortsOn: options.nodePortsOn === 'all' ? 'every-address' : 'node-addresses',
+      },
     },
   );
-  const policies = createPolicyHost(
-    { ...context, nft: createNftables({ logger }, { table: networkPolicyTable }) },
-    { nodeName, podCidr: options.podCidr },
-  );
+  const policies = createNodePolicies(context);
   const what = 'let pods through the firewalls of this machine';
   const firewalls = createSyncLoop(
     context,
@@ -62,5 +65,20 @@ export function createNodeServices(context: NodeContext): NodePart {
     async stop() {
       await Promise.all([firewalls.stop(), proxy.stop(), policies.stop()]);
     },
+  };
+}
+
+function createNodePolicies(context: NodeContext): NodePart {
+  const { logger, identity, options } = context;
+  const nft = createNftables({ logger }, { table: networkPolicyTable });
+  if (options.networkPolicies !== 'off')
+    return createPolicyHost({ ...context, nft }, { nodeName: identity.nodeName, podCidr: options.podCidr });
+  return {
+    // Rules of an earlier start would block traffic for ever.
+    async start() {
+      for (const family of splitRanges(options.podCidr).map(ipFamilyOf).map(nftFamily))
+        if (await nft.list(family)) await nft.apply(`delete table ${family} ${networkPolicyTable}\n`);
+    },
+    stop: async () => undefined,
   };
 }

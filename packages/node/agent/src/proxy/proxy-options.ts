@@ -1,6 +1,7 @@
 import type { Egress } from '@trireme/membership';
+import type { NetworkParts } from '../agent-options.ts';
 
-export interface ProxyOptions {
+export interface ProxyOptions extends NetworkParts {
   readonly directory: string;
   /** One address, or one of each IP family. The kubelet listens on the first. */
   readonly nodeIp: readonly string[];

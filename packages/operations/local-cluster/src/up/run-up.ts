@@ -1,5 +1,6 @@
 import { existsSync } from 'node:fs';
 import { join, relative } from 'node:path';
+import { checkConfigAdditions } from '@trireme/adapter-containerd';
 import { applyNetworkPlan } from '@trireme/adapter-host-network';
 import { programRoot, thisProgram } from '@trireme/adapter-supervisor';
 import { createProgress, type Progress } from '@trireme/adapter-terminal';
@@ -66,6 +67,8 @@ async function settle(options: UpOptions, progress: Progress): Promise<ClusterSp
   if (runtime === 'containerd') await installMissing(options, host, progress, known !== undefined);
   const prepare = async (spec: ClusterSpec): Promise<ClusterSpec> => {
     const complete = withSettings(spec, options);
+    if (runtime === 'containerd' && complete.containerdConfigDir)
+      await checkConfigAdditions(complete.containerdConfigDir);
     await prepareHome(complete);
     return complete;
   };

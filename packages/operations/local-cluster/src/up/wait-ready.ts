@@ -4,6 +4,7 @@ import { getCondition } from '@trireme/api-machinery';
 import { CodedError } from '@trireme/base';
 import type { MemberReport } from '@trireme/membership';
 import { getJson } from '@trireme/membership/node';
+import { awaitsNetworkPlugin } from '@trireme/node-rules';
 import type { Node } from '@trireme/schema/types/core/v1';
 import { adminTransport } from '../admin-client.ts';
 import { type ClusterSpec, presentNodes } from '../cluster-spec.ts';
@@ -57,13 +58,16 @@ export async function waitUntilReady(spec: ClusterSpec, progress: Progress, wait
       progress.line(`  - ${wanted} node(s) become Ready when your controller manager runs`);
       return;
     }
-    await stage('node(s) Ready', 'agent', wanted, async () => {
+    const hasPlugin = spec.podNetwork === 'off' && spec.runtime === 'containerd';
+    await stage(hasPlugin ? 'node(s) started' : 'node(s) Ready', 'agent', wanted, async () => {
       const list = await getJson<{ items: readonly Node[] }>(cluster, '/api/v1/nodes', answerTimeoutMs);
       const nodes = new Map((list?.items ?? []).map((node) => [node.metadata.name, node]));
       return spec.nodes.filter(
-        ({ name, removed }, index) => !removed && isReady(nodes.get(name), startTimeOf(home, `agent-${index + 1}`)),
+        ({ name, removed }, index) =>
+          !removed && isReady(nodes.get(name), startTimeOf(home, `agent-${index + 1}`), hasPlugin),
       ).length;
     });
+    if (hasPlugin) progress.line('  - nodes are Ready when your network plugin runs');
   } finally {
     for (const transport of [...members, cluster]) await transport.close?.();
   }
@@ -82,12 +86,13 @@ function startTimeOf(home: Home, name: string): number | undefined {
 }
 
 /** Ignores a Ready condition from before the agent's start, because the node may have been stopped since. */
-function isReady(node: Node | undefined, agentStartedMs: number | undefined): boolean {
+function isReady(node: Node | undefined, agentStartedMs: number | undefined, hasPlugin: boolean): boolean {
   if (agentStartedMs === undefined) return false;
   const ready = getCondition(node?.status?.conditions, 'Ready');
   // The API's times are whole seconds.
   return (
-    ready?.status === 'True' && Date.parse(ready.lastHeartbeatTime ?? '') >= Math.floor(agentStartedMs / 1000) * 1000
+    (ready?.status === 'True' || (hasPlugin && awaitsNetworkPlugin(node))) &&
+    Date.parse(ready?.lastHeartbeatTime ?? '') >= Math.floor(agentStartedMs / 1000) * 1000
   );
 }
 

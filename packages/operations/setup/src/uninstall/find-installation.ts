@@ -1,6 +1,5 @@
-import { existsSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { type NodePaths, nodePaths } from '@trireme/adapter-containerd';
+import { type NodePaths, nodePaths, readNodeRecord } from '@trireme/adapter-containerd';
 import { pathsIn } from '@trireme/adapter-machine';
 import { readNodeIdentity } from '@trireme/agent';
 import { defaultConfigFile, readConfig, type ServicePart, withChanges } from '@trireme/service';
@@ -41,7 +40,7 @@ export function findInstallation(flags: FlagReader, dataDir: string | undefined)
     const identity = readNodeIdentity(directory);
     if (!identity) return [];
     const paths = nodePaths({ cluster: identity.clusterName, node: basename(directory), home: agent.dataDir });
-    return [{ paths, podCidr: identity.network.podCidr, isReal: existsSync(paths.containerdConfig) }];
+    return [{ paths, podCidr: identity.network.podCidr, isReal: readNodeRecord(paths).paths !== undefined }];
   });
   return { server: optionsOf('server'), agent, nodes };
 }

@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import { dirname } from 'node:path';
-import { type NodePaths, shimsOf, startContainerd } from '@trireme/adapter-containerd';
+import { type NodePaths, readNodeRecord, shimsOf, startContainerd } from '@trireme/adapter-containerd';
 import { createCriRuntime } from '@trireme/adapter-cri';
 import { firstAddress, pathsIn } from '@trireme/adapter-machine';
 import { createNodeFiles, listProcesses } from '@trireme/adapter-node-os';
@@ -49,14 +49,21 @@ async function endAll(time: Time, all: readonly Recorded[]): Promise<void> {
 
 /** Stops the pods with their hooks and grace periods. Stopping a sandbox also removes its link and the rules of its host ports. */
 export async function stopPods(time: Time, paths: NodePaths): Promise<void> {
-  if (shimsOf(await listProcesses(), paths).length === 0) return;
-  await startContainerd(paths);
-  const runtime = createCriRuntime({ socketPath: paths.socket });
+  const { runtimeSocket } = readNodeRecord(paths);
+  if (!runtimeSocket) {
+    if (shimsOf(await listProcesses(), paths).length === 0) return;
+    await startContainerd(paths);
+  }
+  const runtime = createCriRuntime({ socketPath: runtimeSocket ?? paths.socket });
   try {
     const ports = { runtime, files: createNodeFiles({ logger: silentLogger }), prober: createProber() };
     const node = { name: paths.node, address: firstAddress(), rootDirectory: paths.kubelet, ...ports };
     await suspendPods(time, [node], { limitMs: podLimitMs });
-    for (const { id } of await runtime.listPodSandboxes()) await runtime.stopPodSandbox(id);
+    for (const { id } of await runtime.listPodSandboxes()) {
+      await runtime.stopPodSandbox(id);
+      // An existing runtime stays, and would keep them.
+      if (runtimeSocket) await runtime.removePodSandbox(id);
+    }
   } finally {
     runtime.close();
   }

@@ -1,0 +1,50 @@
+import { type CriRuntime, createCriRuntime } from '@trireme/adapter-cri';
+import type { World } from '@trireme/adapter-machine';
+import { CodedError, messageOf } from '@trireme/base';
+import { sleep } from '@trireme/ports';
+
+/** At boot, the runtime's service may start after the agent's. */
+const waitMs = 30_000;
+const pauseMs = 250;
+
+export interface ExistingRuntime {
+  readonly runtime: CriRuntime;
+  /** As it calls itself: 'containerd', 'cri-o', 'docker'. */
+  readonly name: string;
+}
+
+/** Connects to a runtime that another program keeps running. Throws 'no-runtime' if the kubelet cannot use it. */
+export async function connectToRuntime(
+  { time, logger }: Pick<World, 'time' | 'logger'>,
+  socketPath: string,
+  runtime = createCriRuntime({ socketPath, logger }),
+): Promise<ExistingRuntime> {
+  const refuse = (problem: string): never => {
+    runtime.close();
+    throw new CodedError('no-runtime', `use the container runtime at ${socketPath}: ${problem}`);
+  };
+  const deadlineMs = time.monotonic() + waitMs;
+  const ask = async (): ReturnType<CriRuntime['version']> => {
+    for (; ; await sleep(time, pauseMs)) {
+      try {
+        return await runtime.version();
+      } catch (error) {
+        if (time.monotonic() < deadlineMs) continue;
+        return refuse(
+          `${messageOf(error)}. Start it, and check that it serves CRI v1: Docker's containerd has cri in disabled_plugins`,
+        );
+      }
+    }
+  };
+  const { name, version } = await ask();
+  if ((await runtime.cgroupDriver()) === 'systemd')
+    refuse(`it has the cgroup driver systemd, and the node needs cgroupfs. ${cgroupfsAdvice[name] ?? ''}`.trimEnd());
+  logger.log('info', 'using an existing container runtime; its own settings apply to pulls', { name, version });
+  return { runtime, name };
+}
+
+const cgroupfsAdvice: Readonly<Record<string, string>> = {
+  containerd: 'Set SystemdCgroup = false in its configuration',
+  'cri-o': 'Set cgroup_manager = "cgroupfs" and conmon_cgroup = "pod" in its configuration',
+  docker: 'Start Docker with --exec-opt native.cgroupdriver=cgroupfs',
+};

@@ -1,0 +1,51 @@
+import { createNetwork, type Machine } from '@trireme/machines';
+import { bundledProgram, eventually } from '@trireme/programs';
+import { type Cluster, type Command, connect, name, needRealNodes, type Runner, saveState, words } from './cluster.ts';
+import type { Trial } from './trial.ts';
+
+export interface MachineCluster {
+  /** The first has the server. */
+  readonly machines: readonly Machine[];
+  /** Starts `trireme agent` with these flags on each machine, and waits until the nodes exist. */
+  startAgents(...flags: readonly string[]): Promise<Cluster>;
+}
+
+/** As with `up`: the disk is that of the real machine. */
+const ignoreDisk = ['--eviction-hard=memory.available<100Mi', '--image-gc-high-threshold=100'];
+
+/** A server on the first of some simulated machines, for programs that change a whole machine. They end with the trial. */
+export async function startMachines(trial: Trial, count: number): Promise<MachineCluster> {
+  needRealNodes();
+  const network = await createNetwork(name);
+  trial.defer((failed) => {
+    if (failed) for (const machine of network.machines) trial.log(`${machine.name}:\n${machine.log().slice(-3000)}`);
+    return network.close();
+  });
+  for (let ordinal = 1; ordinal <= count; ordinal++) await network.add(`node-${ordinal}`, { systemd: false });
+  const [first] = network.machines as [Machine];
+  const program = [process.execPath, bundledProgram()];
+  const run: Runner = async (command, args, options) => {
+    const { code, stdout, stderr } = await first.run([command, ...args], { timeoutMs: 900_000, ...options });
+    if (code !== 0) throw new Error(`${command} ${args.join(' ')} ended with ${code}:\n${stderr.slice(-4000)}`);
+    return stdout;
+  };
+  const trireme: Command = (args, options) => run('env', [...program, ...words(args)], options);
+  first.start([...program, 'server', '--cluster-name', name]);
+  const token = await eventually(
+    'the server runs',
+    0,
+    async () => /trireme\.agent\.\S+/.exec(await trireme('token'))?.[0],
+  );
+  return {
+    machines: network.machines,
+    async startAgents(...flags) {
+      for (const machine of network.machines)
+        machine.start([...program, 'agent', '--join', first.address, '--token', token, ...ignoreDisk, ...flags]);
+      const cluster = await connect(trial, trireme, run);
+      trial.defer((failed) => failed && saveState(trial, cluster));
+      for (const machine of network.machines)
+        await cluster.until('jsonpath={.status.nodeInfo.osImage}', `node/${machine.name}`);
+      return cluster;
+    },
+  };
+}

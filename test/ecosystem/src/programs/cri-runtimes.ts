@@ -1,0 +1,93 @@
+import assert from 'node:assert/strict';
+import { existsSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import type { Machine } from '@trireme/machines';
+import { bundledProgram, eventually } from '@trireme/programs';
+import type { Node, Pod } from '@trireme/schema/types/core/v1';
+import type { Cluster } from '../cluster.ts';
+import { writeImage } from '../image.ts';
+import { startMachines } from '../machine-cluster.ts';
+import { outputOf } from '../output-of.ts';
+import { debianPackages } from '../sources/debian.ts';
+import type { Program, Trial } from '../trial.ts';
+import { serverOf } from '../web-server.ts';
+
+const image = 'example.test/shell:1';
+const imageArchive = (trial: Trial): Promise<string> =>
+  writeImage({ name: image, shell: true, entrypoint: ['sleep', '2147483647'] }, trial.directory);
+
+/** Without CAP_SYS_RESOURCE, as in some virtual machines, a runtime cannot give its sandboxes the usual OOM score. */
+const cannotLowerOomScore = (): Promise<boolean> =>
+  outputOf('sh', ['-c', 'echo -998 >/proc/self/oom_score_adj']).then(
+    () => false,
+    () => true,
+  );
+
+export const existingContainerd: Program = {
+  name: 'containerd',
+  version: '2.1',
+  async run(trial) {
+    const bin = join(await debianPackages({ suite: 'sid', packages: ['containerd'] }), 'usr/bin');
+    const { machines, startAgents } = await startMachines(trial, 1);
+    const [machine] = machines as [Machine];
+    const config = `version = 3
+[plugins."io.containerd.cri.v1.images".pinned_images]
+sandbox = "trireme.local/pause:latest"
+[plugins."io.containerd.cri.v1.runtime"]
+restrict_oom_score_adj = ${await cannotLowerOomScore()}
+cni.bin_dirs = ["/opt/cni/bin"]
+`;
+    writeFileSync(machine.path('/var/lib/containerd.toml'), config);
+    machine.start(['env', `PATH=${bin}:${process.env.PATH}`, 'containerd', '--config', '/var/lib/containerd.toml']);
+    const cluster = await startAgents('--container-runtime-endpoint=unix:///run/containerd/containerd.sock');
+    await cluster.until('condition=Ready', 'node/node-1');
+    await cluster.trireme(['load', await imageArchive(trial)]);
+    await checkRuntime(
+      trial,
+      cluster,
+      machine,
+      /^containerd:\/\/2\./,
+      'ctr --namespace k8s.io containers list --quiet',
+    );
+  },
+};
+
+/** `list`: a command that prints the runtime's containers. */
+async function checkRuntime(trial: Trial, cluster: Cluster, machine: Machine, version: RegExp, list: string) {
+  const { kubectl } = cluster;
+  const container = {
+    image,
+    command: ['sh', '-c', 'echo started; exec httpd -f -p 8080 -h /www'],
+    resources: { limits: { memory: '64Mi' } },
+    volumeMounts: [{ name: 'page', mountPath: '/www' }],
+  };
+  await trial.check('the node is Ready, and names the runtime', async () => {
+    await cluster.until('condition=Ready', 'node/node-1');
+    assert.match((await cluster.get<Node>('node/node-1')).status?.nodeInfo?.containerRuntimeVersion ?? '', version);
+    assert.equal(existsSync(machine.path('/run/trireme-node/containerd.sock')), false);
+  });
+  await trial.check('a pod with a Secret runs, has logs, and reaches itself by the name of its Service', async () => {
+    await kubectl('create secret generic page --from-literal=index.html=hello');
+    await cluster.apply(...serverOf('web', container, { volumes: [{ name: 'page', secret: { secretName: 'page' } }] }));
+    await cluster.until('condition=Available', 'deployment/web');
+    assert.equal(await kubectl('logs deployment/web'), 'started\n');
+    assert.equal(
+      await eventually('the page', 0, () => kubectl('exec deployment/web -- timeout 5 wget -qO- http://web')),
+      'hello',
+    );
+  });
+  await trial.check('its usage is measured', () =>
+    eventually('top', 0, () => kubectl('top pod -l app=web').then((text) => /^web-/m.test(text) || undefined)),
+  );
+  await trial.check('a container that is killed starts again', async () => {
+    await machine.type(['sh', '-c', 'kill -9 $(pidof httpd)']);
+    await cluster.until('jsonpath={.status.containerStatuses[0].restartCount}=1', 'pod -l app=web');
+    const [pod] = (await cluster.get<{ items: readonly Pod[] }>('pods')).items;
+    assert.equal(pod?.status?.containerStatuses?.[0]?.lastState?.terminated?.exitCode, 137);
+  });
+  await trial.check('uninstall removes the pods, and leaves the runtime', async () => {
+    assert.notEqual(await machine.type(list), '');
+    await machine.type([process.execPath, bundledProgram(), 'uninstall', '--yes']);
+    assert.equal(await machine.type(list), '');
+  });
+}
