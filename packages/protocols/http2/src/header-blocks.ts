@@ -8,6 +8,11 @@ export interface ReceivedHeaders extends DecodedHeaders {
   readonly endsStream: boolean;
 }
 
+/** `priority` begins with the stream that `stream` depends on. */
+export function needsOtherParent(stream: number, priority: Buffer): void {
+  needs((priority.readUInt32BE(0) & 0x7fff_ffff) !== stream, 'a stream cannot depend on itself');
+}
+
 /** Joins and decodes header blocks. A block can span several frames, with no other frame between them. */
 export class HeaderBlocks {
   readonly #decoder: HeaderDecoder;
@@ -30,6 +35,7 @@ export class HeaderBlocks {
     let fragment = withoutPadding(payload, bits);
     if (bits & flags.priority) {
       needs(fragment.length >= 5, 'HEADERS end too early');
+      needsOtherParent(stream, fragment);
       fragment = fragment.subarray(5);
     }
     const endsStream = (bits & flags.endStream) !== 0;

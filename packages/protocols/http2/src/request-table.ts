@@ -1,3 +1,4 @@
+import { AnnouncedLength } from './announced-length.ts';
 import { type ErrorCode, errorCodes, needs, sizeError } from './errors.ts';
 import type { Frame } from './frame-reader.ts';
 import {
@@ -14,7 +15,13 @@ import type { ConnectionOptions } from './options.ts';
 import { grownWindow, type Outbox } from './outbox.ts';
 import { ReceiveWindow } from './receive-window.ts';
 import { areTrailers, requestHead } from './request-head.ts';
-import { type Http2Request, type RequestListener, ServerStream, type StreamOwner } from './server-stream.ts';
+import {
+  type Http2Request,
+  type RequestListener,
+  type RequestRest,
+  ServerStream,
+  type StreamOwner,
+} from './server-stream.ts';
 
 export interface RequestTableDeps {
   readonly options: ConnectionOptions;
@@ -37,12 +44,17 @@ export class RequestTable implements StreamOwner {
   readonly #window: ReceiveWindow;
   readonly #open = new Map<number, ServerStream>();
   /** Answered streams whose requests go on, with the time until which their data is discarded. Oldest first. */
-  readonly #dismissed = new Map<number, number>();
+  readonly #dismissed = new Map<
+    number,
+    { readonly untilMs: number; readonly length: AnnouncedLength; window: number }
+  >();
   #last = 0;
   /**
    * The id of the last stream that the peer opened, accepted or not. A peer can open streams until it receives GOAWAY.
    */
   #lastBegun = 0;
+  /** The highest stream that this side has reset. The peer may still send on it and on lower ones, until it learns that. */
+  #lastReset = 0;
   #isClosed = false;
 
   constructor(deps: RequestTableDeps) {
@@ -80,12 +92,33 @@ export class RequestTable implements StreamOwner {
 
   headers(received: ReceivedHeaders): void {
     const { stream: id, endsStream, fields, tooLarge } = received;
+    if (id > this.#lastBegun) {
+      this.#begin(received);
+      return;
+    }
     const open = this.#open.get(id);
-    if (open?.hasEnded) open.reset(errorCodes.streamClosed);
-    else if (open && (!endsStream || tooLarge || !areTrailers(fields))) open.reset(errorCodes.protocolError);
+    const known = open ?? this.#dismissed.get(id);
+    if (!known) {
+      needs(this.#mayBeLate(id), 'HEADERS of a stream that is closed');
+      this.#deps.bear();
+    } else if (open?.hasEnded) open.reset(errorCodes.streamClosed);
+    else if (!endsStream || tooLarge || !areTrailers(fields) || !known.length.take(0, true))
+      this.#fail(id, errorCodes.protocolError);
     else if (open) open.receiveEnd();
-    else if (id > this.#lastBegun) this.#begin(received);
-    else if (!this.#dismissed.delete(id)) this.#deps.bear();
+    else this.#dismissed.delete(id);
+  }
+
+  /** True if the peer may not know yet that the stream is closed. */
+  #mayBeLate(id: number): boolean {
+    return id <= this.#lastReset || id > this.#last;
+  }
+
+  /** Resets a stream in any state. */
+  #fail(id: number, code: ErrorCode): void {
+    const open = this.#open.get(id);
+    this.#dismissed.delete(id);
+    if (open) open.reset(code);
+    else this.reset(id, code);
   }
 
   data({ stream: id, flags: bits, payload }: Frame): void {
@@ -95,19 +128,18 @@ export class RequestTable implements StreamOwner {
     const body = withoutPadding(payload, bits);
     if (body.length === 0 && !endsStream) this.#deps.bear();
     const stream = this.#open.get(id);
-    if (!stream && this.#dismissed.has(id)) {
-      this.#discard(id, payload.length, endsStream);
-      return;
-    }
-    if (!stream || stream.hasEnded) {
-      // The peer may have sent the frame before it knew that the stream had ended.
+    const known = stream ?? this.#dismissed.get(id);
+    if (!known || stream?.hasEnded) {
       this.#window.release(payload.length);
       this.#deps.bear();
-      stream?.reset(errorCodes.streamClosed);
-      return;
-    }
-    stream.receive(body, payload.length);
-    if (endsStream) stream.receiveEnd();
+      if (stream || !this.#mayBeLate(id)) this.#fail(id, errorCodes.streamClosed);
+    } else if (!known.length.take(body.length, endsStream)) {
+      this.#window.release(payload.length);
+      this.#fail(id, errorCodes.protocolError);
+    } else if (stream) {
+      stream.receive(body, payload.length);
+      if (endsStream) stream.receiveEnd();
+    } else this.#discard(id, payload.length, endsStream);
   }
 
   windowUpdate({ stream: id, payload }: Frame): void {
@@ -120,10 +152,14 @@ export class RequestTable implements StreamOwner {
     }
     needs(id <= this.#lastBegun, 'WINDOW_UPDATE of a stream that was not opened');
     const stream = this.#open.get(id);
+    const dismissed = this.#dismissed.get(id);
+    const window = stream?.sender.window ?? dismissed?.window;
     if (!stream) this.#deps.bear();
-    else if (bytes === 0) stream.reset(errorCodes.protocolError);
-    else if (stream.sender.window + bytes > largestWindowBytes) stream.reset(errorCodes.flowControlError);
-    else stream.sender.grow(bytes);
+    if (window === undefined) return;
+    if (bytes === 0) this.#fail(id, errorCodes.protocolError);
+    else if (window + bytes > largestWindowBytes) this.#fail(id, errorCodes.flowControlError);
+    else if (dismissed) dismissed.window += bytes;
+    else stream?.sender.grow(bytes);
   }
 
   cancelled({ stream: id, payload }: Frame): void {
@@ -148,16 +184,17 @@ export class RequestTable implements StreamOwner {
   }
 
   reset(stream: number, code: ErrorCode): void {
+    this.#lastReset = Math.max(this.#lastReset, stream);
     this.outbox.push(resetFrame(stream, code));
   }
 
-  dismiss(stream: number): void {
+  dismiss(stream: number, rest: RequestRest): void {
     const { discardMs, maxConcurrentStreams, streamWindowBytes } = this.#deps.options;
     if (!discardMs) {
       this.reset(stream, errorCodes.noError);
       return;
     }
-    this.#dismissed.set(stream, this.#deps.nowMs() + discardMs);
+    this.#dismissed.set(stream, { ...rest, untilMs: this.#deps.nowMs() + discardMs });
     // A paused stream has used up its window.
     this.outbox.push(windowUpdateFrame(stream, streamWindowBytes));
     const [oldest = stream] = this.#dismissed.keys();
@@ -168,7 +205,7 @@ export class RequestTable implements StreamOwner {
   #discard(stream: number, bytes: number, endsStream: boolean): void {
     this.#window.release(bytes);
     if (endsStream) this.#dismissed.delete(stream);
-    else if (this.#deps.nowMs() > (this.#dismissed.get(stream) ?? 0)) this.#stopDiscarding(stream);
+    else if (this.#deps.nowMs() > (this.#dismissed.get(stream)?.untilMs ?? 0)) this.#stopDiscarding(stream);
     else if (bytes > 0) this.outbox.push(windowUpdateFrame(stream, bytes));
   }
 
@@ -203,6 +240,6 @@ export class RequestTable implements StreamOwner {
 
   #answerTooLarge(id: number, endsStream: boolean): void {
     this.outbox.pushHeaders(id, tooLargeHeaders, true);
-    if (!endsStream) this.dismiss(id);
+    if (!endsStream) this.dismiss(id, { length: new AnnouncedLength(), window: this.outbox.streamWindow });
   }
 }

@@ -1,7 +1,7 @@
 import { ConnectionError, type ErrorCode, errorCodes, needs, protocolError, sizeError } from './errors.ts';
 import { type Frame, FrameReader } from './frame-reader.ts';
 import { flags, frameOf, frameTypes, goAwayFrame, preface, settingIds, settingsAck, settingsFrame } from './frames.ts';
-import { HeaderBlocks } from './header-blocks.ts';
+import { HeaderBlocks, needsOtherParent } from './header-blocks.ts';
 import type { ConnectionOptions } from './options.ts';
 import { Outbox, type Wire } from './outbox.ts';
 import { readSettings } from './peer-settings.ts';
@@ -178,6 +178,7 @@ export class ServerConnection {
       case frameTypes.priority:
         needs(stream !== 0, 'PRIORITY is of a stream');
         if (payload.length !== 5) throw sizeError('PRIORITY');
+        needsOtherParent(stream, payload);
         this.#bear();
         break;
       case frameTypes.pushPromise:

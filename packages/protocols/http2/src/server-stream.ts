@@ -1,3 +1,4 @@
+import { AnnouncedLength } from './announced-length.ts';
 import type { ErrorCode } from './errors.ts';
 import type { HeaderBlock } from './hpack/header-encoder.ts';
 import type { Outbox } from './outbox.ts';
@@ -34,6 +35,13 @@ export interface RequestListener {
   onClose(): void;
 }
 
+/** The state that the later frames of an answered request are checked against. */
+export interface RequestRest {
+  readonly length: AnnouncedLength;
+  /** The window of the peer. */
+  readonly window: number;
+}
+
 /** The part of the connection that a stream uses. */
 export interface StreamOwner {
   readonly outbox: Outbox;
@@ -41,7 +49,7 @@ export interface StreamOwner {
   release(bytes: number): void;
   reset(stream: number, code: ErrorCode): void;
   /** Handles the rest of a request whose answer is complete. */
-  dismiss(stream: number): void;
+  dismiss(stream: number, rest: RequestRest): void;
   forget(stream: number): void;
 }
 
@@ -49,6 +57,7 @@ export class ServerStream implements Http2Request {
   readonly id: number;
   readonly head: RequestHead;
   readonly sender: Sender;
+  readonly length: AnnouncedLength;
   readonly #owner: StreamOwner;
   readonly #window: ReceiveWindow;
   #listener: RequestListener | undefined;
@@ -62,6 +71,7 @@ export class ServerStream implements Http2Request {
   constructor(id: number, head: RequestHead, window: ReceiveWindow, owner: StreamOwner) {
     this.id = id;
     this.head = head;
+    this.length = new AnnouncedLength(head);
     this.#window = window;
     this.#owner = owner;
     this.sender = new Sender(id, owner.outbox, {
@@ -137,7 +147,7 @@ export class ServerStream implements Http2Request {
   }
 
   #sent(): void {
-    if (!this.#hasEnded) this.#owner.dismiss(this.id);
+    if (!this.#hasEnded) this.#owner.dismiss(this.id, { length: this.length, window: this.sender.window });
     this.close();
   }
 

@@ -178,6 +178,8 @@ describe('a connection', () => {
   });
 });
 
+const ofTenBytes = headersFrame(1, { block: Buffer.concat([requestBlock, encodeHeaders([['content-length', '10']])]) });
+
 describe('a request is refused', () => {
   it.each([
     ['that is malformed', headersFrame(1, { block: encodeHeaders([[':method', 'GET']]) }), 'protocolError'],
@@ -187,6 +189,17 @@ describe('a request is refused', () => {
       'protocolError',
     ],
     ['that goes on after its end', Buffer.concat([headersFrame(1, { end: true }), dataFrame(1, 1)]), 'streamClosed'],
+    [
+      'that goes on after the client has reset it',
+      Buffer.concat([headersFrame(1), frame('reset', 1, number(8)), dataFrame(1, 1), dataFrame(1, 1)]),
+      'streamClosed',
+    ],
+    [
+      'that is longer than announced',
+      Buffer.concat([ofTenBytes, dataFrame(1, 6), dataFrame(1, 6), dataFrame(1, 6)]),
+      'protocolError',
+    ],
+    ['that is shorter than announced', Buffer.concat([ofTenBytes, dataFrame(1, 9, true)]), 'protocolError'],
     ['that begins again', Buffer.concat([headersFrame(1, { end: true }), headersFrame(1)]), 'streamClosed'],
     ['whose window grows by nothing', Buffer.concat([headersFrame(1), windowUpdateFrame(1, 0)]), 'protocolError'],
     [
@@ -290,6 +303,8 @@ describe('a connection is ended', () => {
       Buffer.concat([open, windowUpdateFrame(1, 2 ** 31 - 1 - 65_535), settings(4, 65_536)]),
       'flowControlError',
     ],
+    ['by a stream that depends on itself', frame('priority', 1, Buffer.from([0, 0, 0, 1, 0])), 'protocolError'],
+    ['by a request with a lower number', Buffer.concat([headersFrame(3), headersFrame(1)]), 'protocolError'],
     ['by a priority of another size', frame('priority', 1, Buffer.alloc(4)), 'frameSizeError'],
     ['by an end of a stream', frame('goAway', 1, Buffer.alloc(8)), 'protocolError'],
   ] as const)('%s', (_what, bytes, code, begins: boolean = true) => {
@@ -345,12 +360,12 @@ describe('a connection is ended', () => {
 });
 
 describe('the rest of a request after an early answer', () => {
-  const answered = (): ConnectionHarness => {
+  const answered = (first = headersFrame(1)): ConnectionHarness => {
     const harness = new ConnectionHarness({ discardMs: 1000 }, ({ request }) => {
       request.respond(head);
       request.end();
     }).begin();
-    harness.read(headersFrame(1));
+    harness.read(first);
     expect(harness.said()).toEqual(['headers 1 end', 'windowUpdate 1 1000']);
     return harness;
   };
@@ -359,6 +374,17 @@ describe('the rest of a request after an early answer', () => {
     const harness = answered();
     harness.read(dataFrame(1, 900), dataFrame(1, 900, true));
     expect([harness.said(), harness.served[0]?.told]).toEqual([['windowUpdate 1 900'], ['close']]);
+  });
+
+  it.each([
+    ['is too long', dataFrame(1, 11), 'protocolError'],
+    ['has trailers that end nothing', headersFrame(1, { block: trailers }), 'protocolError'],
+    ['grows the window by nothing', windowUpdateFrame(1, 0), 'protocolError'],
+    ['grows the window too far', windowUpdateFrame(1, 2 ** 31 - 1), 'flowControlError'],
+  ] as const)('is refused if it %s, and later frames are ignored', (_, bytes, code) => {
+    const harness = answered(ofTenBytes);
+    harness.read(bytes, dataFrame(1, 1), headersFrame(1, { block: trailers, end: true }));
+    expect(harness.said()).toEqual([resetCode(1, code)]);
   });
 
   it('is refused after some time', () => {

@@ -37,19 +37,22 @@ export const h2spec: Program = {
       'an Ingress with TLS': ['-h', node, '-p', '443', '--tls', '--insecure'],
       'an Ingress without TLS': ['-h', node, '-p', '80'],
     };
-    const outputs = new Map<string, string>();
+    const failures = new Map<string, readonly string[]>();
     for (const [target, args] of Object.entries(targets)) {
       const { stdout, stderr } = await run(program, [...args, '--strict', '--timeout=10'], { timeoutMs: 900_000 });
-      outputs.set(target, stdout + stderr);
-      trial.log(`${target}: ${/\d+ tests, .*/.exec(stdout)?.[0]}`);
+      const [summary] = /\d+ tests, [1-9].*/.exec(stdout) ?? [];
+      assert(summary, stdout + stderr);
+      const [, details = ''] = stdout.split('Failures:');
+      trial.log(`${target}: ${summary}${details && `\n${details.trim()}`}`);
+      failures.set(target, details.match(/(?<=× \d+: ).*/g) ?? []);
     }
-    for (const [target, output] of outputs) {
-      await trial.check(`${target} passes`, async () => {
-        assert(
-          / [1-9]\d* passed, \d+ skipped, 0 failed/.test(output),
-          output.slice(output.indexOf('Failures:')) || output,
-        );
-      });
+    for (const [target, failed] of failures) {
+      await trial.check(`${target} passes`, async () =>
+        assert.deepEqual(failed, target.endsWith('without TLS') ? [ofHttp1] : []),
+      );
     }
   },
 };
+
+/** Without TLS, a port takes other first bytes for HTTP/1.1, and answers 400 before it closes. */
+const ofHttp1 = 'Sends invalid connection preface';
