@@ -2,11 +2,14 @@ import assert from 'node:assert/strict';
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { run } from '@trireme/programs';
+import type { Service } from '@trireme/schema/types/core/v1';
 import { parseYamlDocuments } from '@trireme/schema/yaml';
 import { type Cluster, startCluster } from '../cluster.ts';
 import type { Image } from '../image.ts';
+import { request } from '../request.ts';
 import { goModule, goProgram } from '../sources/go.ts';
 import type { Program, Trial } from '../trial.ts';
+import { untilServed, webServer } from '../web-server.ts';
 
 export const gatewayApiVersion = '1.6.3';
 const module = `sigs.k8s.io/gateway-api/conformance@v${gatewayApiVersion}`;
@@ -27,6 +30,7 @@ export const gatewayConformance: Program = {
     const suite = await goProgram({ module, edits, package: '.', test: true });
     const images = await imagesOfSuite();
     const cluster = await startCluster(trial, { nodes: 2 });
+    await checkNodeAddresses(trial, cluster);
     const network = await addPool(cluster);
     await cluster.load(...images);
     const log = join(results, 'gateway-conformance-suite.log');
@@ -64,6 +68,41 @@ export const gatewayConformance: Program = {
     assert.equal(code, 0, `a test outside the profiles failed; see ${log}`);
   },
 };
+
+/** The suite needs an address for each Gateway, so it says nothing about a cluster without a pool. */
+async function checkNodeAddresses(trial: Trial, cluster: Cluster): Promise<void> {
+  const [address = ''] = await cluster.nodeAddresses();
+  const gatewayOf = (name: string, protocol: string, port: number) => {
+    const common = { apiVersion: 'gateway.networking.k8s.io/v1', metadata: { name } };
+    const hostnames = protocol === 'HTTP' ? [`${name}.test`] : undefined;
+    const rules = [{ backendRefs: [{ name: 'shop', port: 80 }] }];
+    return [
+      { ...common, kind: 'Gateway', spec: { gatewayClassName: 'trireme', listeners: [{ name, protocol, port }] } },
+      { ...common, kind: `${protocol}Route`, spec: { parentRefs: [{ name }], hostnames, rules } },
+    ];
+  };
+  const nodePortOf = async (name: string): Promise<number | undefined> => {
+    await cluster.until('condition=Programmed', `gateway/${name}`);
+    return (await cluster.get<Service>(`service/${name}-trireme`)).spec.ports?.[0]?.nodePort;
+  };
+  const gateways = [
+    gatewayOf('a', 'HTTP', 80),
+    gatewayOf('b', 'HTTP', 80),
+    gatewayOf('c', 'TCP', 80),
+    gatewayOf('d', 'TCP', 60_000),
+  ];
+  await cluster.apply(...webServer('shop', 'the shop'), ...gateways.flat());
+  await trial.check("Gateways share the nodes' addresses", async () => {
+    for (const host of ['a.test', 'b.test', 'd.test:60000']) await untilServed('the shop', address, `http://${host}/`);
+  });
+  await trial.check('those that collide there have node ports of their own', async () => {
+    const port = await nodePortOf('b');
+    await untilServed('the shop', address, `http://b.test:${port}/`);
+    assert.equal((await request(address, `http://a.test:${port}/`)).status, 404);
+    await untilServed('the shop', address, `http://c.test:${await nodePortOf('c')}/`);
+  });
+  await cluster.kubectl('delete gateways,deployments --all');
+}
 
 /** Gives each Service an address in the network of the nodes, which is known only after the first start. Returns its first three bytes. */
 async function addPool(cluster: Cluster): Promise<string> {

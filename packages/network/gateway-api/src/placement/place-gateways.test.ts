@@ -53,6 +53,13 @@ it.each<[name: string, others: readonly string[], listener: string, more: string
   ['that names another address', [sharedService], http, 'addresses: [{ value: 10.0.0.2 }]', 'own'],
   ['with annotations for its Service', [], http, 'infrastructure: { annotations: { a: b } }', 'own'],
   ['at the port of SSH', [ownService('NodePort')], at(22, 'TCP'), '', 'own'],
+  [
+    'at a node port',
+    [service('name: db', 'spec: { ports: [{ port: 1, nodePort: 30001 }] }')],
+    at(30_001, 'TCP'),
+    '',
+    'own',
+  ],
   ['at the port of a load balancer', [database], at(5432, 'TCP'), '', 'own'],
   ['with TCP at a port of Ingresses', ingress, at(443, 'TCP'), '', 'own'],
   ['with TLS at a port of Ingresses', ingress, passthrough('a.test'), '', 'shared'],

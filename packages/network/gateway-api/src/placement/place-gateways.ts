@@ -85,7 +85,10 @@ function portOwners(view: RoutingView): ReadonlyMap<string, string> {
     if (service === shared) continue;
     // Only Services at the addresses of the nodes have ports in their status.
     const held = service.status?.loadBalancer?.ingress?.[0]?.ports ?? [];
-    for (const port of held) owners.set(portText(port), `Service ${objectKey(service)}`);
+    const nodePorts = (service.spec?.ports ?? []).flatMap(({ nodePort, protocol = 'TCP' }) =>
+      nodePort ? [{ port: nodePort, protocol }] : [],
+    );
+    for (const port of [...held, ...nodePorts]) owners.set(portText(port), `Service ${objectKey(service)}`);
   }
   return owners;
 }
