@@ -3,7 +3,6 @@
  */
 
 export { withCommandName } from './command-name.ts';
-export { nearNames } from './near-names.ts';
 export { createProgress, type Progress } from './progress.ts';
 export { formatBytes, formatDuration, formatTable } from './tables.ts';
 export { readUserConfiguration, readUserText } from './user-file.ts';

@@ -22,6 +22,7 @@ export {
   pathAt,
   recordsRoot,
 } from './history.ts';
+export type { PodListener, PodListenerList } from './listeners.ts';
 export { type LogItem, type LogLine, type LogsQuery, logsPath, maxLogTail } from './logs.ts';
 export {
   maxUsagePoints,

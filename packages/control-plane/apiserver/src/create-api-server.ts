@@ -41,6 +41,7 @@ import { flowControlOptions } from './flow-control/flow-control.ts';
 import { limitInFlight } from './flow-control/limit-in-flight.ts';
 import { allEndpoints } from './handlers/all-endpoints.ts';
 import { createEndpointTable } from './handlers/endpoint-table.ts';
+import { createListenersEndpoint } from './handlers/subresources/node-proxy.ts';
 import { createWhyEndpoints } from './handlers/subresources/why.ts';
 import { createHistoryEndpoints } from './history/history-endpoints.ts';
 import { createPastReader } from './history/read-past.ts';
@@ -78,6 +79,7 @@ export function createApiServer(deps: ApiServerDeps): ApiServer {
   if (fair) tasks.start('flow control', (signal) => fair.run(signal));
   const auditor = options.audit ? createAuditor({ time, types, metrics }, options.audit) : silentAuditor;
   const whyOf = options.explain && createWhyEndpoints(core, options.explain, (request, peer) => handler(request, peer));
+  const listenersOf = createListenersEndpoint(core);
   const historyOf = createHistoryEndpoints(core);
   const nodeRecordsOf = createNodeRecordsEndpoints(core);
   const handler: HttpHandler = createPipeline({
@@ -89,7 +91,8 @@ export function createApiServer(deps: ApiServerDeps): ApiServer {
     whenCurrent: () => core.feed.whenCurrent(),
     discovery: createDiscoveryPaths(catalogue, groupVersions),
     paths: ownPaths(deps, core, state, groupVersions, fair),
-    endpointOf: (info) => nodeRecordsOf(info) ?? endpoints.find(info) ?? historyOf(info) ?? whyOf?.(info),
+    endpointOf: (info) =>
+      nodeRecordsOf(info) ?? endpoints.find(info) ?? historyOf(info) ?? listenersOf(info) ?? whyOf?.(info),
     readPast: createPastReader(core),
     remoteAt: (path) => catalogue.remotes.find((remote) => `${path}/`.startsWith(`${remotePath(remote)}/`)),
     types,

@@ -55,6 +55,8 @@ export {
   withoutPort,
 } from './ip-family.ts';
 export { cloneJson, deepFreeze, equalJson, isJsonObject, type JsonObject, type JsonValue, setOwn } from './json.ts';
+export { parseListening } from './listening-sockets.ts';
+export { nearNames } from './near-names.ts';
 export { parseDurationMs, parseDurationNanos } from './parse-duration.ts';
 export { raceWith } from './race-with.ts';
 export { remember } from './remember.ts';

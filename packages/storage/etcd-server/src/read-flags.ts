@@ -1,5 +1,4 @@
-import { nearNames } from '@trireme/adapter-terminal';
-import { CodedError } from '@trireme/base';
+import { CodedError, nearNames } from '@trireme/base';
 import { type Flag, type FlagName, flagTable, idlePrefixes, refusedFlags } from './flag-table.ts';
 
 /** The given values as text, and remarks about flags without effect. */

@@ -1,6 +1,5 @@
 import { dirname } from 'node:path';
-import { nearNames } from '@trireme/adapter-terminal';
-import { CodedError, messageOf } from '@trireme/base';
+import { CodedError, messageOf, nearNames } from '@trireme/base';
 import {
   type Config,
   type ConfigEntry,

@@ -1,4 +1,4 @@
-import { nearNames } from '@trireme/adapter-terminal';
+import { nearNames } from '@trireme/base';
 import type { Command } from 'commander';
 import { examples } from '../options/index.ts';
 

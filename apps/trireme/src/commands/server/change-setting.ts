@@ -1,4 +1,4 @@
-import { nearNames } from '@trireme/adapter-terminal';
+import { nearNames } from '@trireme/base';
 import { changeableSettings, flagOf } from '@trireme/server';
 import { InvalidArgumentError, Option } from 'commander';
 

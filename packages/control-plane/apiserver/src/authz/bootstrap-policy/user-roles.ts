@@ -39,6 +39,7 @@ const viewRules: readonly PolicyRule[] = [
   rule('resource.k8s.io', 'resourceclaims resourceclaims/status resourceclaimtemplates', read),
   // An explanation is made of reads with the user's other permissions, so this reveals nothing.
   rule(['', 'apps', 'autoscaling', 'batch', 'networking.k8s.io'], '*/why', ['get']),
+  rule('', 'pods/listeners', ['get']),
 ];
 
 const editRules: readonly PolicyRule[] = [

@@ -7,6 +7,7 @@ import { joinStreams, type Message, serveMessages, wantedUpgrade } from '@trirem
 import { attributesOf, demand } from '../../authz/authorizer.ts';
 import type { RequestContext } from '../../request/context.ts';
 import { isTrue } from '../../request/query-values.ts';
+import type { RequestInfo } from '../../request/request-info.ts';
 import type { ServerCore } from '../../server-core.ts';
 import { type AdmitDeps, admitConnection, connectOptionsOf } from '../admit-action.ts';
 import type { Endpoint } from '../endpoint.ts';
@@ -23,6 +24,21 @@ export function nodeProxyEndpoints(core: NodeProxyDeps): readonly Endpoint[] {
     connection(core, 'attach', 'PodAttachOptions', (context) => stream(core, context, 'attach')),
     connection(core, 'portforward', 'PodPortForwardOptions', (context) => portForward(core, context)),
   ];
+}
+
+/** The sockets that listen in a pod, for `why`. Discovery and OpenAPI do not list it, so they stay equal to upstream's. */
+export function createListenersEndpoint(core: NodeProxyDeps): (info: RequestInfo) => Endpoint | undefined {
+  const listeners = endpoint('listeners', 'Pod', ['get'], async (context) => {
+    const { metadata, spec } = await podOf(core, context);
+    if (!spec.nodeName) throw statusErrors.badRequest(`pod ${metadata.name} does not have a host assigned`);
+    const path = `/listeners/${metadata.namespace}/${metadata.name}`;
+    const { signal } = context.request;
+    const response = await askKubelet(core, spec.nodeName, { method: 'GET', path, headers: {}, signal });
+    if (response.status !== 200) throw await kubeletError(response);
+    return { status: 200, headers: { 'content-type': 'application/json' }, body: response.body };
+  });
+  return ({ group, version, resource, subresource }) =>
+    group === '' && version === 'v1' && resource === 'pods' && subresource === 'listeners' ? listeners : undefined;
 }
 
 function connection(core: AdmitDeps, subresource: string, kind: string, handle: Endpoint['handle']): Endpoint {

@@ -10,6 +10,7 @@ import type { NodeRecords } from '../records/node-records.ts';
 import type { ClaimLimits } from '../volumes/claim-limits.ts';
 import type { CheckAccess } from './client-access.ts';
 import { HttpRefusal, jsonAnswer, notFound, parsePath, textAnswer } from './http-answers.ts';
+import { answerListeners } from './listeners-request.ts';
 import { answerLogFiles } from './log-files.ts';
 import { answerLogs, type LogDeps } from './log-request.ts';
 import { answerStream, type StreamDeps, type StreamKind } from './stream-request.ts';
@@ -72,6 +73,10 @@ async function route(deps: HandlerDeps, request: HttpRequest): Promise<HttpRespo
     case 'attach':
     case 'portForward':
       return stream(deps, root, rest, query, request);
+    case 'listeners': {
+      const [namespace = '', name = ''] = rest;
+      return answerListeners(deps, findPod(pods, namespace, name));
+    }
     case 'tunnel': {
       const [namespace = '', name = ''] = rest;
       return answerTunnel(deps, findPod(pods, namespace, name), query, request);

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { parseListening } from './listeners.ts';
+import { parseListening } from './listening-sockets.ts';
 
 it('reads listening sockets from the tables of the kernel', () => {
   const header = '  sl  local_address rem_address   st tx_queue rx_queue tr tm->when retrnsmt   uid  timeout inode';
