@@ -31,6 +31,21 @@ const failures: readonly (readonly [string, object, RegExp])[] = [
     /fails the readiness probe.*GET \/health on port 8080.*404/s,
   ],
   [
+    'mount',
+    shell('sleep 3600', { volumeMounts: [{ name: 'data', mountPath: '/bin' }] }),
+    /mounts the volume "data" over \/bin/,
+  ],
+  [
+    'loopback',
+    script('exec httpd -f -p 127.0.0.1:8080', { readinessProbe: { tcpSocket: { port: 8080 }, periodSeconds: 1 } }),
+    /listens on port 8080 only at 127.0.0.1/,
+  ],
+  [
+    'port',
+    webServer('', { readinessProbe: { tcpSocket: { port: 81 }, periodSeconds: 1 } }),
+    /does not listen on port 81\/TCP\n.*it listens on: 8080\/TCP/,
+  ],
+  [
     'liveness',
     shell('sleep 3600', { livenessProbe: { tcpSocket: { port: 81 }, periodSeconds: 1, failureThreshold: 1 } }),
     /fails the liveness probe.*refused/s,

@@ -1,12 +1,13 @@
 import { resourcePath } from '@trireme/client/paths';
 import type { ApiObject } from '@trireme/schema';
+import { causesOf } from '@trireme/why/problems';
 import { CircleHelp, Maximize2, Minimize2, X } from 'lucide';
 import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { read } from '../api/request.ts';
 import { visibleText } from '../model/format.ts';
 import type { Kind } from '../model/kinds.ts';
 import { podsOf } from '../model/pods-of.ts';
-import { causesOf, causeTitle } from '../model/problems.ts';
+import { causeTitle } from '../model/problems.ts';
 import type { Target } from '../model/route.ts';
 import { Empty, Failure, Loading } from '../parts/empty.tsx';
 import { IconButton } from '../parts/icon.tsx';

@@ -1,8 +1,9 @@
 import type { Explanation, Finding } from '@trireme/why';
+import { mainCause } from '@trireme/why/problems';
 import { ArrowRight } from 'lucide';
 import type { ComponentChildren } from 'preact';
 import { visibleText } from '../model/format.ts';
-import { causesOf, causeTitle } from '../model/problems.ts';
+import { causeTitle } from '../model/problems.ts';
 import { Icon } from '../parts/icon.tsx';
 import { ObjectLink } from '../parts/object-link.tsx';
 import { Mark } from '../parts/status.tsx';
@@ -32,7 +33,7 @@ function Step({ finding, isSubject }: { readonly finding: Finding; readonly isSu
         {evidence.length > 0 && <pre>{visibleText(evidence.join('\n'))}</pre>}
       </li>
       {causes.map((cause) => (
-        <Step key={`${cause.object.kind}/${cause.object.name}/${cause.reason}`} finding={cause} />
+        <Step key={`${cause.object.kind}/${cause.object.name}/${cause.message}`} finding={cause} />
       ))}
     </>
   );
@@ -47,8 +48,7 @@ export function Why({
   readonly children: ComponentChildren;
 }) {
   const level = explanation.state === 'failing' ? 'failing' : 'waiting';
-  const causes = causesOf(explanation);
-  const cause = causes.find(({ state }) => state === 'failing') ?? causes[0] ?? explanation;
+  const cause = mainCause(explanation);
   const { next, command } = cause.next ? cause : explanation;
   return (
     <section class={`why ${level}`}>

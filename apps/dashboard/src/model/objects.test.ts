@@ -1,11 +1,11 @@
 import type { ApiObject } from '@trireme/schema';
 import type { Finding } from '@trireme/why';
+import { groupProblems } from '@trireme/why/problems';
 import { describe, expect, it } from 'vitest';
 import type { Kind } from './kinds.ts';
 import { piecesOf } from './log-text.ts';
 import { evictionsOf, remove, replace, revisionsOf } from './operations.ts';
 import { podsOf } from './pods-of.ts';
-import { groupProblems } from './problems.ts';
 import { type Relation, relationsOf } from './relations.ts';
 import { lastApplied, withoutSecrets } from './secrets.ts';
 

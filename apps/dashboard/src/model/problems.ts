@@ -47,36 +47,6 @@ export function suspectsOf(rows: readonly Row[]): readonly Row[] {
   return [...suspects];
 }
 
-/** One first cause, and all objects that suffer from it. */
-export interface Problem {
-  readonly key: string;
-  readonly cause: Finding;
-  /** Workloads come first. */
-  readonly affected: readonly Finding[];
-}
-
-/** The ends of the chains of causes that are not in order. Importing `firstCauses` would add the schema to the first download. */
-export const causesOf = (finding: Finding): readonly Finding[] =>
-  finding.causes?.length ? finding.causes.flatMap(causesOf) : finding.state === 'ok' ? [] : [finding];
-
-export function groupProblems(explanations: readonly Finding[]): readonly Problem[] {
-  const problems = new Map<string, Problem>();
-  const isService = ({ object }: Finding): number => Number(object.kind === 'Service');
-  for (const explanation of explanations.toSorted((a, b) => isService(a) - isService(b))) {
-    if (explanation.state === 'ok') continue;
-    const causes = causesOf(explanation);
-    const cause = causes.find(({ state }) => state === 'failing') ?? causes[0] ?? explanation;
-    const { kind, namespace, name } = cause.object;
-    // The pods of one workload differ in the last part of their names, and have one cause.
-    const isReplica = kind === 'Pod' && cause !== explanation;
-    const key = `${keyOf(kind, namespace, isReplica ? name.replace(/-[^-]*$/, '') : name)}/${cause.reason}`;
-    const known = problems.get(key);
-    problems.set(key, { key, cause: known?.cause ?? cause, affected: [...(known?.affected ?? []), explanation] });
-  }
-  const rank = ({ cause, affected }: Problem): number => (cause.state === 'failing' ? 1000 : 0) + affected.length;
-  return [...problems.values()].sort((a, b) => rank(b) - rank(a) || (a.key < b.key ? -1 : 1));
-}
-
 /** 'OOMKilled' stays; 'NotFound' of a Secret becomes 'Secret not found'. */
 export const causeTitle = ({ reason, object }: Finding): string =>
   reason === 'NotFound' ? `${object.kind} not found` : reason;

@@ -1,10 +1,11 @@
 import { resourcePath } from '@trireme/client/paths';
 import type { Explanation } from '@trireme/why';
+import { causesOf, groupProblems, type Problem } from '@trireme/why/problems';
 import { useMemo, useRef } from 'preact/hooks';
 import { asRequestError, type ReadOptions, readHost } from '../api/request.ts';
 import type { Health } from '../model/health.ts';
 import { type Kind, kindOfType } from '../model/kinds.ts';
-import { causesOf, causeTitle, groupProblems, type Problem, suspectsOf } from '../model/problems.ts';
+import { causeTitle, suspectsOf } from '../model/problems.ts';
 import type { Target } from '../model/route.ts';
 import type { Row } from '../model/rows.ts';
 import { freshness, kinds } from './cluster.ts';

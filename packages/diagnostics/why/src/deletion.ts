@@ -14,6 +14,7 @@ import {
 import type { Namespace, PersistentVolumeClaim, Pod } from '@trireme/schema/types/core/v1';
 import { lastWarning } from './events.ts';
 import { type Finding, failing, waiting } from './finding.ts';
+import { controllersOf, definitionOf } from './general/controller.ts';
 import { followGroups, type Inquiry } from './inquiry.ts';
 import { usersOf } from './kinds/claim.ts';
 import { lostNodeOf } from './kinds/node.ts';
@@ -54,9 +55,11 @@ function* heldByFinalizers(object: ApiObject, inquiry: Inquiry): Reading<Finding
   const setter = managedFields.find(({ fieldsV1 = {} }) =>
     JSON.stringify(fieldsV1).includes(JSON.stringify(`v:"${first}"`)),
   );
+  const definition = yield* definitionOf(object);
   const message = `is deleted, but held by the finalizer${finalizers.length > 1 ? 's' : ''} ${listed(finalizers)}`;
   return (isOverdue(object, inquiry) ? failing : waiting)(object, 'Finalizer', message, {
     details: present(setter && `${first} was set by "${setter.manager}"`, (yield* lastWarning(object))?.message),
+    causes: definition ? (yield* controllersOf(definition, inquiry)).causes : [],
     next: `Check the controller that handles ${first}. If it is gone for good, remove the finalizer, which skips its cleanup.`,
     command: kubectlOn(object, 'edit'),
   });

@@ -1,7 +1,9 @@
 import { parseTime } from '@trireme/api-machinery';
+import { isJsonObject } from '@trireme/base';
 import type { ApiObject } from '@trireme/schema';
 import { events } from '@trireme/schema/resources';
 import type { Event } from '@trireme/schema/types/core/v1';
+import { statusOf } from './general/status-signs.ts';
 import { list, type Reading } from './reads.ts';
 
 /** The events of an object, the latest first. */
@@ -17,6 +19,25 @@ export function* eventsOf({ metadata }: ApiObject): Reading<readonly Event[]> {
 export function* lastWarning(object: ApiObject, ...reasons: readonly string[]): Reading<Event | undefined> {
   const all = yield* eventsOf(object);
   return all.find(({ type, reason = '' }) => type === 'Warning' && (reasons.length === 0 || reasons.includes(reason)));
+}
+
+/** The latest event, if it is a warning, and if neither a change of the object nor a condition that became true is newer. */
+export function* currentWarning(object: ApiObject): Reading<Event | undefined> {
+  const [latest] = yield* eventsOf(object);
+  const { conditions } = statusOf(object);
+  const readyMs = (Array.isArray(conditions) ? conditions : [])
+    .filter(isJsonObject)
+    .flatMap(({ type, status, lastTransitionTime: time }) =>
+      type === 'Ready' && status === 'True' && typeof time === 'string' ? (parseTime(time) ?? []) : [],
+    );
+  const isCurrent = latest?.type === 'Warning' && lastSeenMs(latest) >= Math.max(lastWriteMs(object), ...readyMs);
+  return isCurrent ? latest : undefined;
+}
+
+/** The time of the latest write to anything but the status. */
+export function lastWriteMs({ metadata: { managedFields = [], creationTimestamp } }: ApiObject): number {
+  const times = managedFields.filter(({ subresource }) => subresource !== 'status').map(({ time }) => time);
+  return Math.max(...[creationTimestamp, ...times].map((time) => parseTime(time) ?? 0));
 }
 
 /** True if the event last occurred at or after that time. */

@@ -51,6 +51,8 @@ export interface Explanation extends Finding {
   readonly kind: 'Explanation';
   /** Reads that failed, so the chain may end early: 'nodes (forbidden)'. */
   readonly unread: readonly string[];
+  /** What was read beside the object itself: 'events', 'pods'. Servers of earlier releases leave it out. */
+  readonly checked?: readonly string[] | undefined;
 }
 
 export type Advice = Pick<Finding, 'next' | 'command'>;
@@ -88,4 +90,10 @@ export function nameOf({ apiVersion, kind, metadata: { namespace, name } }: ApiO
 /** The ends of all chains of causes. A finding without causes is its own first cause. */
 export function firstCauses(finding: Finding): readonly Finding[] {
   return finding.causes?.length ? finding.causes.flatMap(firstCauses) : [finding];
+}
+
+/** Without findings that repeat an earlier one. */
+export function distinct(findings: readonly Finding[]): readonly Finding[] {
+  const groups = Map.groupBy(findings, ({ object, message }) => JSON.stringify([object, message]));
+  return [...groups.values()].flatMap((group) => group.slice(0, 1));
 }

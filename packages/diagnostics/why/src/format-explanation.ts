@@ -4,23 +4,24 @@ import { counted, listed, present } from './wording.ts';
 // Limits that keep the text short. The data has no such limits.
 const maxCauses = 4;
 const maxRefusals = 8;
+const maxChecked = 16;
 const maxScored = 4;
 const maxDetailLength = 300;
 
 /** The explanation as text for a terminal: a tree of causes, then the next steps. */
 export function formatExplanation(explanation: Explanation): string {
-  const { object, unread } = explanation;
+  const { object, unread, state, checked } = explanation;
   const namespace = object.kind === 'Namespace' ? object.name : object.namespace;
-  const steps = new Map(
-    advised(explanation).map(({ next, command }) => [
-      `${next} ${command}`,
-      [`Next: ${next}`, ...(command ? [`      ${command}`] : [])],
-    ]),
-  );
+  const steps = nextSteps(explanation);
   const blocks = [
     treeOf(explanation, namespace),
-    [...steps.values()].flat(),
-    present(unread.length > 0 && `Could not read: ${listed(unread)}`),
+    steps,
+    present(
+      state === 'ok' &&
+        checked &&
+        `No ${steps.length > 0 ? 'certain ' : ''}fault was found. Checked: ${listed(['the object', ...checked], maxChecked)}`,
+      unread.length > 0 && `Could not read: ${listed(unread)}`,
+    ),
   ];
   return blocks
     .filter((lines) => lines.length > 0)
@@ -28,8 +29,18 @@ export function formatExplanation(explanation: Explanation): string {
     .join('\n');
 }
 
+export function nextSteps(finding: Finding): readonly string[] {
+  const steps = new Map(
+    advised(finding).map(({ next, command }) => [
+      `${next} ${command}`,
+      [`Next: ${next}`, ...(command ? [`      ${command}`] : [])],
+    ]),
+  );
+  return [...steps.values()].flat();
+}
+
 /** Logs and messages come from other users, and must not control the terminal. */
-function printable(line: string): string {
+export function printable(line: string): string {
   return line
     .replace(/\p{Cc}\[[\d;]*m/gu, '')
     .replace(/[\p{Cc}\p{Bidi_Control}]+/gu, ' ')
@@ -42,7 +53,7 @@ function advised(finding: Finding): readonly Finding[] {
   return deeper.length > 0 || !finding.next ? deeper : [finding];
 }
 
-function treeOf(finding: Finding, namespace: string | undefined): readonly string[] {
+export function treeOf(finding: Finding, namespace: string | undefined): readonly string[] {
   const { object, message, alike, details = [], nodes = [], causes = [] } = finding;
   const place = object.namespace && object.namespace !== namespace ? ` in ${object.namespace}` : '';
   const evidence = [

@@ -16,3 +16,4 @@
 export { explain } from './explain.ts';
 export { type Explanation, type Finding, firstCauses } from './finding.ts';
 export { formatExplanation } from './format-explanation.ts';
+export { formatProblems } from './format-problems.ts';

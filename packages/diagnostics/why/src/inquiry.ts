@@ -1,11 +1,14 @@
 import type { ApiObject, ResourceRef } from '@trireme/schema';
-import { type Finding, named, notFound } from './finding.ts';
+import type { Finding } from './finding.ts';
+import { missingObject } from './missing.ts';
 import { collect, get, type Reading } from './reads.ts';
 
 export interface ExplainOptions {
   readonly nowMs: number;
   /** The scheduler's plugins cannot pause, so they run only if they need at most about so many microseconds. Default: no limit. */
   readonly maxSchedulingCost?: number | undefined;
+  /** Only faults matter, so a pod that runs gets no scores of nodes. */
+  readonly isScan?: boolean | undefined;
 }
 
 /** The context in which one object of a chain is explained. */
@@ -24,7 +27,7 @@ export function* followName(
   namespace?: string,
 ): Reading<readonly Finding[]> {
   const object = yield* get(ref, name, namespace);
-  if (object === 'absent') return [notFound(named(ref, name, namespace))];
+  if (object === 'absent') return [yield* missingObject(ref, name, ref.namespaced ? namespace : undefined)];
   return object ? yield* inquiry.follow(object) : [];
 }
 

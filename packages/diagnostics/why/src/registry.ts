@@ -1,27 +1,46 @@
+import { gateways } from '@trireme/gateway-api';
 import type { ApiObject, ResourceRef } from '@trireme/schema';
 import { isKind } from '@trireme/schema';
 import {
+  clusterroles,
   cronjobs,
   daemonsets,
   deployments,
   horizontalpodautoscalers,
   ingresses,
   jobs,
+  mutatingwebhookconfigurations,
+  networkpolicies,
   nodes,
   persistentvolumeclaims,
+  persistentvolumes,
+  poddisruptionbudgets,
   pods,
   replicasets,
+  resourcequotas,
+  roles,
   services,
   statefulsets,
+  storageclasses,
+  validatingwebhookconfigurations,
 } from '@trireme/schema/resources';
 import type { Finding } from './finding.ts';
+import { explainAnyKind } from './general/any-kind.ts';
+import { withCommonChecks } from './general/common-checks.ts';
 import type { Inquiry } from './inquiry.ts';
 import { explainAutoscaler } from './kinds/autoscaler.ts';
+import { explainBudget } from './kinds/budget.ts';
 import { explainClaim } from './kinds/claim.ts';
 import { explainIngress } from './kinds/ingress.ts';
+import { explainNetworkPolicy } from './kinds/network-policy.ts';
 import { explainNode } from './kinds/node.ts';
-import { explainOtherKind } from './kinds/other-kind.ts';
+import { explainQuota } from './kinds/quota.ts';
+import { explainRole } from './kinds/role.ts';
+import { explainGatewayApi } from './kinds/route.ts';
 import { explainService } from './kinds/service.ts';
+import { explainStorageClass } from './kinds/storage-class.ts';
+import { explainVolume } from './kinds/volume.ts';
+import { explainWebhooks } from './kinds/webhooks.ts';
 import { explainPod } from './pod/pod.ts';
 import type { Reading } from './reads.ts';
 import { explainCronJob } from './workloads/cron-job.ts';
@@ -50,8 +69,22 @@ const explainers = [
   entry(ingresses, explainIngress),
   entry(horizontalpodautoscalers, explainAutoscaler),
   entry(nodes, explainNode),
+  entry(persistentvolumes, explainVolume),
+  entry(poddisruptionbudgets, explainBudget),
+  entry(networkpolicies, explainNetworkPolicy),
+  entry(resourcequotas, explainQuota),
+  entry(storageclasses, explainStorageClass),
+  entry(roles, explainRole),
+  entry(clusterroles, explainRole),
+  entry(mutatingwebhookconfigurations, explainWebhooks),
+  entry(validatingwebhookconfigurations, explainWebhooks),
 ];
 
 export function explainerOf(object: ApiObject): Explainer {
-  return explainers.find(({ ref }) => isKind(object, ref))?.explainer ?? explainOtherKind;
+  const own = explainers.find(({ ref }) => isKind(object, ref))?.explainer;
+  if (!own)
+    return object.apiVersion.startsWith(`${gateways.group}/`) ? (explainGatewayApi as Explainer) : explainAnyKind;
+  return function* (each, inquiry) {
+    return yield* withCommonChecks(each, yield* own(each, inquiry), inquiry);
+  };
 }

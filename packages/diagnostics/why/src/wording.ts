@@ -16,6 +16,11 @@ export function listedNames(objects: readonly ApiObject[]): string {
   return listed(objects.map(({ metadata }) => metadata.name));
 }
 
+/** 'pod/web'. */
+export function titleOf(object: ApiObject | { readonly kind: string; readonly name: string }): string {
+  return `${object.kind.toLowerCase()}/${'metadata' in object ? object.metadata.name : object.name}`;
+}
+
 /** 'app=web,tier=front'. */
 export function labelsText(labels: Labels | undefined): string {
   return selectorOfLabels(labels).toString();

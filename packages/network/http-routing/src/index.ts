@@ -41,7 +41,7 @@ export type { HttpDataPath, PortState } from './http-data-path.ts';
 export { pathsStartingLike } from './ingress/ingress-paths.ts';
 export { dependenciesOf, ingressProblems, ingressWarnings, neighboursOf } from './ingress/ingress-problems.ts';
 export { ingressSource } from './ingress/ingress-routing.ts';
-export { ingressController, isOurs, triremeIngressClass } from './ingress/our-class.ts';
+export { classNameOf, ingressController, isOurs, triremeIngressClass } from './ingress/our-class.ts';
 export type { IngressProblem } from './ingress/plan-ingresses.ts';
 export { aliasedService, servicePortOf } from './ingress/service-port-of.ts';
 export {

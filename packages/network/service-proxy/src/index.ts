@@ -22,6 +22,15 @@ export { changeNft } from './change-nft.ts';
 export { type Place, type Targets, targetsOf } from './endpoints.ts';
 export { healthChecks } from './health-checks.ts';
 export {
+  admitsPort,
+  type Connection,
+  type ConnectionEnd,
+  connectionDenials,
+  type Denial,
+  isolationOf,
+  type PolicyRule,
+} from './network-policy/connection-verdict.ts';
+export {
   type DataPathSources,
   dataPathAccess,
   dataPathIdentity,

@@ -1,7 +1,8 @@
+import type { Problem } from '@trireme/why/problems';
 import { ArrowRight, ChevronRight } from 'lucide';
 import type { ClusterStatus } from '../../model/control-plane.ts';
 import { visibleText } from '../../model/format.ts';
-import { causeTitle, type Problem } from '../../model/problems.ts';
+import { causeTitle } from '../../model/problems.ts';
 import { Icon } from '../../parts/icon.tsx';
 import { KindIcon } from '../../parts/kind-icon.tsx';
 import { ObjectLink } from '../../parts/object-link.tsx';

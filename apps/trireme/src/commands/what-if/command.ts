@@ -1,9 +1,9 @@
 import { Argument, type Command, InvalidArgumentError, Option } from 'commander';
-import { examples, newFile, nonEmpty, repeated, withCluster } from '../options/index.ts';
+import { examples, newFile, nonEmpty, repeated, withUserCluster } from '../options/index.ts';
 import type { WhatIfOptions } from './command-options.ts';
 
 export function registerWhatIf(program: Command): void {
-  withCluster(
+  withUserCluster(
     program
       .command('what-if')
       .description('try a change on a copy of the cluster, and print what would happen')

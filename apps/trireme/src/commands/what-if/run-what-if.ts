@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { createSystemTime } from '@trireme/adapter-system';
 import { takeSnapshot, whatIf } from '@trireme/cluster/node';
-import { connectCluster } from '@trireme/local-cluster';
+import { connectCluster, preferUserKubeconfig } from '@trireme/local-cluster';
 import { formatJson } from '@trireme/schema';
 import type { WhatIfOptions } from './command-options.ts';
 import { formatOutcome } from './format-outcome.ts';
@@ -9,7 +9,7 @@ import { readChange } from './read-change.ts';
 
 export async function runWhatIf(drain: readonly string[] | undefined, options: WhatIfOptions): Promise<void> {
   const change = await readChange(drain, options);
-  const { transport, namespace } = connectCluster(options);
+  const { transport, namespace } = connectCluster(preferUserKubeconfig(options));
   // The connection ends before the copy starts.
   const snapshot = await takeSnapshot({ transport, time: createSystemTime() }).finally(() => transport.close?.());
   if (options.save) writeFileSync(options.save, formatJson(snapshot), { mode: 0o600 });

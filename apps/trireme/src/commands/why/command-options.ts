@@ -2,6 +2,8 @@ import type { ClusterChoice } from '@trireme/local-cluster';
 
 export interface WhyOptions extends ClusterChoice {
   readonly namespace?: string;
+  readonly allNamespaces?: boolean;
+  readonly to?: string;
   /** Milliseconds since the epoch. */
   readonly at?: number;
   readonly watch?: boolean;

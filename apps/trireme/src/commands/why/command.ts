@@ -1,15 +1,21 @@
 import { type Command, Option } from 'commander';
-import { examples, moment, nonEmpty, withCluster } from '../options/index.ts';
+import { examples, moment, nonEmpty, withUserCluster } from '../options/index.ts';
 import type { WhyOptions } from './command-options.ts';
 
 export function registerWhy(program: Command): void {
-  withCluster(
+  withUserCluster(
     program
       .command('why')
-      .description('explain why an object is stuck, down to the first cause')
-      .argument('<object>', 'KIND/NAME or KIND, with the names of kinds that kubectl accepts')
+      .description('explain why an object is stuck, down to the first cause, or find the problems of a namespace')
+      .argument('[object]', 'KIND/NAME or KIND, with the names of kinds that kubectl accepts (default: all objects)')
       .argument('[name]', 'the name, after KIND')
-      .option('-n, --namespace <name>', 'the namespace of the object (default: that of the context)', nonEmpty)
+      .option('-n, --namespace <name>', 'the namespace (default: that of the context)', nonEmpty)
+      .addOption(new Option('-A, --all-namespaces', 'without a name, check the whole cluster').conflicts('to'))
+      .option(
+        '--to <destination>',
+        'explain a connection from the pod or workload to [NAMESPACE/]KIND/NAME[:PORT], HOST[:PORT] or a URL',
+        nonEmpty,
+      )
       .option('-w, --watch', 'print the answer again when it changes, until the object is gone')
       .addOption(
         new Option('--at <time>', 'explain a past moment, like 03:12, 10m or "yesterday 14:00"')
@@ -21,12 +27,14 @@ export function registerWhy(program: Command): void {
         'after',
         examples(
           'why pod/web',
+          'why -n shop',
+          'why deploy/web --to svc/db:5432',
           'why deploy/web --at 03:12',
           'why deploy web -n shop --watch',
           'why ns/old --kubeconfig ~/.kube/config -o json',
         ),
       ),
-  ).action(async (object: string, name: string | undefined, options: WhyOptions) => {
+  ).action(async (object: string | undefined, name: string | undefined, options: WhyOptions) => {
     const { runWhy } = await import('./run-why.ts');
     await runWhy(name === undefined ? object : `${object}/${name}`, options);
   });

@@ -76,6 +76,7 @@ it('is the user of a token or of a credential plugin', async () => {
 
 it.each([
   ['web', undefined, 'name one object as KIND/NAME'],
+  ['pod/web/app', undefined, 'name one object as KIND/NAME'],
   ['pdo/web', undefined, 'explain "pdo": the cluster has no such kind'],
   ['pod/web', undefined, 'pods "web" not found. Look for its name and namespace with: kubectl get pod -A'],
   ['pod/web', { as: 'other' }, '"as" is not supported'],

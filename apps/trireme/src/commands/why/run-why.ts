@@ -1,62 +1,67 @@
 import { createSystemTime } from '@trireme/adapter-system';
 import { StatusError } from '@trireme/api-machinery';
-import { CodedError, escapeControls, messageOf } from '@trireme/base';
-import { createApiClient, createDiscovery, objectPath } from '@trireme/client';
-import { connectCluster } from '@trireme/local-cluster';
-import { readHistoryStatus, requestJson, transportAt } from '@trireme/past/host';
-import type { HttpTransport, Time } from '@trireme/ports';
-import { type Explanation, formatExplanation } from '@trireme/why';
-import { askWhy, findResource, parseSubject, watchWhy } from '@trireme/why/host';
+import { CodedError, escapeControls, hasCode, messageOf } from '@trireme/base';
+import { connectCluster, preferUserKubeconfig } from '@trireme/local-cluster';
+import { readAt, readHistoryStatus } from '@trireme/past/host';
+import { type Explanation, formatExplanation, formatProblems } from '@trireme/why';
+import { askWhy, parseSubject, scanForProblems, watchWhy } from '@trireme/why/host';
+import type { ProblemReport } from '@trireme/why/problems';
+import { printJson } from '../past/format-past.ts';
 import type { WhyOptions } from './command-options.ts';
 
-/** `object`: 'KIND/NAME'. */
-export async function runWhy(object: string, options: WhyOptions): Promise<void> {
-  const { kind, name } = parseSubject(object);
-  const { transport, namespace } = connectCluster(options);
-  const subject = { kind, name, namespace: options.namespace ?? namespace };
-  const deps = { transport, time: createSystemTime() };
+type Answer = Explanation | ProblemReport;
+
+/** `object`: 'KIND/NAME' for one object, 'KIND' for all of a kind, undefined for all. */
+export async function runWhy(object: string | undefined, options: WhyOptions): Promise<void> {
+  const { to, at, allNamespaces } = options;
+  const subject = object?.includes('/') ? parseSubject(object) : undefined;
+  const action = object === undefined ? 'find problems' : `explain ${object}`;
+  if (to !== undefined && !subject)
+    throw new CodedError('bad-subject', `explain the connection to ${to}: name its source as KIND/NAME, like pod/web`);
+  if (allNamespaces && subject)
+    throw new CodedError('bad-subject', `${action}: -A cannot find one object by its name. Give its namespace with -n`);
+  const { transport, namespace: own } = connectCluster(preferUserKubeconfig(options));
+  const namespace = options.namespace ?? own;
+  const present = { transport, time: createSystemTime() };
+  const deps = at === undefined ? present : readAt(present, { at: new Date(at).toISOString() }, at);
+  const ask = (): Promise<Answer> =>
+    subject
+      ? askWhy(deps, { ...subject, namespace, to })
+      : scanForProblems(deps, { kind: object, namespace: allNamespaces ? undefined : namespace });
   const isJson = options.output === 'json';
   try {
+    if (at !== undefined) await readHistoryStatus(transport);
     if (options.watch) {
       const onError = (error: unknown): void => console.error(`${escapeControls(messageOf(error))}; trying again`);
-      await printChanges(watchWhy(deps, subject, onError), isJson);
-      console.error(`${object} is gone`);
-    } else {
-      const explanation = await (options.at === undefined ? askWhy(deps, subject) : askAt(deps, subject, options.at));
-      process.stdout.write(isJson ? `${JSON.stringify(explanation, null, 2)}\n` : formatExplanation(explanation));
-    }
+      await printChanges(watchWhy(deps.time, ask, onError), isJson);
+      console.error(`${subject ? object : `namespace/${namespace}`} is gone`);
+    } else if (isJson) printJson(await ask());
+    else process.stdout.write(format(await ask()));
   } catch (cause) {
+    if (!subject && hasCode(cause, 'unknown-kind'))
+      throw new CodedError('unknown-kind', `${messageOf(cause)}, or name one object as KIND/NAME`, { cause });
     if (!(cause instanceof StatusError)) throw cause;
-    throw new CodedError('not-explained', `explain ${object}: ${withNextStep(cause, kind, options.at)}`, { cause });
+    throw new CodedError('not-explained', `${action}: ${withNextStep(cause, subject?.kind, at)}`, { cause });
   } finally {
     await transport.close?.();
   }
 }
 
-/** The server explains the past, because it knows which reads have one. */
-async function askAt(
-  { transport, time }: { readonly transport: HttpTransport; readonly time: Time },
-  subject: { readonly kind: string; readonly name: string; readonly namespace: string },
-  atMs: number,
-): Promise<Explanation> {
-  await readHistoryStatus(transport);
-  const ref = findResource(await createDiscovery(createApiClient(transport, { time })).read(), subject.kind);
-  return await requestJson(
-    transportAt(transport, { at: new Date(atMs).toISOString() }),
-    objectPath(ref, subject, 'why'),
-  );
+function format(answer: Answer): string {
+  return answer.kind === 'Explanation' ? formatExplanation(answer) : formatProblems(answer);
 }
 
-async function printChanges(explanations: AsyncIterable<Explanation>, isJson: boolean): Promise<void> {
+async function printChanges(answers: AsyncIterable<Answer>, isJson: boolean): Promise<void> {
   let shown = '';
-  for await (const explanation of explanations) {
-    const text = isJson ? JSON.stringify(explanation) : formatExplanation(explanation);
+  for await (const answer of answers) {
+    const text = isJson ? JSON.stringify(answer) : format(answer);
     if (text !== shown) console.log(isJson ? text : `--- ${new Date().toTimeString().slice(0, 8)}\n${text}`);
     shown = text;
   }
 }
 
-function withNextStep({ status: { code }, message }: StatusError, kind: string, atMs: number | undefined): string {
+/** `kind`: that of the object in question. A scan misses only its namespace. */
+function withNextStep({ status: { code }, message }: StatusError, kind = 'namespace', atMs?: number): string {
   if (code === 404 && atMs !== undefined)
     return `${message} at that time. See when it existed with: ./trireme history ${kind} -A`;
   if (code === 404) return `${message}. Look for its name and namespace with: kubectl get ${kind} -A`;

@@ -71,3 +71,15 @@ export function transportAt(transport: HttpTransport, moment: Moment): HttpTrans
     },
   };
 }
+
+/** The transport and the clock of a reader that lives at a past moment. `atMs`: the time of that moment. */
+export function readAt({ transport, time }: PastDeps, moment: Moment, atMs: number): PastDeps {
+  return {
+    transport: transportAt(transport, moment),
+    time: {
+      now: () => atMs,
+      monotonic: () => time.monotonic(),
+      after: (delayMs, callback) => time.after(delayMs, callback),
+    },
+  };
+}

@@ -7,5 +7,6 @@
  * const { state, causes } = await askWhy({ transport, time }, { ...parseSubject('deploy/web'), namespace: 'shop' });
  */
 export { askWhy } from './ask-why.ts';
+export { scanForProblems } from './scan.ts';
 export { findResource, parseSubject } from './subject.ts';
 export { watchWhy } from './watch-why.ts';

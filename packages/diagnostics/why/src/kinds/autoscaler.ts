@@ -1,10 +1,11 @@
 import { getCondition } from '@trireme/api-machinery';
 import { parseGvk } from '@trireme/schema';
+import { horizontalpodautoscalers } from '@trireme/schema/resources';
 import type { HorizontalPodAutoscaler } from '@trireme/schema/types/autoscaling/v2';
 import { type Finding, failing, ok, waiting } from '../finding.ts';
 import { followName, type Inquiry } from '../inquiry.ts';
-import { type Reading, servedResources } from '../reads.ts';
-import { counted, present } from '../wording.ts';
+import { list, type Reading, servedResources } from '../reads.ts';
+import { counted, present, titleOf } from '../wording.ts';
 
 export function* explainAutoscaler(scaler: HorizontalPodAutoscaler, inquiry: Inquiry): Reading<Finding> {
   const { conditions, desiredReplicas = 0 } = scaler.status ?? {};
@@ -25,6 +26,14 @@ export function* explainAutoscaler(scaler: HorizontalPodAutoscaler, inquiry: Inq
       next: 'Correct spec.scaleTargetRef.',
     });
   }
+  const rival = (yield* list(horizontalpodautoscalers, { namespace: scaler.metadata.namespace }))?.find(
+    ({ metadata, spec: { scaleTargetRef } }) =>
+      metadata.name !== scaler.metadata.name && scaleTargetRef.kind === kind && scaleTargetRef.name === name,
+  );
+  if (rival)
+    return failing(scaler, 'AutoscalersOverlap', `shares ${target} with ${titleOf(rival)}`, {
+      next: 'Delete one of them. One autoscaler can have several metrics.',
+    });
   if (resource) {
     return failing(
       scaler,

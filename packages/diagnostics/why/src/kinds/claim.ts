@@ -1,18 +1,27 @@
-import { parseTime } from '@trireme/api-machinery';
+import { compareQuantities, parseTime } from '@trireme/api-machinery';
 import { claimNamesOf } from '@trireme/pod-rules';
 import { persistentvolumes, pods, storageclasses } from '@trireme/schema/resources';
 import type { PersistentVolume, PersistentVolumeClaim, Pod } from '@trireme/schema/types/core/v1';
-import { bindingAnnotations, findVolume, isReservedFor, storageClassName, volumeMismatch } from '@trireme/volume-rules';
+import {
+  bindingAnnotations,
+  findVolume,
+  isDefaultStorageClass,
+  isReservedFor,
+  storageClassName,
+  storageOf,
+  volumeMismatch,
+} from '@trireme/volume-rules';
 import { eventsOf, lastWarning } from '../events.ts';
 import { type Finding, failing, named, notFound, ok, waiting } from '../finding.ts';
 import type { Inquiry } from '../inquiry.ts';
 import { followPods } from '../pod/pod-status.ts';
 import { get, list, type Reading } from '../reads.ts';
 import { listedNames, present } from '../wording.ts';
+import { released } from './volume.ts';
 
 export function* explainClaim(claim: PersistentVolumeClaim, inquiry: Inquiry): Reading<Finding> {
   const { volumeName } = claim.spec;
-  if (claim.status?.phase === 'Bound') return ok(claim, 'Bound', `is bound to the volume ${volumeName}`);
+  if (claim.status?.phase === 'Bound') return yield* bound(claim, inquiry);
   if (volumeName) return yield* namedVolume(claim, volumeName);
   const className = storageClassName(claim);
   if (!className) return (yield* noMatchingVolume(claim)) ?? (yield* unbound(claim));
@@ -20,6 +29,9 @@ export function* explainClaim(claim: PersistentVolumeClaim, inquiry: Inquiry): R
   if (!classes) return yield* unbound(claim);
   const storageClass = classes.find(({ metadata }) => metadata.name === className);
   if (!storageClass) {
+    // Volumes that were made by hand need no StorageClass object.
+    const isByHand = (yield* list(persistentvolumes))?.some((volume) => storageClassName(volume) === className);
+    if (isByHand) return (yield* noMatchingVolume(claim)) ?? (yield* unbound(claim));
     const cause = notFound(named(storageclasses, className), {
       details: [`existing classes: ${listedNames(classes)}`],
       next: 'Create this StorageClass, or create the claim again with another storageClassName.',
@@ -34,6 +46,25 @@ export function* explainClaim(claim: PersistentVolumeClaim, inquiry: Inquiry): R
     return yield* awaitedConsumer(claim, inquiry);
   }
   return isStatic ? yield* unbound(claim) : yield* provisioning(claim, provisioner, inquiry);
+}
+
+function* bound(claim: PersistentVolumeClaim, { isSubject }: Inquiry): Reading<Finding> {
+  const message = `is bound to the volume ${claim.spec.volumeName}`;
+  const [wanted, has] = [claim.spec.resources?.requests, claim.status?.capacity];
+  if (!isSubject || compareQuantities(storageOf(has), storageOf(wanted)) >= 0) return ok(claim, 'Bound', message);
+  const [event] = yield* eventsOf(claim);
+  const conditions = claim.status?.conditions ?? [];
+  return (event?.reason?.includes('Failed') ? failing : waiting)(
+    claim,
+    'Resizing',
+    `${message}, which has ${has?.storage} of the ${wanted?.storage} that it asks for`,
+    {
+      details: present(...conditions.map((each) => present(each.type, each.message).join(': ')), event?.message),
+      next: conditions.some(({ type }) => type === 'FileSystemResizePending')
+        ? 'The file system grows when a pod mounts the volume. Start or restart a pod that uses it.'
+        : 'Check that the storage driver can expand volumes, and that its resizer runs.',
+    },
+  );
 }
 
 /** The pods that name the claim. */
@@ -81,6 +112,8 @@ function* namedVolume(claim: PersistentVolumeClaim, name: string): Reading<Findi
   const volume = yield* get(persistentvolumes, name);
   if (volume === 'absent')
     return failing(claim, 'Unbound', 'has no volume', { causes: [notFound(named(persistentvolumes, name))] });
+  if (volume?.status?.phase === 'Released')
+    return failing(claim, 'Unbound', 'has no volume', { causes: [released(volume, failing)] });
   const objection = volume && objectionTo(volume, claim);
   if (!objection) return yield* unbound(claim);
   return failing(claim, 'NoMatchingVolume', `cannot use the volume ${name}: ${objection}`, {
@@ -91,10 +124,17 @@ function* namedVolume(claim: PersistentVolumeClaim, name: string): Reading<Findi
 function* noMatchingVolume(claim: PersistentVolumeClaim): Reading<Finding | undefined> {
   const volumes = yield* list(persistentvolumes);
   if (!volumes || findVolume(claim, volumes)) return undefined;
+  const blocked = volumes.find((volume) => volume.status?.phase === 'Released' && !volumeMismatch(volume, claim));
+  if (blocked) return failing(claim, 'Unbound', 'has no volume', { causes: [released(blocked, failing)] });
+  const classes = storageClassName(claim) === undefined ? yield* list(storageclasses) : undefined;
+  const hasNoDefault = classes && !classes.some(isDefaultStorageClass);
   const free = volumes.filter(({ status }) => status?.phase !== 'Bound').slice(0, 5);
   return failing(claim, 'NoMatchingVolume', 'matches no volume, and has no class that creates volumes', {
-    details: free.map(
-      (volume) => `${volume.metadata.name}: ${objectionTo(volume, claim) ?? 'not selected, or not available'}`,
+    details: present(
+      hasNoDefault && `it names no class, and none is the default; existing classes: ${listedNames(classes)}`,
+      ...free.map(
+        (volume) => `${volume.metadata.name}: ${objectionTo(volume, claim) ?? 'not selected, or not available'}`,
+      ),
     ),
     next: 'Create a PersistentVolume that matches, or create the claim again with a class that has a provisioner.',
   });

@@ -1,5 +1,7 @@
+import { timeText } from '@trireme/api-machinery';
 import {
   aliasedService,
+  classNameOf,
   type IngressProblem,
   ingressProblems,
   isOurs,
@@ -12,15 +14,19 @@ import type { ApiObject, ResourceRef } from '@trireme/schema';
 import { ingressclasses, secrets, services } from '@trireme/schema/resources';
 import type { Service } from '@trireme/schema/types/core/v1';
 import type { Ingress, IngressBackend, IngressServiceBackend } from '@trireme/schema/types/networking/v1';
-import { lastWarning } from '../events.ts';
+import { eventsOf, lastWarning, lastWriteMs, occurredSince } from '../events.ts';
 import { type Finding, failing, named, notFound, ok, waiting } from '../finding.ts';
+import { missingPort } from '../general/follow-references.ts';
 import { followName, type Inquiry } from '../inquiry.ts';
+import { missingKey, missingObject } from '../missing.ts';
+import { accessTo } from '../network/policies.ts';
+import { withoutDataPath } from '../network/simulated-network.ts';
 import { collect, get, list, type Reading } from '../reads.ts';
 import { kubectl, kubectlOn, listed, listedNames, present } from '../wording.ts';
 import { closedByPolicies } from './ingress-policies.ts';
 
 export function* explainIngress(ingress: Ingress, inquiry: Inquiry): Reading<Finding> {
-  const problems = yield* evaluate((view) => ingressProblems(ingress, view));
+  const problems = yield* confirmed(ingress, yield* evaluate((view) => ingressProblems(ingress, view)));
   const messagesOf = (...reasons: readonly IngressProblem['reason'][]): readonly string[] =>
     problems.filter(({ reason }) => reasons.includes(reason)).map(({ message }) => message);
   const refusals = messagesOf('ProtectionUnavailable');
@@ -42,6 +48,19 @@ export function* explainIngress(ingress: Ingress, inquiry: Inquiry): Reading<Fin
     });
   }
   return ignored.length > 0 ? { ...finding, details: [...(finding.details ?? []), ...ignored] } : finding;
+}
+
+/** The values of Secrets are not read, so they all look empty here. The controller has read them, and warns of the wrong ones. */
+function confirmed(ingress: Ingress, problems: readonly IngressProblem[]): Reading<readonly IngressProblem[]> {
+  return collect(problems, function* (problem) {
+    const [about, namespace, name] = /secret "([^"/]+)\/([^"]+)" has no/.exec(problem.message) ?? [];
+    const secret = name ? yield* get(secrets, name, namespace) : undefined;
+    if (!about || typeof secret !== 'object') return [problem];
+    const warning = (yield* eventsOf(ingress)).find(
+      (event) => event.message?.includes(about) && occurredSince(event, timeText(lastWriteMs(secret))),
+    );
+    return warning?.message ? [{ ...problem, message: warning.message }] : [];
+  });
 }
 
 /** Calls a pure function of the data path again and again, each time with the objects that it has missed. */
@@ -70,7 +89,8 @@ function* evaluate<R>(decide: (view: RoutingView) => R): Reading<R> {
 }
 
 function* explainRoutes(ingress: Ingress, inquiry: Inquiry): Reading<Finding> {
-  const { defaultBackend, rules = [], ingressClassName } = ingress.spec;
+  const { defaultBackend, rules = [] } = ingress.spec;
+  const ingressClassName = classNameOf(ingress);
   const addresses = (ingress.status?.loadBalancer?.ingress ?? []).flatMap(({ ip, hostname }) =>
     present(ip ?? hostname),
   );
@@ -80,22 +100,30 @@ function* explainRoutes(ingress: Ingress, inquiry: Inquiry): Reading<Finding> {
     ({ name }) => name,
   );
   const causes = [
-    ...(ingressClassName && addresses.length === 0 ? yield* missingClass(ingressClassName) : []),
+    ...(ingressClassName && addresses.length === 0 ? yield* missingClass(ingress, ingressClassName) : []),
     ...(yield* collect(byService, ([name, uses]) => serviceProblems(ingress, name, uses, inquiry))),
     ...(yield* missingCertificates(ingress)),
     ...(yield* collect(yield* evaluate((view) => servedPorts(ingress, backends, view)), ([service, port]) =>
       closedByPolicies(service, port),
     )),
+    ...(yield* collect((yield* evaluate((view) => isOurs(ingress, view))) ? [] : byService.keys(), function* (name) {
+      const service = yield* get(services, name, ingress.metadata.namespace);
+      return typeof service === 'object' ? (yield* accessTo(service)).causes : [];
+    })),
   ];
   if (causes.length > 0)
     return waiting(ingress, 'RoutesAffected', 'depends on objects that are not in order', { causes });
   if (addresses.length > 0) return ok(ingress, 'Ready', `is served at ${listed(addresses)}`);
-  return waiting(ingress, 'NoAddress', 'has no address', {
-    details: present((yield* lastWarning(ingress))?.message),
-    next: ingressClassName
-      ? `Check that the controller of the class "${ingressClassName}" runs and has an address.`
-      : 'Set spec.ingressClassName.',
-  });
+  const simulated = (yield* evaluate((view) => isOurs(ingress, view))) && (yield* withoutDataPath(ingress));
+  return (
+    simulated ||
+    waiting(ingress, 'NoAddress', 'has no address', {
+      details: present((yield* lastWarning(ingress))?.message),
+      next: ingressClassName
+        ? `Check that the controller of the class "${ingressClassName}" runs and has an address.`
+        : `It names no class. Set spec.ingressClassName to one of: ${listedNames((yield* list(ingressclasses)) ?? [])}.`,
+    })
+  );
 }
 
 /** The ports of Services that the built-in data path sends the requests of an Ingress to. */
@@ -110,10 +138,11 @@ function servedPorts(ingress: Ingress, backends: readonly (IngressBackend | unde
   return [...found.values()];
 }
 
-function* missingClass(name: string): Reading<readonly Finding[]> {
+function* missingClass({ spec }: Ingress, name: string): Reading<readonly Finding[]> {
   const classes = yield* list(ingressclasses);
   if (!classes || classes.some(({ metadata }) => metadata.name === name)) return [];
-  const next = 'Correct spec.ingressClassName, or install the controller of this class.';
+  const setting = spec.ingressClassName ? 'spec.ingressClassName' : 'the annotation kubernetes.io/ingress.class';
+  const next = `Correct ${setting}, or install the controller of this class.`;
   return [notFound(named(ingressclasses, name), { details: [`existing classes: ${listedNames(classes)}`], next })];
 }
 
@@ -127,26 +156,25 @@ function* serviceProblems(
   const service = yield* get(services, name, namespace);
   const alias = typeof service === 'object' ? aliasedService(service) : undefined;
   if (alias) return yield* followName(inquiry, services, alias.name, alias.namespace);
-  if (typeof service === 'object' && service.spec?.ports) {
-    const ports = new Set(service.spec.ports.flatMap((port) => present(String(port.port), port.name)));
-    const unknown = uses.map(({ port }) => port?.name || String(port?.number)).find((port) => !ports.has(port));
-    const advice = { next: 'Correct the port of the backend.', command: kubectlOn(ingress, 'edit') };
-    if (unknown)
-      return [
-        failing(service, 'PortNotFound', `has no port ${unknown}`, {
-          details: [`its ports: ${listed([...ports])}`],
-          ...advice,
-        }),
-      ];
-  }
+  const wrongPorts = uses.flatMap(({ port }) =>
+    typeof service === 'object' ? missingPort(service, port?.name || (port?.number ?? 0), 'the backend') : [],
+  );
+  if (wrongPorts.length > 0)
+    return wrongPorts.slice(0, 1).map((each) => ({ ...each, command: kubectlOn(ingress, 'edit') }));
   return yield* followName(inquiry, services, name, namespace);
 }
 
 function missingCertificates(ingress: Ingress): Reading<readonly Finding[]> {
   const { namespace } = ingress.metadata;
   return collect(new Set(ingress.spec.tls?.flatMap(({ secretName }) => present(secretName))), function* (name) {
-    if ((yield* get(secrets, name, namespace)) !== 'absent') return [];
+    const secret = yield* get(secrets, name, namespace);
+    if (secret !== 'absent')
+      return secret
+        ? ['tls.crt', 'tls.key']
+            .flatMap((key) => missingKey(secret, key, 'Create the Secret again with: kubectl create secret tls.'))
+            .slice(0, 1)
+        : [];
     const command = kubectl(ingress, 'create secret tls', name, '--cert=FILE', '--key=FILE');
-    return [notFound(named(secrets, name, namespace), { command })];
+    return [yield* missingObject(secrets, name, namespace, { command })];
   });
 }

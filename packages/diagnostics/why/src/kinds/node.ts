@@ -4,9 +4,10 @@ import { isPodActive } from '@trireme/pod-rules';
 import { nodes, poddisruptionbudgets, pods } from '@trireme/schema/resources';
 import type { Node, Pod } from '@trireme/schema/types/core/v1';
 import { type Finding, failing, named, notFound, ok, waiting } from '../finding.ts';
+import { statusSigns } from '../general/status-signs.ts';
 import type { Inquiry } from '../inquiry.ts';
 import { collect, get, list, pause, type Reading } from '../reads.ts';
-import { counted, kubectlOn, listedNames, present } from '../wording.ts';
+import { counted, kubectlOn, listed, listedNames, present } from '../wording.ts';
 
 const troubles = [
   ['DiskPressure', 'has too little disk space', 'Free disk space on the machine: images, logs, files of pods.'],
@@ -21,7 +22,14 @@ export function* explainNode(node: Node, { isSubject }: Inquiry): Reading<Findin
   for (const [type, message, next] of troubles) {
     if (isConditionTrue(conditions, type)) return failing(node, type, message, { next });
   }
-  if (!node.spec?.unschedulable) return ok(node, 'Ready', 'is ready');
+  const other = statusSigns(node).find(({ state }) => state === 'failing');
+  if (other)
+    return failing(node, 'ConditionUnmet', other.text, { details: [other.evidence], next: 'Check the machine.' });
+  const taints = (node.spec?.taints ?? []).map(
+    ({ key, value, effect }) => `${key}${value ? `=${value}` : ''}:${effect}`,
+  );
+  if (!node.spec?.unschedulable)
+    return ok(node, 'Ready', 'is ready', { details: present(taints.length > 0 && `its taints: ${listed(taints)}`) });
   const causes = isSubject ? yield* blockingBudgets(node) : [];
   if (causes.length > 0) return failing(node, 'DrainBlocked', 'is cordoned, and cannot be drained', { causes });
   return waiting(node, 'Cordoned', 'is cordoned, so it takes no new pods', {

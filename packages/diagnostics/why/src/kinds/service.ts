@@ -1,25 +1,28 @@
 import { type Labels, selectorOfLabels } from '@trireme/api-machinery';
-import { containersOf, isPodTerminal } from '@trireme/pod-rules';
-import { daemonsets, deployments, endpointslices, pods, statefulsets } from '@trireme/schema/resources';
+import { parseIp } from '@trireme/base';
+import { isPodTerminal } from '@trireme/pod-rules';
+import { daemonsets, deployments, services, statefulsets } from '@trireme/schema/resources';
 import type { DaemonSet, Deployment, StatefulSet } from '@trireme/schema/types/apps/v1';
-import type { Pod, Service } from '@trireme/schema/types/core/v1';
+import type { Service } from '@trireme/schema/types/core/v1';
 import { lastWarning } from '../events.ts';
 import { type Finding, failing, ok, waiting } from '../finding.ts';
-import type { Inquiry } from '../inquiry.ts';
+import { followName, type Inquiry } from '../inquiry.ts';
+import { nearLabels } from '../near-labels.ts';
+import { podsOf, slicesOf } from '../network/endpoints.ts';
+import { accessTo } from '../network/policies.ts';
 import { followPods } from '../pod/pod-status.ts';
-import { collect, list, type Reading } from '../reads.ts';
+import { collect, get, list, type Reading } from '../reads.ts';
 import { counted, kubectlOn, labelsText, listed, present } from '../wording.ts';
+import { scaledToZero } from '../workloads/replicas.ts';
+import { mixedPods, undeclaredPort, unmatchedPortName, unservedPort } from './service-ports.ts';
 
 const builtInIngress = 'belongs to Service kube-system/trireme-ingress.';
 
 export function* explainService(service: Service, inquiry: Inquiry): Reading<Finding> {
   const { type, externalName, selector = {} } = service.spec ?? {};
-  if (type === 'ExternalName')
-    return ok(service, 'ExternalName', `is a DNS alias of ${externalName}, and needs no endpoints`);
+  if (type === 'ExternalName') return yield* explainAlias(service, externalName ?? '', inquiry);
   const labelSelector = labelsText(selector);
-  const matching = labelSelector
-    ? yield* list(pods, { namespace: service.metadata.namespace, labelSelector })
-    : undefined;
+  const matching = yield* podsOf(service);
   const selected = matching?.filter((pod) => !isPodTerminal(pod));
   if (selected?.length === 0) return yield* noPods(service, selector, inquiry);
   const wrongPort = selected && undeclaredPort(service, selected);
@@ -36,6 +39,14 @@ export function* explainService(service: Service, inquiry: Inquiry): Reading<Fin
   const message = `has ${counted(ready, 'ready endpoint')}`;
   if (causes.length > 0)
     return waiting(service, 'PodsUnsettled', `${message}, but not all of its pods are stable`, { causes });
+  const unserved = labelSelector ? yield* unservedPort(service) : ((yield* unmatchedPortName(service)) ?? 'unknown');
+  if (typeof unserved === 'object') return unserved;
+  // Others ask for one client, whose own verdict is more exact.
+  const access = inquiry.isSubject ? yield* accessTo(service) : undefined;
+  if (access?.causes.length)
+    return waiting(service, 'ClosedByPolicy', `${message}, but network policies admit no client`, {
+      causes: access.causes,
+    });
   if (inquiry.isSubject && type === 'LoadBalancer' && !service.status?.loadBalancer?.ingress?.length) {
     const warning = yield* lastWarning(service);
     return (warning ? failing : waiting)(service, 'NoAddress', `${message}, but no external address`, {
@@ -45,45 +56,75 @@ export function* explainService(service: Service, inquiry: Inquiry): Reading<Fin
         : 'Check that a load balancer serves this Service, and that it has a free address and port.',
     });
   }
-  return wrongPort ?? ok(service, 'Ready', message);
+  const doubt = (unserved && wrongPort) || mixedPods(service, selected ?? [], !unserved);
+  const details = [
+    ...(access?.notes ?? []),
+    ...(yield* trafficNotes(service)),
+    ...present(unserved && 'not checked: whether a program listens at the endpoints'),
+  ];
+  return doubt
+    ? { ...doubt, details: [...(doubt.details ?? []), ...details] }
+    : ok(service, 'Ready', message, { details });
 }
 
-function* readyEndpoints({ metadata: { namespace, name } }: Service): Reading<number | undefined> {
-  const slices = yield* list(endpointslices, { namespace, labelSelector: `kubernetes.io/service-name=${name}` });
+/** The settings by which only some clients get an answer. */
+function* trafficNotes(service: Service): Reading<readonly string[]> {
+  const {
+    internalTrafficPolicy,
+    externalTrafficPolicy,
+    clusterIP,
+    ports = [],
+    loadBalancerSourceRanges: ranges,
+  } = service.spec ?? {};
+  const endpoints = ((yield* slicesOf(service)) ?? []).flatMap((slice) => slice.endpoints ?? []);
+  const places = listed([...new Set(endpoints.flatMap(({ nodeName }) => nodeName ?? []))]);
+  const mapped =
+    clusterIP === 'None' &&
+    ports.find(({ port, targetPort = port }) => typeof targetPort === 'number' && targetPort !== port);
+  return present(
+    internalTrafficPolicy === 'Local' &&
+      `internalTrafficPolicy is Local, so only pods on these nodes reach it: ${places}`,
+    externalTrafficPolicy === 'Local' &&
+      `externalTrafficPolicy is Local, so only these nodes answer from outside: ${places}`,
+    ranges?.length ? `its load balancer admits only: ${listed(ranges)}` : false,
+    mapped && `it is headless, so clients must connect to port ${mapped.targetPort}, not ${mapped.port}`,
+  );
+}
+
+function* explainAlias(service: Service, target: string, inquiry: Inquiry): Reading<Finding> {
+  if (parseIp(target)) {
+    return failing(
+      service,
+      'ExternalNameIsAddress',
+      `has the IP address ${target} as its externalName, which clients look up as a DNS name`,
+      {
+        next: 'For an address, use a Service without a selector, and an EndpointSlice.',
+      },
+    );
+  }
+  const [, name, namespace] = /^([^.]+)\.([^.]+)\.svc\../.exec(target) ?? [];
+  const message = `is a DNS alias of ${target}`;
+  const [first = '', second = service.metadata.namespace, third = 'svc', ...more] = target.split('.');
+  const short = !name && third === 'svc' && more.length === 0 ? yield* get(services, first, second) : undefined;
+  if (typeof short === 'object') {
+    return failing(service, 'ExternalNameIncomplete', `${message}, but no search path applies to an alias`, {
+      next: `Write the full name: ${first}.${second}.svc.cluster.local.`,
+    });
+  }
+  const causes = name ? yield* followName(inquiry, services, name, namespace) : [];
+  if (causes.length > 0) return waiting(service, 'AliasUnusable', message, { causes });
+  return ok(service, 'ExternalName', `${message}, and needs no endpoints`, {
+    details: present(!name && 'not checked: whether that name exists'),
+  });
+}
+
+function* readyEndpoints(service: Service): Reading<number | undefined> {
+  const slices = yield* slicesOf(service);
   const ready = slices
     ?.flatMap(({ endpoints }) => endpoints ?? [])
     .filter(({ conditions }) => conditions?.ready !== false);
   // A pod has an endpoint for each address family.
   return ready && new Set(ready.map(({ targetRef, addresses }) => targetRef?.uid ?? addresses[0])).size;
-}
-
-/** An unknown name is a fault. An unknown number is only a hint, since a program can listen on ports that its pod does not declare. */
-function undeclaredPort(service: Service, selected: readonly Pod[]): Finding | undefined {
-  const ports = selected.flatMap(({ spec }) => containersOf(spec).flatMap((container) => container.ports ?? []));
-  const declared = new Set(ports.flatMap(({ name, containerPort }) => [name, containerPort]));
-  const unknown = (service.spec?.ports ?? [])
-    .map(({ targetPort, port }) => targetPort ?? port)
-    .filter((port) => !declared.has(port));
-  const texts = new Set(
-    ports.map(({ name, containerPort }) => (name ? `${containerPort} (${name})` : `${containerPort}`)),
-  );
-  const extras = { details: [`ports of its pods: ${listed([...texts])}`], command: kubectlOn(service, 'edit') };
-  const name = unknown.find((port) => typeof port === 'string');
-  if (name)
-    return failing(service, 'PortNotFound', `sends to the port "${name}", which none of its pods has`, {
-      ...extras,
-      next: 'Correct targetPort.',
-    });
-  if (unknown.length === 0 || ports.length === 0) return undefined;
-  return ok(
-    service,
-    'PortUndeclared',
-    `has ready endpoints, but sends to port ${unknown[0]}, which none of its pods declares`,
-    {
-      ...extras,
-      next: 'If connections are refused, correct targetPort.',
-    },
-  );
 }
 
 function* noPods(service: Service, selector: Labels, inquiry: Inquiry): Reading<Finding> {
@@ -94,37 +135,12 @@ function* noPods(service: Service, selector: Labels, inquiry: Inquiry): Reading<
     const all = (yield* list<Deployment | StatefulSet | DaemonSet>(ref, { namespace })) ?? [];
     return all.filter(({ spec }) => wanted.matches(spec.template.metadata?.labels));
   });
-  if (workload && 'replicas' in workload.spec && workload.spec.replicas === 0) {
-    const advice = { next: `Scale the ${workload.kind} up.`, command: kubectlOn(workload, 'scale', '--replicas=1') };
-    return failing(service, 'NoEndpoints', message, {
-      causes: [waiting(workload, 'ScaledToZero', 'is scaled to 0 pods', advice)],
-    });
-  }
+  if (workload && 'replicas' in workload.spec && workload.spec.replicas === 0)
+    return failing(service, 'NoEndpoints', message, { causes: [scaledToZero(workload)] });
   if (workload) return waiting(service, 'NoEndpoints', message, { causes: yield* inquiry.follow(workload) });
   return failing(service, 'SelectorMatchesNothing', message, {
-    details: nearLabels(selector, (yield* list(pods, { namespace })) ?? []),
+    details: yield* nearLabels(selector, namespace),
     next: 'Correct spec.selector or the labels of the pods. They must be in the namespace of the Service.',
     command: kubectlOn(service, 'edit'),
   });
-}
-
-/** The labels of pods that share keys or values with the selector, the most similar first. */
-function nearLabels(selector: Labels, candidates: readonly Pod[]): readonly string[] {
-  const values = new Set(Object.values(selector));
-  const near = candidates
-    .filter((pod) => !isPodTerminal(pod))
-    .flatMap(({ metadata }) => {
-      const related = Object.entries(metadata.labels ?? {}).filter(
-        ([key, value]) => Object.hasOwn(selector, key) || values.has(value),
-      );
-      const equal = related.filter(([, value]) => values.has(value)).length;
-      return related.length > 0
-        ? [{ name: metadata.name, labels: labelsText(Object.fromEntries(related)), equal }]
-        : [];
-    });
-  const groups = Map.groupBy(
-    near.sort((a, b) => b.equal - a.equal),
-    ({ labels }) => labels,
-  );
-  return [...groups].slice(0, 3).map(([labels, [first]]) => `pod/${first?.name} has ${labels}`);
 }

@@ -4,8 +4,10 @@ import { type Finding, failing, waiting } from '../finding.ts';
 import type { Inquiry } from '../inquiry.ts';
 import { logTail, type Reading } from '../reads.ts';
 import { kubectlOn, present } from '../wording.ts';
+import { diagnose } from './diagnose.ts';
 import { explainExit, startFailure } from './exit.ts';
 import { imageProblem } from './image.ts';
+import { shownLog } from './log-lines.ts';
 import { missingReference } from './missing-reference.ts';
 import { type PodContainer, simulationNote } from './pod-container.ts';
 import { restartedLately } from './pod-status.ts';
@@ -36,25 +38,27 @@ function suspectsOf(pod: Pod): readonly PodContainer[] {
   return containers.sort((a, b) => Number(a.status.ready) - Number(b.status.ready));
 }
 
-function* problemOf(container: PodContainer, { nowMs }: Inquiry): Reading<Finding | undefined> {
+function* problemOf(container: PodContainer, inquiry: Inquiry): Reading<Finding | undefined> {
   const { pod, spec, status, isInit, title } = container;
   const { running, terminated } = status.state ?? {};
   if (terminated) {
     const mayEnd = isInit || (spec.restartPolicy ?? pod.spec.restartPolicy) !== 'Always';
-    return mayEnd && terminated.exitCode === 0 ? undefined : yield* explainExit(container, terminated);
+    return mayEnd && terminated.exitCode === 0 ? undefined : yield* explainExit(container, terminated, inquiry);
   }
-  if (!running) return yield* notStarted(container);
+  if (!running) return yield* notStarted(container, inquiry);
   const before = status.lastState?.terminated;
-  if (before && restartedLately(status, nowMs)) return yield* explainExit(container, before);
-  if (!isInit) return status.ready ? undefined : yield* awaitedProbe(container);
+  if (before && restartedLately(status, inquiry.nowMs)) return yield* explainExit(container, before, inquiry);
+  if (!isInit) return status.ready ? undefined : yield* awaitedProbe(container, inquiry);
+  const log = yield* logTail(pod, spec.name, false);
   return waiting(pod, 'Initializing', `waits for its ${title} to end`, {
-    details: [...simulationNote([status]), ...(yield* logTail(pod, spec.name, false)).map((line) => `log: ${line}`)],
+    details: [...simulationNote([status]), ...shownLog(log)],
+    causes: yield* diagnose(container, log, inquiry),
     next: 'If this takes too long, follow its log.',
     command: kubectlOn(pod, 'logs', '-c', spec.name, '-f'),
   });
 }
 
-function* notStarted(container: PodContainer): Reading<Finding | undefined> {
+function* notStarted(container: PodContainer, inquiry: Inquiry): Reading<Finding | undefined> {
   const { pod, status, title } = container;
   const { reason = '', message = '' } = status.state?.waiting ?? {};
   const before = status.lastState?.terminated;
@@ -69,6 +73,6 @@ function* notStarted(container: PodContainer): Reading<Finding | undefined> {
         : 'Correct the container or the object that it names. The kubelet keeps trying.',
     });
   }
-  if (reason.endsWith('Error')) return startFailure(container, `${reason}: ${message}`);
-  return before && (yield* explainExit(container, before));
+  if (reason.endsWith('Error')) return yield* startFailure(container, `${reason}: ${message}`, inquiry);
+  return before && (yield* explainExit(container, before, inquiry));
 }

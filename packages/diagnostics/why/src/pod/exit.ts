@@ -1,19 +1,27 @@
-import type { ContainerStateTerminated } from '@trireme/schema/types/core/v1';
+import type { Container, ContainerStateTerminated } from '@trireme/schema/types/core/v1';
 import { occurredSince } from '../events.ts';
 import { type Finding, failing } from '../finding.ts';
+import type { Inquiry } from '../inquiry.ts';
 import { logTail, type Reading } from '../reads.ts';
 import { counted, kubectlOn, present } from '../wording.ts';
+import { diagnose } from './diagnose.ts';
+import { shownLog } from './log-lines.ts';
 import { containerEvent, type PodContainer } from './pod-container.ts';
 import { probeEvidence } from './probes.ts';
+import { settingNotes } from './setting-notes.ts';
 
 /** Explains the end of a container that should have kept running, or should have succeeded. */
-export function* explainExit(container: PodContainer, exit: ContainerStateTerminated): Reading<Finding> {
+export function* explainExit(
+  container: PodContainer,
+  exit: ContainerStateTerminated,
+  inquiry: Inquiry,
+): Reading<Finding> {
   if (exit.reason === 'StartError' || exit.reason === 'ContainerCannotRun')
-    return startFailure(container, exit.message ?? '');
+    return yield* startFailure(container, exit.message ?? '', inquiry);
   const finding =
     exit.reason === 'OOMKilled'
       ? outOfMemory(container)
-      : ((yield* killedByKubelet(container, exit)) ?? (yield* ownExit(container, exit)));
+      : ((yield* killedByKubelet(container, exit, inquiry)) ?? (yield* ownExit(container, exit, inquiry)));
   const { restartCount } = container.status;
   return restartCount === 0
     ? finding
@@ -21,12 +29,17 @@ export function* explainExit(container: PodContainer, exit: ContainerStateTermin
 }
 
 /** `message`: the error of the container runtime. */
-export function startFailure({ pod, spec, title }: PodContainer, message: string): Finding {
+export function* startFailure(container: PodContainer, message: string, inquiry: Inquiry): Reading<Finding> {
+  const { pod, spec, title } = container;
+  const causes = yield* diagnose(container, [message], inquiry);
   const [, program] = /exec: "([^"]*)": (?:executable file not found|stat [^"]*no such file)/.exec(message) ?? [];
-  if (program === undefined) {
+  if (program === undefined || causes.length > 0) {
     return failing(pod, 'StartFailed', `cannot start its ${title}`, {
       details: present(message),
-      next: 'Check the command, the hooks, the mounts and the securityContext of the container.',
+      causes,
+      next: message.includes('PostStartHook')
+        ? 'Correct the postStart hook: the kubelet stops a container whose hook fails.'
+        : 'Check the command, the hooks, the mounts and the securityContext of the container.',
     });
   }
   return failing(
@@ -34,9 +47,11 @@ export function startFailure({ pod, spec, title }: PodContainer, message: string
     'CommandNotFound',
     `cannot start its ${title}: the image ${spec.image} has no program "${program}"`,
     {
-      next: program.includes(' ')
-        ? 'Write the program and each argument as separate items of "command".'
-        : 'Correct "command", or use an image that has this program.',
+      next: program.startsWith('-')
+        ? 'Arguments have replaced the program. Put them into "args" if the image has an ENTRYPOINT, and otherwise name the program first.'
+        : program.includes(' ')
+          ? 'Write the program and each argument as separate items of "command".'
+          : 'Correct "command", or use an image that has this program.',
     },
   );
 }
@@ -58,15 +73,21 @@ function outOfMemory({ pod, spec, title }: PodContainer): Finding {
 /** The codes of a process that was told to stop: a clean end, SIGKILL, SIGTERM. */
 const stopCodes = [0, 137, 143];
 
-function* killedByKubelet(container: PodContainer, exit: ContainerStateTerminated): Reading<Finding | undefined> {
+function* killedByKubelet(
+  container: PodContainer,
+  exit: ContainerStateTerminated,
+  inquiry: Inquiry,
+): Reading<Finding | undefined> {
   const kill = yield* containerEvent(container, /failed (liveness|startup) probe|^PostStartHook failed/);
   // The kubelet drops events that repeat often, so the latest one can be from an earlier run.
   if (!kill?.message || !(occurredSince(kill, exit.startedAt) || stopCodes.includes(exit.exitCode))) return undefined;
-  if (kill.reason === 'FailedPostStartHook') return startFailure(container, kill.message);
+  if (kill.reason === 'FailedPostStartHook') return yield* startFailure(container, kill.message, inquiry);
   const kind = kill.message.includes('liveness probe') ? 'Liveness' : 'Startup';
   const message = `fails the ${kind.toLowerCase()} probe of its ${container.title}, so the kubelet stops the container`;
+  const { details, causes } = yield* probeEvidence(container, kind, inquiry);
   return failing(container.pod, `${kind}ProbeFailed`, message, {
-    details: (yield* probeEvidence(container, kind)).details,
+    details,
+    causes,
     next: 'Correct the probe or the program. If the program starts slowly, allow it more time in a startupProbe.',
   });
 }
@@ -81,16 +102,18 @@ const codeMeanings: Readonly<Record<number, string>> = {
 };
 
 function* ownExit(
-  { pod, spec, status, title }: PodContainer,
+  container: PodContainer,
   { exitCode, message }: ContainerStateTerminated,
+  inquiry: Inquiry,
 ): Reading<Finding> {
+  const { pod, spec, status, title } = container;
   const previous = !status.state?.terminated;
   const log = yield* logTail(pod, spec.name, previous);
-  const details = [...present(message), ...log.map((line) => `log: ${line}`)];
+  const details = [...present(message), ...shownLog(log), ...(yield* settingNotes(pod, spec))];
   if (exitCode === 0) {
     return failing(pod, 'ExitsWithoutError', `restarts its ${title}, which exits with code 0`, {
       details,
-      next: 'Keep the program in the foreground. For work that ends, use a Job.',
+      next: shellAdvice(spec) ?? 'Keep the program in the foreground. For work that ends, use a Job.',
     });
   }
   const exited = `exited with ${present(`code ${exitCode}`, codeMeanings[exitCode]).join(', ')}`;
@@ -102,7 +125,19 @@ function* ownExit(
   }
   return failing(pod, 'Crashed', `crashed: its ${title} ${exited}`, {
     details,
-    next: 'Find the error in the log of that run.',
+    causes: yield* diagnose(container, [...present(message), ...log], inquiry),
+    next: shellAdvice(spec) ?? 'Find the error in the log of that run.',
     command: kubectlOn(pod, 'logs', '-c', spec.name, ...present(previous && '--previous')),
   });
+}
+
+/** For `sh -c sleep 60`, where the shell takes the later items for its own arguments, and for syntax of a shell without one. */
+function shellAdvice({ command = [], args = [] }: Container): string | undefined {
+  const words = [...command, ...args];
+  const [shell = '', flag, script = '', ...rest] = words;
+  if (/sh$/.test(shell) && flag === '-c' && rest.length > 0 && !/\$[@*\d]/.test(script))
+    return 'sh -c runs only the one item that follows it. Write the whole command line as that item.';
+  const syntax = words.find((word) => /^(&&|\|\|?|>>?|;)$|\$\{?[A-Z_]{2}/.test(word));
+  if (syntax === undefined || command.length === 0 || words.some((word) => /^-\w*c$/.test(word))) return undefined;
+  return 'No shell reads the command, so $NAME, && and | are plain text. Write $(NAME) for a variable, or run the line with sh -c.';
 }

@@ -1,8 +1,10 @@
-import { parseImageReference } from '@trireme/base';
-import { secrets } from '@trireme/schema/resources';
-import { type Finding, failing, named, notFound } from '../finding.ts';
-import { collect, get, type Reading } from '../reads.ts';
-import { kubectl, present } from '../wording.ts';
+import { fullImageName, parseImageReference } from '@trireme/base';
+import { pullPolicyOf } from '@trireme/pod-rules';
+import { nodes, secrets } from '@trireme/schema/resources';
+import { type Finding, failing } from '../finding.ts';
+import { keysOf, missingKey, missingObject } from '../missing.ts';
+import { collect, get, list, type Reading } from '../reads.ts';
+import { kubectl, listed, present } from '../wording.ts';
 import { containerEvent, type PodContainer } from './pod-container.ts';
 
 const hostsFile = 'registries/HOST/hosts.toml in the directory of each node';
@@ -69,13 +71,50 @@ export function* imageProblem(container: PodContainer, state: string, message: s
   const credentials = reason === 'ImagePullDenied' ? (pod.spec.imagePullSecrets ?? []) : [];
   const causes = yield* collect(credentials, function* ({ name }) {
     const { namespace } = pod.metadata;
-    if (!name || (yield* get(secrets, name, namespace)) !== 'absent') return [];
+    const secret = name ? yield* get(secrets, name, namespace) : undefined;
+    if (!name || !secret) return [];
+    if (secret !== 'absent')
+      return keysOf(secret)?.includes('.dockercfg')
+        ? []
+        : missingKey(
+            secret,
+            '.dockerconfigjson',
+            'Create the Secret again with: kubectl create secret docker-registry.',
+          );
     const command = kubectl(pod, 'create secret docker-registry', name, '--from-file=.dockerconfigjson=FILE');
-    return [notFound(named(secrets, name, namespace), { command })];
+    return [yield* missingObject(secrets, name, namespace, { command })];
   });
   return failing(pod, reason, `cannot get the image ${spec.image}`, {
-    details: present(error),
-    causes,
-    next: next.replaceAll('HOST', registry),
+    details: present(
+      error,
+      reason === 'ImagePullDenied' && credentials.length === 0 && 'the pod has no imagePullSecrets',
+    ),
+    causes: causes.length > 0 ? causes : yield* ignoredImage(container),
+    next: `${next.replaceAll('HOST', registry)}${next.match(/load/i) && pullPolicyOf(spec) === 'Always' ? ' A loaded image needs imagePullPolicy: IfNotPresent.' : ''}`,
   });
+}
+
+/** A finding if nodes have the image, but the pod cannot use it: because of its pull policy, or because it is on another node. */
+function* ignoredImage({ pod, spec }: PodContainer): Reading<readonly Finding[]> {
+  const { nodeName } = pod.spec;
+  const image = fullImageName(spec.image ?? '');
+  const holders = ((yield* list(nodes)) ?? [])
+    .filter(({ status }) => status?.images?.some(({ names }) => names?.some((name) => fullImageName(name) === image)))
+    .map(({ metadata }) => metadata.name);
+  if (holders.length === 0) return [];
+  if (!holders.includes(nodeName ?? '')) {
+    const message = `is on ${nodeName}, but the image is only on ${listed(holders)}`;
+    return pullPolicyOf(spec) === 'Never'
+      ? [failing(pod, 'ImageOnOtherNodes', message, { next: 'Load the image onto all nodes.' })]
+      : [];
+  }
+  if (pullPolicyOf(spec) !== 'Always') return [];
+  return [
+    failing(pod, 'PullPolicyAlways', `has imagePullPolicy: Always, so it does not use the image that ${nodeName} has`, {
+      details: present(
+        image.endsWith(':latest') && 'Always is the default for the tag latest, and for an image without a tag',
+      ),
+      next: 'Set imagePullPolicy: IfNotPresent, or make the registry reachable.',
+    }),
+  ];
 }

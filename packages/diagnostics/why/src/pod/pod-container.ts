@@ -13,7 +13,10 @@ export interface PodContainer {
 }
 
 /** The latest event of the container whose message matches. */
-export function* containerEvent({ pod, spec }: PodContainer, pattern: RegExp): Reading<Event | undefined> {
+export function* containerEvent(
+  { pod, spec }: Pick<PodContainer, 'pod' | 'spec'>,
+  pattern: RegExp,
+): Reading<Event | undefined> {
   return (yield* eventsOf(pod)).find(
     ({ involvedObject, message = '' }) => involvedObject.fieldPath?.endsWith(`{${spec.name}}`) && pattern.test(message),
   );

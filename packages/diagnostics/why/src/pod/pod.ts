@@ -1,5 +1,11 @@
-import { getCondition, isConditionTrue } from '@trireme/api-machinery';
-import { containerStatusesOf, isPodReady } from '@trireme/pod-rules';
+import {
+  getCondition,
+  isConditionTrue,
+  quantityAsNumber,
+  tryParseQuantity,
+  zeroQuantity,
+} from '@trireme/api-machinery';
+import { containerStatusesOf, containersOf, isPodReady } from '@trireme/pod-rules';
 import type { Pod } from '@trireme/schema/types/core/v1';
 import { eventsOf } from '../events.ts';
 import { type Finding, failing, ok, waiting } from '../finding.ts';
@@ -9,6 +15,7 @@ import type { Reading } from '../reads.ts';
 import { counted, listed, present } from '../wording.ts';
 import { containerProblem } from './container.ts';
 import { missingReference } from './missing-reference.ts';
+import { simulationNote } from './pod-container.ts';
 import { tryNodes } from './try-nodes.ts';
 import { explainUnscheduled } from './unscheduled.ts';
 
@@ -21,6 +28,8 @@ export function* explainPod(pod: Pod, inquiry: Inquiry): Reading<Finding> {
   // Without a kubelet, the statuses of the containers are out of date.
   const causes = isPodReady(pod) ? [] : yield* lostNodeOf(pod);
   if (causes.length > 0) return failing(pod, 'NodeLost', 'is on a node that does not work', { causes });
+  const unusable = isPodReady(pod) ? undefined : tinyLimit(pod);
+  if (unusable) return unusable;
   // After a reboot of the node, the exits of the containers are no cause: the pod cannot be set up again.
   const hasNoSandbox = getCondition(pod.status?.conditions, 'PodReadyToStartContainers')?.status === 'False';
   const setUp = hasNoSandbox ? yield* starting(pod) : undefined;
@@ -28,7 +37,7 @@ export function* explainPod(pod: Pod, inquiry: Inquiry): Reading<Finding> {
   const problem = yield* containerProblem(pod, inquiry);
   if (problem) return problem;
   if (isPodReady(pod)) return yield* ready(pod, inquiry);
-  return pod.status?.phase === 'Running' ? notReady(pod) : (setUp ?? (yield* starting(pod)));
+  return pod.status?.phase === 'Running' ? (heldOpen(pod) ?? notReady(pod)) : (setUp ?? (yield* starting(pod)));
 }
 
 function* ready(pod: Pod, inquiry: Inquiry): Reading<Finding> {
@@ -39,8 +48,46 @@ function* ready(pod: Pod, inquiry: Inquiry): Reading<Finding> {
         `container "${name}": ${counted(restartCount, 'restart')}, the last at ${finishedAt} (${reason}, code ${exitCode})`,
     );
   });
-  const nodes = inquiry.isSubject ? yield* tryNodes(pod, inquiry) : undefined;
-  return ok(pod, 'Ready', `is ready on ${pod.spec.nodeName}`, { details: restarts, nodes });
+  const nodes = inquiry.isSubject && !inquiry.isScan ? yield* tryNodes(pod, inquiry) : undefined;
+  const isSimulated = simulationNote(containerStatusesOf(pod)).length > 0;
+  const details = present(...restarts, isSimulated && 'its node is simulated, so no real program runs');
+  return ok(pod, 'Ready', `is ready on ${pod.spec.nodeName}`, { details, nodes });
+}
+
+/** No container starts with less. */
+const leastMemoryBytes = 2 ** 20;
+
+/** A wrong unit shows up as any failure of the runtime. */
+function tinyLimit(pod: Pod): Finding | undefined {
+  const limit = [pod.spec, ...containersOf(pod.spec)]
+    .flatMap(({ resources }) => resources?.limits?.memory ?? [])
+    .find((text) => {
+      const bytes = quantityAsNumber(tryParseQuantity(text) ?? zeroQuantity);
+      return bytes > 0 && bytes < leastMemoryBytes;
+    });
+  if (!limit) return undefined;
+  return failing(pod, 'MemoryLimitTooLow', `cannot start with a memory limit of ${limit}, which is less than 1Mi`, {
+    next: 'Correct the unit: Mi means mebibytes, m means thousandths of a byte, and a bare number means bytes.',
+  });
+}
+
+/** A finding if some containers have done their work, and others keep the pod from ending. */
+function heldOpen(pod: Pod): Finding | undefined {
+  const statuses = pod.status?.containerStatuses ?? [];
+  const namesOf = (all: typeof statuses): string => listed(all.map(({ name }) => `"${name}"`));
+  const [ended, running] = [
+    statuses.filter(({ state }) => state?.terminated?.exitCode === 0),
+    statuses.filter(({ state }) => state?.running),
+  ];
+  if (pod.spec.restartPolicy === 'Always' || ended.length === 0 || running.length === 0) return undefined;
+  return waiting(
+    pod,
+    'ContainerStillRuns',
+    `does not end: its container ${namesOf(ended)} has completed, but ${namesOf(running)} still runs`,
+    {
+      next: 'Move a sidecar to initContainers and give it restartPolicy: Always. The kubelet then stops it after the other containers.',
+    },
+  );
 }
 
 function notReady(pod: Pod): Finding {
@@ -69,7 +116,9 @@ function* starting(pod: Pod): Reading<Finding> {
     return failing(pod, 'MountFailed', 'cannot mount a volume', {
       details,
       causes: yield* missingReference(pod, message),
-      next: `Correct the volume, or make it available on ${nodeName}. The kubelet keeps trying.`,
+      next: message.includes('Multi-Attach')
+        ? 'The volume can be on one node at a time. Stop the pod that has it, and give a Deployment the strategy Recreate.'
+        : `Correct the volume, or make it available on ${nodeName}. The kubelet keeps trying.`,
     });
   }
   if (!sandboxEvents.includes(reason)) return waiting(pod, 'Starting', `is starting on ${nodeName}`, { details });

@@ -1,40 +1,160 @@
 import type { Event, Probe } from '@trireme/schema/types/core/v1';
 import { type Finding, failing, waiting } from '../finding.ts';
-import type { Reading } from '../reads.ts';
-import { kubectlOn, present } from '../wording.ts';
+import type { Inquiry } from '../inquiry.ts';
+import { closedPort } from '../network/listening.ts';
+import { logTail, type Reading } from '../reads.ts';
+import { kubectlOn, listed, present, titleOf } from '../wording.ts';
+import { diagnose } from './diagnose.ts';
+import { isErrorLine } from './log-lines.ts';
 import { containerEvent, type PodContainer } from './pod-container.ts';
 
 const fields = { Startup: 'startupProbe', Liveness: 'livenessProbe', Readiness: 'readinessProbe' } as const;
+type ProbeKind = keyof typeof fields;
 
 /** Explains a container that runs, but is not ready. */
-export function* awaitedProbe(container: PodContainer): Reading<Finding | undefined> {
+export function* awaitedProbe(container: PodContainer, inquiry: Inquiry): Reading<Finding | undefined> {
   const { pod, spec, status, title } = container;
   const kind = spec.startupProbe && !status.started ? 'Startup' : 'Readiness';
   if (!spec[fields[kind]]) return undefined;
-  const { failure, details } = yield* probeEvidence(container, kind);
+  const { failure, details, causes } = yield* probeEvidence(container, kind, inquiry);
   // A startup probe is meant to fail for a while.
   if (kind === 'Startup' || !failure) {
-    return waiting(pod, 'ProbePending', `waits for the ${kind.toLowerCase()} probe of its ${title}`, { details });
+    const notes = causes.map(({ object, message }) => `${titleOf(object)} ${message}`);
+    return waiting(pod, 'ProbePending', `waits for the ${kind.toLowerCase()} probe of its ${title}`, {
+      details: [...details, ...notes],
+    });
   }
   return failing(pod, 'ReadinessProbeFailed', `fails the readiness probe of its ${title}`, {
     details,
+    causes,
     next: 'Correct the probe, or find in the log why the program does not pass it.',
     command: kubectlOn(pod, 'logs', '-c', spec.name),
   });
 }
 
-/** What the probe does, and its latest failure. */
-export function* probeEvidence(
-  container: PodContainer,
-  kind: keyof typeof fields,
-): Reading<{ readonly failure: Event | undefined; readonly details: readonly string[] }> {
-  const probe = container.spec[fields[kind]];
+interface ProbeEvidence {
+  readonly failure: Event | undefined;
+  readonly details: readonly string[];
+  readonly causes: readonly Finding[];
+}
+
+/** What the probe does, its latest failure, and the cause of that. */
+export function* probeEvidence(container: PodContainer, kind: ProbeKind, inquiry: Inquiry): Reading<ProbeEvidence> {
+  const { pod, spec, status } = container;
+  const probe = spec[fields[kind]];
   const failure = yield* containerEvent(container, new RegExp(`^${kind} probe `));
-  return { failure, details: present(probe && `probe: ${actionOf(probe)}`, failure?.message) };
+  const details = present(probe && `probe: ${actionOf(probe)}`, failure?.message);
+  if (!probe) return { failure, details, causes: [] };
+  const message = failure?.message ?? '';
+  const mistake = (yield* wrongPort(container, kind, probe)) ?? wrongRequest(container, kind, message);
+  if (mistake) return { failure, details, causes: [mistake] };
+  const log = yield* logTail(pod, spec.name, status.state?.waiting !== undefined);
+  const error = log.slice(-10).findLast(isErrorLine);
+  const found = failure ? yield* diagnose(container, log, inquiry) : [];
+  const causes = found.length > 0 ? found : tooLittleTime(container, kind, probe, message);
+  return { failure, details: [...details, ...present(error && `log: ${error}`)], causes };
 }
 
 function actionOf({ httpGet, tcpSocket, grpc, exec }: Probe): string {
   if (httpGet) return `GET ${httpGet.path} on port ${httpGet.port}`;
   if (tcpSocket) return `connect to port ${tcpSocket.port}`;
   return grpc ? `gRPC health check on port ${grpc.port}` : `run ${exec?.command?.join(' ')}`;
+}
+
+function* wrongPort(
+  { pod, spec, status, title }: PodContainer,
+  kind: ProbeKind,
+  probe: Probe,
+): Reading<Finding | undefined> {
+  const { port } = probe.httpGet ?? probe.tcpSocket ?? probe.grpc ?? {};
+  const { host } = probe.httpGet ?? probe.tcpSocket ?? {};
+  if (port === undefined) return undefined;
+  const setting = `the port of the ${fields[kind]}`;
+  if (host && /^(localhost|127\.)/.test(host) && !pod.spec.hostNetwork)
+    return failing(pod, 'ProbeHostWrong', `probes ${host}, which for the kubelet is the node`, {
+      next: `Remove "host" from the ${fields[kind]}.`,
+    });
+  const ports = spec.ports ?? [];
+  const declared = ports.find(({ name, containerPort }) => name === port || containerPort === port);
+  const number = typeof port === 'number' ? port : declared?.containerPort;
+  const closed =
+    number !== undefined && status.state?.running ? yield* closedPort(pod, number, 'TCP', setting) : undefined;
+  if (closed?.length === 0) return undefined;
+  // A program that listens on no port has not started yet.
+  const measured = closed?.find(({ details = [] }) => !details.includes('it listens on no port'));
+  if (measured) return measured;
+  const refused = yield* containerEvent({ pod, spec }, new RegExp(`^${kind} probe .*refused`));
+  if (declared || (number !== undefined && (ports.length === 0 || !refused))) return undefined;
+  return failing(pod, 'ProbePortUndeclared', `probes port ${port}, which its ${title} does not declare`, {
+    details: [`its ports: ${listed(ports.flatMap(({ name, containerPort }) => present(String(containerPort), name)))}`],
+    next: `Correct ${setting}.`,
+  });
+}
+
+const requestErrors: readonly (readonly [pattern: RegExp, reason: string, message: string, next: string])[] = [
+  [
+    /statuscode: 404/,
+    'ProbePathNotFound',
+    'probes a path that its program does not have',
+    'Correct the path of the PROBE.',
+  ],
+  [
+    /statuscode: 40[13]/,
+    'ProbeNotAuthorized',
+    'probes a path that needs a login',
+    'Give the PROBE a path without a login, or httpHeaders.',
+  ],
+  [
+    /HTTP response to HTTPS|wrong version number/,
+    'ProbeSchemeWrong',
+    'probes with HTTPS, but its program speaks HTTP',
+    'Set scheme: HTTP in the PROBE.',
+  ],
+  [
+    /malformed HTTP response "\\x15/,
+    'ProbeSchemeWrong',
+    'probes with HTTP, but its program speaks HTTPS',
+    'Set scheme: HTTPS in the PROBE.',
+  ],
+  [
+    /executable file not found|sh: .*not found/,
+    'ProbeCommandNotFound',
+    'probes with a program that its image does not have',
+    'Correct the command of the PROBE, or use httpGet or tcpSocket.',
+  ],
+];
+
+function wrongRequest({ pod }: PodContainer, kind: ProbeKind, failure: string): Finding | undefined {
+  const [, reason, message = '', next = ''] = requestErrors.find(([pattern]) => pattern.test(failure)) ?? [];
+  return reason ? failing(pod, reason, message, { next: next.replace('PROBE', fields[kind]) }) : undefined;
+}
+
+function tooLittleTime(
+  { pod, spec }: PodContainer,
+  kind: ProbeKind,
+  probe: Probe,
+  failure: string,
+): readonly Finding[] {
+  const { initialDelaySeconds = 0, periodSeconds = 10, failureThreshold = 3, timeoutSeconds = 1 } = probe;
+  if (/timed? ?out|deadline exceeded/i.test(failure)) {
+    const limit = spec.resources?.limits?.cpu;
+    return [
+      failing(pod, 'ProbeTimeout', `does not answer its probe within ${timeoutSeconds} s`, {
+        details: present(limit && `its limit of CPU: ${limit}`),
+        next: `Raise timeoutSeconds in the ${fields[kind]}, or make the program answer sooner.`,
+      }),
+    ];
+  }
+  if (kind === 'Readiness' || !/refused/.test(failure) || (kind === 'Liveness' && spec.startupProbe)) return [];
+  const seconds = initialDelaySeconds + periodSeconds * failureThreshold;
+  return [
+    failing(
+      pod,
+      'NotListeningInTime',
+      `does not listen on the port of its probe within the ${seconds} s that the probe allows`,
+      {
+        next: `If the program starts slowly, allow it more time in a startupProbe. Otherwise correct the port of the ${fields[kind]}.`,
+      },
+    ),
+  ];
 }

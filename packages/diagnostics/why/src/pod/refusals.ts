@@ -1,4 +1,4 @@
-import { resourceCount, untoleratedTaint, validResources } from '@trireme/api-machinery';
+import { matchesTerm, resourceCount, untoleratedTaint, validResources } from '@trireme/api-machinery';
 import { heldRequests, hostPortKeys, hostPortsOf, isHostPortUsed } from '@trireme/pod-rules';
 import type { NodeRefusal } from '@trireme/scheduler';
 import type { Node, Pod } from '@trireme/schema/types/core/v1';
@@ -38,7 +38,7 @@ const filters: Readonly<Record<string, Filter>> = {
 const maxReasons = 5;
 
 export function refusalText(
-  { plugin, reasons }: NodeRefusal,
+  { plugin, reasons }: Pick<NodeRefusal, 'plugin' | 'reasons'>,
   pod: Pod,
   node: Node,
   neighbours: readonly Pod[],
@@ -59,11 +59,17 @@ function taintText(pod: Pod, { spec }: Node): string | undefined {
   return taint && `has the taint ${taint.key}${taint.value ? `=${taint.value}` : ''}:${taint.effect}`;
 }
 
-function missingLabels({ spec }: Pod, { metadata }: Node): string {
+function missingLabels({ spec }: Pod, node: Node): string {
+  const { metadata } = node;
   const missing = Object.entries(spec.nodeSelector ?? {}).filter(([key, value]) => metadata.labels?.[key] !== value);
-  return missing.length > 0
-    ? `lacks the label ${labelsText(Object.fromEntries(missing))}`
-    : 'does not match the required node affinity';
+  const terms = spec.affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution?.nodeSelectorTerms ?? [];
+  const unmet = (terms[0]?.matchExpressions ?? []).filter((each) => !matchesTerm({ matchExpressions: [each] }, node));
+  const keys = missing.length > 0 ? missing.map(([key]) => key) : unmet.map(({ key }) => key);
+  const own = Object.entries(metadata.labels ?? {}).filter(([key]) => keys.includes(key));
+  const has = own.length > 0 ? ` (it has ${labelsText(Object.fromEntries(own))})` : '';
+  if (missing.length > 0) return `lacks the label ${labelsText(Object.fromEntries(missing))}${has}`;
+  const needs = unmet.map(({ key, operator, values = [] }) => `: ${key} ${operator} ${values.join()}`.trimEnd());
+  return `does not match the required node affinity${needs[0] ?? ''}${has}`;
 }
 
 function portUser(pod: Pod, _: Node, neighbours: readonly Pod[]): string | undefined {

@@ -1,12 +1,19 @@
 import { getCondition, parseTime } from '@trireme/api-machinery';
 import { claimNamesOf, isPodTerminal } from '@trireme/pod-rules';
 import { defaultSchedulerName } from '@trireme/scheduler';
-import { nodes, persistentvolumeclaims, pods } from '@trireme/schema/resources';
+import {
+  nodes,
+  persistentvolumeclaims,
+  persistentvolumes,
+  pods,
+  resourceclaims,
+  resourceclaimtemplates,
+} from '@trireme/schema/resources';
 import type { Pod } from '@trireme/schema/types/core/v1';
 import { followDeleted } from '../deletion.ts';
 import { type Finding, failing, type RefusedNode, waiting } from '../finding.ts';
 import { followName, type Inquiry } from '../inquiry.ts';
-import { collect, list, type Reading } from '../reads.ts';
+import { collect, get, list, type Reading } from '../reads.ts';
 import { listed, present } from '../wording.ts';
 import { adviceFor } from './refusals.ts';
 import { tryNodes } from './try-nodes.ts';
@@ -19,6 +26,20 @@ export function* explainUnscheduled(pod: Pod, inquiry: Inquiry): Reading<Finding
       next: 'Check the controller that removes these gates, or remove them from spec.schedulingGates.',
     });
   }
+  const devices = yield* collect(
+    pod.spec.resourceClaims ?? [],
+    function* ({ resourceClaimName, resourceClaimTemplateName }) {
+      const name = resourceClaimName ?? resourceClaimTemplateName ?? '';
+      return yield* followName(
+        inquiry,
+        resourceClaimName ? resourceclaims : resourceclaimtemplates,
+        name,
+        pod.metadata.namespace,
+      );
+    },
+  );
+  if (devices.some(({ state }) => state === 'failing'))
+    return failing(pod, 'DevicesPending', 'gets no node without its devices', { causes: devices });
   const claims = yield* collect(new Set(claimNamesOf(pod)), (name) =>
     followName(inquiry, persistentvolumeclaims, name, pod.metadata.namespace),
   );
@@ -48,7 +69,11 @@ function* refusedOrUnseen(pod: Pod, inquiry: Inquiry): Reading<Finding> {
   if (verdicts?.length === 0)
     return failing(pod, 'NoNodes', 'cannot run: the cluster has no nodes', { next: 'Add a node.' });
   if (verdicts?.every((verdict) => 'filter' in verdict)) {
-    const causes = yield* unusableNodes(verdicts, inquiry);
+    const causes = [
+      ...(yield* unusableNodes(verdicts, inquiry)),
+      ...(yield* closedDomains(pod, verdicts)),
+      ...(yield* strandedVolumes(pod, verdicts, inquiry)),
+    ];
     return failing(pod, 'Unschedulable', 'fits on no node', { nodes: verdicts, causes, next: adviceFor(verdicts) });
   }
   const { schedulerName = defaultSchedulerName } = pod.spec;
@@ -77,4 +102,39 @@ function* unusableNodes(refusals: readonly RefusedNode[], inquiry: Inquiry): Rea
     filter === 'NodeUnschedulable' || (filter === 'TaintToleration' && message.includes(' node.kubernetes.io/'));
   const [first] = selected;
   return first && selected.every(isByState) ? yield* followName(inquiry, nodes, first.node) : [];
+}
+
+/** Spread constraints also count the domains that the pod may not enter, and these stay empty. */
+function* closedDomains(pod: Pod, refusals: readonly RefusedNode[]): Reading<readonly Finding[]> {
+  if (!refusals.some(({ filter }) => filter === 'PodTopologySpread')) return [];
+  const filters = new Map(refusals.map(({ node, filter }) => [node, filter]));
+  const all = (yield* list(nodes)) ?? [];
+  const isClosed = (name: string): boolean =>
+    ['TaintToleration', 'NodeUnschedulable'].includes(filters.get(name) ?? '');
+  return (pod.spec.topologySpreadConstraints ?? []).flatMap(({ topologyKey, whenUnsatisfiable, nodeTaintsPolicy }) => {
+    if (whenUnsatisfiable !== 'DoNotSchedule' || nodeTaintsPolicy === 'Honor') return [];
+    const domains = Map.groupBy(all, ({ metadata }) => metadata.labels?.[topologyKey]);
+    const closed = [...domains].flatMap(([name, members]) =>
+      name && members.every(({ metadata }) => isClosed(metadata.name)) ? name : [],
+    );
+    if (closed.length === 0) return [];
+    return failing(
+      pod,
+      'SpreadOverTaints',
+      `must spread over ${topologyKey}, but tolerates no node in ${listed(closed)}`,
+      {
+        next: 'Set nodeTaintsPolicy: Honor in the constraint, so that tainted nodes do not count, or tolerate the taint.',
+      },
+    );
+  });
+}
+
+/** The bound volumes of the pod that no node can use. */
+function strandedVolumes(pod: Pod, refusals: readonly RefusedNode[], inquiry: Inquiry): Reading<readonly Finding[]> {
+  const names = refusals.some(({ filter }) => filter === 'VolumeBinding') ? claimNamesOf(pod) : [];
+  return collect(names, function* (name) {
+    const claim = yield* get(persistentvolumeclaims, name, pod.metadata.namespace);
+    const volumeName = typeof claim === 'object' && claim.spec.volumeName;
+    return volumeName ? yield* followName(inquiry, persistentvolumes, volumeName) : [];
+  });
 }

@@ -1,5 +1,8 @@
 import { isControlledBy, selectorOf } from '@trireme/api-machinery';
+import { isJsonObject } from '@trireme/base';
 import type { ApiObject, ResourceRef } from '@trireme/schema';
+import { pods } from '@trireme/schema/resources';
+import type { Pod } from '@trireme/schema/types/core/v1';
 import type { LabelSelector } from '@trireme/schema/types/meta/v1';
 import { type Finding, waiting } from '../finding.ts';
 import { list, type Reading } from '../reads.ts';
@@ -12,6 +15,14 @@ export function* ownedBy<T extends ApiObject>(
 ): Reading<readonly T[]> {
   const found = yield* list(ref, { namespace: metadata.namespace, labelSelector: selectorOf(selector).toString() });
   return (found ?? []).filter((object) => isControlledBy(object, metadata.uid));
+}
+
+/** The pods that `spec.selector` of a workload or budget selects. Empty for an object without a selector. */
+export function* selectedPods(object: ApiObject): Reading<readonly Pod[]> {
+  const selector = 'spec' in object && isJsonObject(object.spec) ? object.spec.selector : undefined;
+  if (!isJsonObject(selector) || !/^(apps|batch|policy)\//.test(object.apiVersion)) return [];
+  const labelSelector = selectorOf(selector as LabelSelector).toString();
+  return (yield* list(pods, { namespace: object.metadata.namespace, labelSelector })) ?? [];
 }
 
 /** A finding if the status of the workload describes an earlier specification. */

@@ -1,10 +1,18 @@
 import type { ApiObject } from '@trireme/schema';
-import { namespaces, priorityclasses, resourcequotas, serviceaccounts, services } from '@trireme/schema/resources';
+import {
+  limitranges,
+  namespaces,
+  priorityclasses,
+  resourcequotas,
+  runtimeclasses,
+  serviceaccounts,
+  services,
+} from '@trireme/schema/resources';
 import { eventsOf } from '../events.ts';
 import { type Finding, failing, named, notFound } from '../finding.ts';
 import { followName, type Inquiry } from '../inquiry.ts';
-import type { Reading } from '../reads.ts';
-import { kubectl, kubectlOn } from '../wording.ts';
+import { list, type Reading } from '../reads.ts';
+import { kubectl, kubectlOn, present } from '../wording.ts';
 
 /** A finding if the latest attempt of the owner's controller to create an object failed. */
 export function* lastRefusal(owner: ApiObject, inquiry: Inquiry): Reading<Finding | undefined> {
@@ -21,12 +29,20 @@ export function* refusedCreation(owner: ApiObject, error: string, inquiry: Inqui
   if (rule) return failing(owner, 'CreationRefused', message, { causes: [rule] });
   const isWebhookDown = error.includes('failed calling webhook');
   const [, service, namespace] = isWebhookDown ? (/https:\/\/([\w-]+)\.([\w-]+)\.svc/.exec(error) ?? []) : [];
+  const [, runtimeClass] = /RuntimeClass "([^"]+)" not found/.exec(error) ?? [];
   return failing(owner, 'CreationRefused', message, {
     details: [error.replace(/^.*? is forbidden: /, '')],
-    causes: service ? yield* followName(inquiry, services, service, namespace) : [],
-    next: isWebhookDown
-      ? 'Repair the server of the webhook, and exempt its own pods from it. If it was uninstalled, delete its configuration.'
-      : 'Change the template, or the LimitRange, policy or webhook that refuses it.',
+    causes: [
+      ...(service ? yield* followName(inquiry, services, service, namespace) : []),
+      ...(runtimeClass ? yield* followName(inquiry, runtimeclasses, runtimeClass) : []),
+      ...(yield* limitingRanges(owner, error)),
+    ],
+    next:
+      isWebhookDown && /x509|tls:/.test(error)
+        ? 'Make the caBundle of the webhook and the certificate of its server match. The certificate must be valid for SERVICE.NAMESPACE.svc.'
+        : isWebhookDown
+          ? 'Repair the server of the webhook, and exempt its own pods from it. If it was uninstalled, delete its configuration.'
+          : 'Change the template, or the LimitRange, policy or webhook that refuses it.',
   });
 }
 
@@ -59,4 +75,27 @@ function refusingRule(owner: ApiObject, error: string): Finding | undefined {
     details: violations.split(/(?<=\)), /),
     next: 'Correct these fields in the template.',
   });
+}
+
+/** The API's answer does not name the LimitRange, nor that a limit came from its defaults. */
+function* limitingRanges({ metadata: { namespace } }: ApiObject, error: string): Reading<readonly Finding[]> {
+  const [, resource = '', limit] = /must be less than or equal to (\S+) limit(?: of ([\w.]+))?/.exec(error) ?? [];
+  const [, bound, bounded = ''] = /\b(max|min)imum (\S+) usage per/.exec(error) ?? [];
+  if (!resource && !bound) return [];
+  return ((yield* list(limitranges, { namespace })) ?? []).flatMap((range) =>
+    (range.spec?.limits ?? []).flatMap((item) => {
+      const [given, edge] = [item.default?.[resource], item[bound === 'max' ? 'max' : 'min']?.[bounded]];
+      const [message] = present(
+        given &&
+          given === (limit ?? given) &&
+          `gives a default ${resource} limit of ${given}, which is below the request`,
+        edge && `sets a ${bound}imum of ${edge} ${bounded} for each ${item.type}`,
+      );
+      return message
+        ? failing(range, 'LimitRangeViolated', message, {
+            next: 'Set requests and limits in the template that fit it, or change the LimitRange.',
+          })
+        : [];
+    }),
+  );
 }

@@ -1,12 +1,14 @@
-import { getCondition } from '@trireme/api-machinery';
+import { getCondition, selectorOfLabels } from '@trireme/api-machinery';
 import { isPodTerminal } from '@trireme/pod-rules';
-import { pods } from '@trireme/schema/resources';
+import type { ApiObject } from '@trireme/schema';
+import { pods, services } from '@trireme/schema/resources';
 import type { DaemonSet, Deployment, ReplicaSet, StatefulSet } from '@trireme/schema/types/apps/v1';
-import { type Finding, ok, waiting } from '../finding.ts';
+import { type Finding, failing, ok, waiting } from '../finding.ts';
 import type { Inquiry } from '../inquiry.ts';
+import { missingObject } from '../missing.ts';
 import { followPods } from '../pod/pod-status.ts';
-import type { Reading } from '../reads.ts';
-import { counted, present } from '../wording.ts';
+import { get, type Reading } from '../reads.ts';
+import { counted, kubectlOn, labelsText, present } from '../wording.ts';
 import { ownedBy, unobserved } from './owned.ts';
 import { lastRefusal, refusedCreation } from './refused-creation.ts';
 
@@ -22,8 +24,12 @@ export function* explainStatefulSet(set: StatefulSet, inquiry: Inquiry): Reading
   const { replicas: wanted = 1, updateStrategy, podManagementPolicy } = set.spec;
   const { replicas: existing = 0, availableReplicas: available = 0, updatedReplicas = 0 } = set.status ?? {};
   const finding = yield* explainReplicas(set, { wanted, existing, available }, inquiry);
-  if (finding.state === 'ok')
+  if (finding.state === 'ok') {
+    const causes = wanted > 0 ? yield* unnamedPods(set) : [];
+    if (causes.length > 0)
+      return failing(set, 'NoPodNames', `${finding.message}, but they have no DNS names`, { causes });
     return outdatedPods(set, wanted - updatedReplicas, updateStrategy?.rollingUpdate?.partition) ?? finding;
+  }
   if (finding.reason !== 'PodsUnavailable' || podManagementPolicy === 'Parallel') return finding;
   const details = present(
     existing < wanted && 'it creates each pod only when the ones before are ready',
@@ -32,6 +38,36 @@ export function* explainStatefulSet(set: StatefulSet, inquiry: Inquiry): Reading
       'it does not update pods that are not ready: delete them if the new template repairs them',
   );
   return { ...finding, details };
+}
+
+/** The pods get their DNS names from the headless Service of `serviceName`. */
+function* unnamedPods({ metadata: { namespace }, spec }: StatefulSet): Reading<readonly Finding[]> {
+  const { serviceName: name, template } = spec;
+  const service = name ? yield* get(services, name, namespace) : undefined;
+  if (!name || !service) return [];
+  if (service === 'absent') {
+    const next = `Create a Service "${name}" with clusterIP: None that selects the pods.`;
+    return [yield* missingObject(services, name, namespace, { namedIn: 'spec.serviceName', next })];
+  }
+  const { selector, clusterIP } = service.spec ?? {};
+  if (selector && !selectorOfLabels(selector).matches(template.metadata?.labels)) {
+    const details = [`it selects ${labelsText(selector)}, and the pods have ${labelsText(template.metadata?.labels)}`];
+    return [
+      failing(service, 'SelectorMatchesNothing', 'does not select the pods', {
+        details,
+        next: 'Correct its spec.selector.',
+      }),
+    ];
+  }
+  return clusterIP === 'None'
+    ? []
+    : [failing(service, 'NotHeadless', 'is not headless', { next: 'Create the Service again with clusterIP: None.' })];
+}
+
+/** For a workload that another object needs. */
+export function scaledToZero(workload: ApiObject): Finding {
+  const advice = { next: `Scale the ${workload.kind} up.`, command: kubectlOn(workload, 'scale', '--replicas=1') };
+  return waiting(workload, 'ScaledToZero', 'is scaled to 0 pods', advice);
 }
 
 type PodSet = ReplicaSet | StatefulSet | DaemonSet;

@@ -1,11 +1,12 @@
-import { type Labels, selectorOf } from '@trireme/api-machinery';
-import { cidrAddressAt, cidrContains, formatIp, isCidr, parseCidr, parseIp } from '@trireme/base';
+import type { Labels } from '@trireme/api-machinery';
+import { cidrAddressAt, formatIp } from '@trireme/base';
 import type { Node, Pod } from '@trireme/schema/types/core/v1';
-import type { NetworkPolicy, NetworkPolicyPeer, NetworkPolicyPort } from '@trireme/schema/types/networking/v1';
+import type { NetworkPolicy } from '@trireme/schema/types/networking/v1';
 import { pathBetween, peersOf, type RoutedNode, routedNodes } from '../between-nodes/node-paths.ts';
 import type { Family } from '../rule-set.ts';
-import { type AddressedPod, namedPortsOf } from './addressed-pod.ts';
-import { peerSelector, restrictedDirections } from './allowed-traffic.ts';
+import type { AddressedPod } from './addressed-pod.ts';
+import { peerSelector } from './allowed-traffic.ts';
+import { admitsPort, hasAddress, isolationOf } from './connection-verdict.ts';
 
 /** For the ingress rules of policies, the HTTP data path of each node is a pod with this namespace and these labels. */
 export const dataPathIdentity = {
@@ -59,18 +60,12 @@ export interface DataPathAccessInput {
  */
 export function dataPathAccess(input: DataPathAccessInput): 'node-address' | 'own-address' | 'denied' {
   const { pod, port, protocol = 'TCP', policies, namespaceLabels, sources } = input;
-  const isolating = policies.filter(
-    ({ spec }) =>
-      restrictedDirections(spec).includes('ingress') &&
-      selectorOf(spec.podSelector ?? {}).matches(pod.metadata.labels ?? {}),
-  );
-  if (isolating.length === 0 || pod.spec.hostNetwork) return 'node-address';
-  const rules = isolating
-    .flatMap(({ spec }) => spec.ingress ?? [])
-    .filter(({ ports = [] }) => ports.length === 0 || ports.some((each) => hasPort(each, pod, port, protocol)));
-  if (rules.some(({ from = [] }) => from.length === 0)) return 'node-address';
+  const isolation = isolationOf(pod, 'ingress', policies);
+  if (isolation.policies.length === 0) return 'node-address';
+  const rules = isolation.rules.filter((rule) => admitsPort(rule, pod, port, protocol));
+  if (rules.some(({ peers }) => peers.length === 0)) return 'node-address';
   if (!sources) return 'denied';
-  const peers = rules.flatMap(({ from = [] }) => from);
+  const peers = rules.flatMap((rule) => rule.peers);
   const admits = (address: string): boolean => peers.some((peer) => hasAddress(peer, address));
   if (sources.ofNode.every(admits)) return 'node-address';
   const isSelected = peers
@@ -80,24 +75,4 @@ export function dataPathAccess(input: DataPathAccessInput): 'node-address' | 'ow
       (peer) => peer.hasNamespace(dataPathIdentity.namespace, namespaceLabels) && peer.hasPod(dataPathIdentity.labels),
     );
   return isSelected || admits(sources.own) ? 'own-address' : 'denied';
-}
-
-function hasPort(
-  { protocol = 'TCP', port, endPort }: NetworkPolicyPort,
-  pod: Pod,
-  number: number,
-  used: string,
-): boolean {
-  if (protocol !== used) return false;
-  if (typeof port !== 'string') return port === undefined || (port <= number && number <= (endPort ?? port));
-  return namedPortsOf(pod).some(
-    (each) => each.name === port && each.containerPort === number && (each.protocol ?? 'TCP') === used,
-  );
-}
-
-function hasAddress({ ipBlock }: NetworkPolicyPeer, text: string): boolean {
-  const address = parseIp(text);
-  const isIn = (range: string): boolean =>
-    address !== undefined && isCidr(range) && cidrContains(parseCidr(range), address);
-  return ipBlock !== undefined && isIn(ipBlock.cidr) && !ipBlock.except?.some(isIn);
 }

@@ -1,7 +1,11 @@
+import { newControllerRef } from '@trireme/api-machinery';
 import { invariant } from '@trireme/base';
 import { cronjobs, namespaces, nodes, pods } from '@trireme/schema/resources';
+import { formatProblems } from '@trireme/why';
+import { askWhy, parseSubject, scanForProblems } from '@trireme/why/host';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { createCluster, formatExplanation, type SimulatedCluster } from '../../src/node/index.ts';
+import { databases, definitions } from './cases/custom-resources.ts';
 import { cases, images } from './cases/index.ts';
 import { applyIn, chainOf, cronJob, object, pod, selector, service } from './objects.ts';
 
@@ -10,15 +14,25 @@ describe('failures of workloads', () => {
   let cluster: SimulatedCluster;
 
   beforeAll(async () => {
-    cluster = await createCluster({ time: 'virtual', nodes: 2, images });
+    cluster = await createCluster({ time: 'virtual', nodes: 2, images, gatewayApi: 'on' });
     const taints = [{ key: 'gpu', value: 'true', effect: 'NoSchedule' }];
     const spaces = rows.map(({ namespace }) => object('v1', 'Namespace', {}, { name: namespace }));
-    await applyIn(cluster, '', [object('v1', 'Node', { spec: { taints } }, { name: 'node-2' }), ...spaces]);
+    await applyIn(cluster, '', [
+      object('v1', 'Node', { spec: { taints } }, { name: 'node-2' }),
+      ...definitions,
+      ...spaces,
+    ]);
     await cluster.sleep(2000);
     for (const { namespace, objects } of rows) await applyIn(cluster, namespace, objects);
     await cluster.sleep(20_000);
-    for (const { namespace, later = [], deleted } of rows) {
+    for (const { namespace, later = [], owned = [], deleted } of rows) {
       await applyIn(cluster, namespace, later);
+      for (const each of owned) {
+        const ownerReferences = [
+          newControllerRef(await cluster.client.resource(databases).get({ namespace, name: 'web' }), databases),
+        ];
+        await applyIn(cluster, namespace, [{ ...each, metadata: { ...each.metadata, ownerReferences } }]);
+      }
       if (deleted)
         await cluster.client.resource(deleted).delete({ namespace, name: 'web' }, { propagationPolicy: 'Foreground' });
     }
@@ -26,15 +40,46 @@ describe('failures of workloads', () => {
   });
   afterAll(() => cluster.stop());
 
-  it.each(rows)('$namespace', async ({ namespace, objects, later = objects, chain, says, state = 'failing' }) => {
-    const explanation = await cluster.why(`${later.at(-1)?.kind}/web`, namespace);
+  it.each(rows)('$namespace', async (row) => {
+    const {
+      namespace,
+      objects,
+      later = objects,
+      ask = `${later.at(-1)?.kind}/web`,
+      to,
+      chain,
+      says,
+      state = 'failing',
+    } = row;
+    const explanation = await cluster.run(askWhy(cluster, { ...parseSubject(ask), namespace, to }));
     const text = formatExplanation(explanation);
     if (process.env.TRIREME_VERBOSE) console.log(text);
     expect(chainOf(explanation), text).toBe(chain);
     expect(text).toContain(says);
     expect(explanation).toMatchObject({ state, unread: [] });
     if (state !== 'ok') expect(text).toContain('\nNext: ');
+    else expect(text).toContain('fault was found. Checked: the object');
     expect(text.split('\n').length).toBeLessThan(24);
+  });
+
+  it('groups the problems of a namespace by their first cause', async () => {
+    const report = await cluster.run(scanForProblems(cluster, { namespace: 'missing-secret' }));
+    expect(report.examined).toMatchObject({ deployments: 1, services: 1, ingresses: 1 });
+    expect(formatProblems(report)).toMatch(
+      /^1\. secret\/db does not exist\n(.*\n)* {3}Affects: deployment\/web, service\/web, ingress\/web\n {3}Next: .*\n.*\n\nFound 1 problem /,
+    );
+    await expect(cluster.run(scanForProblems(cluster, { namespace: 'none' }))).rejects.toThrow('"none" not found');
+  });
+
+  it('finds in the whole cluster each failure that it finds by name, and none where all is well', async () => {
+    const report = await cluster.run(scanForProblems(cluster, {}));
+    if (process.env.TRIREME_VERBOSE) console.log(formatProblems(report));
+    const affected = report.problems.flatMap((problem) => problem.affected);
+    const troubled = new Set(affected.map(({ object }) => object.namespace ?? object.name));
+    const missed = rows.filter(({ namespace, state, to, ask }) => !state && !to && !ask && !troubled.has(namespace));
+    expect(missed.map(({ namespace }) => namespace)).toEqual([]);
+    expect([...troubled].filter((name) => /^(healthy-|kube-|default$|system:)/.test(name))).toEqual([]);
+    expect(report.unread).toEqual([]);
   });
 });
 

@@ -47,6 +47,17 @@ export const ingress = (spec: Fields = {}): Manifest =>
     spec: { defaultBackend: { service: { name: 'web', port: { number: 80 } } }, ...spec },
   });
 
+/** The part of an Ingress's specification that sends one host to a Service. */
+export const atHost = (host: string, name = 'web'): Fields => ({
+  defaultBackend: undefined,
+  rules: [
+    {
+      host,
+      http: { paths: [{ path: '/', pathType: 'Prefix', backend: { service: { name, port: { number: 80 } } } }] },
+    },
+  ],
+});
+
 export const needsPassword = {
   env: [{ name: 'PASSWORD', valueFrom: { secretKeyRef: { name: 'db', key: 'password' } } }],
 };
@@ -69,3 +80,10 @@ export function chainOf({ reason, causes = [] }: Finding): string {
 
 export const withClaim = { volumes: [{ name: 'data', persistentVolumeClaim: { claimName: 'web' } }] };
 export const onSsd = { nodeSelector: { disk: 'ssd' } };
+
+export const policy = (spec: Fields = {}): Manifest =>
+  object('networking.k8s.io/v1', 'NetworkPolicy', { spec: { podSelector: {}, ...spec } });
+
+/** The same object under another name, with the label app=NAME. */
+export const renamed = (name: string, manifest: Manifest): Manifest =>
+  JSON.parse(JSON.stringify(manifest).replace(/"(name|app)":"web"/g, `"$1":"${name}"`));

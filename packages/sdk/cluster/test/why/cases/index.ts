@@ -1,10 +1,17 @@
 import { exitAfter, type ImageBehaviour, logLines } from '../../../src/node/index.ts';
 import { autoscalingCases } from './autoscaling.ts';
+import type { Case } from './case.ts';
+import { connectionCases } from './connections.ts';
 import { containerCases } from './containers.ts';
+import { customResourceCases } from './custom-resources.ts';
 import { deletionCases } from './deletion.ts';
+import { gatewayCases } from './gateways.ts';
 import { healthyCases } from './healthy.ts';
 import { networkCases } from './network.ts';
+import { programCases, programImages } from './programs.ts';
+import { referenceCases } from './references.ts';
 import { schedulingCases } from './scheduling.ts';
+import { serviceCases } from './services.ts';
 import { storageCases } from './storage.ts';
 import { workloadCases } from './workloads.ts';
 
@@ -26,11 +33,12 @@ export const images: Readonly<Record<string, ImageBehaviour>> = {
   stubborn: { ignoresTerm: true },
   root: { uid: 0 },
   sick: { serve: () => ({ status: 503, body: '' }) },
+  ...programImages,
   busy: { usage: () => ({ cpuCores: 1 }) },
 };
 
 /** The cluster has two nodes with 8 CPUs, and node-2 has a taint. */
-export const cases = {
+export const cases: Readonly<Record<string, Case>> = {
   ...containerCases,
   ...schedulingCases,
   ...workloadCases,
@@ -38,5 +46,11 @@ export const cases = {
   ...deletionCases,
   ...networkCases,
   ...autoscalingCases,
+  ...programCases,
+  ...referenceCases,
+  ...customResourceCases,
+  ...serviceCases,
+  ...gatewayCases,
+  ...connectionCases,
   ...healthyCases,
 };

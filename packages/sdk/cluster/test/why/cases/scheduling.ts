@@ -28,6 +28,45 @@ export const schedulingCases: Readonly<Record<string, Case>> = {
     chain: 'PodsUnavailable > Unschedulable',
     says: 'node-1  InterPodAffinity',
   },
+  'no gpu': {
+    objects: [pod({ resources: { limits: { 'nvidia.com/gpu': '1' } } })],
+    chain: 'Unschedulable',
+    says: 'nvidia.com/gpu: needs 1, 0 of 0 free',
+  },
+  'rollout against its own pods': {
+    objects: [deployment(running({}, { affinity: { podAntiAffinity: apart } }))],
+    later: [deployment(running({ image: 'web:2' }, { affinity: { podAntiAffinity: apart } }))],
+    chain: 'RollingOut > PodsUnavailable > Unschedulable',
+    says: 'anti-affinity',
+  },
+  'spread over a tainted node': {
+    objects: [
+      deployment(
+        running(
+          {},
+          {
+            topologySpreadConstraints: [
+              {
+                maxSkew: 1,
+                topologyKey: 'kubernetes.io/hostname',
+                whenUnsatisfiable: 'DoNotSchedule',
+                labelSelector: selector,
+              },
+            ],
+          },
+        ),
+        { replicas: 2 },
+      ),
+    ],
+    chain: 'PodsUnavailable > PodsUnavailable > Unschedulable > SpreadOverTaints',
+    says: 'tolerates no node in node-2',
+  },
+  'daemons beside a taint': {
+    objects: [workload('DaemonSet')],
+    chain: 'NodesSkipped',
+    says: 'node-2  TaintToleration  has the taint gpu=true:NoSchedule',
+    state: 'ok',
+  },
   'scheduling gate': {
     objects: [pod({}, { schedulingGates: [{ name: 'queue' }] })],
     chain: 'SchedulingGated',

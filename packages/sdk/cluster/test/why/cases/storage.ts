@@ -1,6 +1,22 @@
-import { claim, object, onSsd, pod, withClaim } from '../objects.ts';
+import { claim, deployment, object, onSsd, pod, running, withClaim } from '../objects.ts';
 
 import type { Case } from './case.ts';
+
+const volume = (name: string, spec: object) =>
+  object(
+    'v1',
+    'PersistentVolume',
+    {
+      spec: {
+        accessModes: ['ReadWriteOnce'],
+        capacity: { storage: '2Gi' },
+        storageClassName: name,
+        hostPath: { path: '/data' },
+        ...spec,
+      },
+    },
+    { name },
+  );
 
 export const storageCases: Readonly<Record<string, Case>> = {
   'missing claim': {
@@ -50,6 +66,39 @@ export const storageCases: Readonly<Record<string, Case>> = {
     ],
     chain: 'NoMatchingVolume',
     says: 'too small',
+  },
+  'released volume': {
+    objects: [
+      volume('released', { claimRef: { namespace: 'released-volume', name: 'web', uid: '1111' } }),
+      claim({ storageClassName: 'released' }),
+    ],
+    chain: 'Unbound > Released',
+    says: `kubectl patch persistentvolume/released -p '{"spec":{"claimRef":null}}'`,
+  },
+  'volume without its claim': {
+    objects: [],
+    ask: 'pv/released',
+    chain: 'Released',
+    says: 'remove its claimRef',
+    state: 'waiting',
+  },
+  'volume in another zone': {
+    objects: [
+      volume('far', {
+        nodeAffinity: {
+          required: { nodeSelectorTerms: [{ matchExpressions: [{ key: 'zone', operator: 'In', values: ['b'] }] }] },
+        },
+      }),
+      claim({ storageClassName: 'far' }),
+      pod({}, withClaim),
+    ],
+    chain: 'Unschedulable > NoMatchingNodes',
+    says: 'it needs zone In b',
+  },
+  'claim for one pod': {
+    objects: [claim({ accessModes: ['ReadWriteOncePod'] }), deployment(running({}, withClaim), { replicas: 2 })],
+    chain: 'PodsUnavailable > PodsUnavailable > Unschedulable',
+    says: 'ReadWriteOncePod',
   },
   'claim of a pending pod': {
     objects: [pod({}, { ...withClaim, ...onSsd }), claim()],

@@ -59,6 +59,30 @@ export const workloadCases: Readonly<Record<string, Case>> = {
     chain: 'PodsUnavailable > CreationRefused > NoEndpoints',
     says: 'Next: Repair the server',
   },
+  'default limit below the request': {
+    objects: [object('v1', 'LimitRange', { spec: { limits: [{ type: 'Container', default: { cpu: '100m' } }] } })],
+    later: [deployment(running({ resources: { requests: { cpu: '200m' } } }))],
+    chain: 'PodsUnavailable > CreationRefused > LimitRangeViolated',
+    says: 'limitrange/web gives a default cpu limit of 100m',
+  },
+  'sidecar of a job': {
+    objects: [
+      job('web', {
+        template: {
+          spec: {
+            restartPolicy: 'Never',
+            containers: [
+              { name: 'app', image: 'ends' },
+              { name: 'proxy', image: 'web' },
+            ],
+          },
+        },
+      }),
+    ],
+    chain: 'Running > ContainerStillRuns',
+    says: '"app" has completed, but "proxy" still runs',
+    state: 'waiting',
+  },
   'stuck rollout': {
     objects: [deployment()],
     later: [deployment(running({ image: 'typo' }), { progressDeadlineSeconds: 30 })],

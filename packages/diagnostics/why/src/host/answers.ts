@@ -1,0 +1,84 @@
+import { isStatus } from '@trireme/api-machinery';
+import { messageOf } from '@trireme/base';
+import type { Read, Reading } from '../reads.ts';
+import type { ClusterReader } from './cluster-reader.ts';
+
+type ApiRead = Exclude<Read, { readonly type: 'pause' }>;
+
+interface Outcome {
+  readonly answer?: unknown;
+  readonly problem?: string;
+}
+
+interface Answered<T> {
+  readonly value: T;
+  /** Reads that failed: 'nodes (forbidden)'. */
+  readonly unread: readonly string[];
+  /** Reads that succeeded: 'events'. */
+  readonly checked: readonly string[];
+}
+
+/** Runs computations that read the cluster. Each read is sent once, so all of them see the same answers. */
+export function createAnswers(
+  reader: ClusterReader,
+  pause?: () => Promise<void>,
+): <T>(reading: Reading<T>) => Promise<Answered<T>> {
+  const snapshot = new Map<string, Promise<Outcome>>();
+  const once = (read: ApiRead): Promise<Outcome> => {
+    const key = JSON.stringify(read);
+    const outcome =
+      snapshot.get(key) ??
+      perform(reader, read).then(
+        (answer) => ({ answer }),
+        (error: unknown) =>
+          read.type === 'get' && isStatus(error, 'NotFound')
+            ? { answer: 'absent' }
+            : { problem: isStatus(error, 'Forbidden') ? 'forbidden' : messageOf(error) },
+      );
+    snapshot.set(key, outcome);
+    return outcome;
+  };
+  return async (reading) => {
+    const [unread, checked] = [new Set<string>(), new Set<string>()];
+    const answer = async (read: ApiRead): Promise<unknown> => {
+      const outcome = await once(read);
+      if (read.type === 'list' && read.part === 'hint') return outcome.answer;
+      if (outcome.problem === undefined && read.type !== 'resources') checked.add(subjectOf(read));
+      // Few nodes tell what listens, and the findings say where that is unknown.
+      if (outcome.problem !== undefined && read.type !== 'listeners')
+        unread.add(`${titleOf(read)} (${outcome.problem})`);
+      return outcome.answer;
+    };
+    let step = reading.next();
+    while (!step.done) {
+      const answered = step.value.type === 'pause' ? undefined : await answer(step.value);
+      await pause?.();
+      step = reading.next(answered);
+    }
+    return { value: step.value, unread: [...unread], checked: [...checked] };
+  };
+}
+
+async function perform(reader: ClusterReader, read: ApiRead): Promise<unknown> {
+  switch (read.type) {
+    case 'get':
+      return await reader.get(read.ref, read);
+    case 'list':
+      return await reader.list(read);
+    case 'log':
+      return await reader.log(read);
+    case 'listeners':
+      return await reader.listeners(read);
+    case 'resources':
+      return await reader.resources();
+  }
+}
+
+function subjectOf(read: ApiRead): string {
+  if (read.type === 'resources') return 'the list of kinds';
+  return 'ref' in read ? read.ref.resource : `pods/${read.type}`;
+}
+
+function titleOf(read: ApiRead): string {
+  return `${subjectOf(read)}${'ref' in read && read.ref.namespaced && !read.namespace ? ' of all namespaces' : ''}`;
+}

@@ -1,0 +1,57 @@
+import type { ApiObject } from '@trireme/schema';
+import { configmaps, secrets } from '@trireme/schema/resources';
+import type { VolumeMount } from '@trireme/schema/types/core/v1';
+import { type Finding, failing } from '../finding.ts';
+import { keysOf } from '../missing.ts';
+import { get, type Reading } from '../reads.ts';
+import { listed, present } from '../wording.ts';
+import { mountOf, pathsIn } from './mounts.ts';
+import type { PodContainer } from './pod-container.ts';
+
+const searchPath = ['/usr/local/sbin', '/usr/local/bin', '/usr/sbin', '/usr/bin', '/sbin', '/bin'];
+
+/** A finding if the line misses a file that a mount hides, or that a mount has at another place. */
+export function* missingFile(container: PodContainer, line: string): Reading<Finding | undefined> {
+  if (!/no such file|not found|can(not|'t) (find|open)|ENOENT|does not exist/i.test(line)) return undefined;
+  const { pod, spec } = container;
+  const [, program] = /exec: "([^"/ ]+)": executable file not found/.exec(line) ?? [];
+  const [, relative] = /(?:exec: "|can't open file ')(?:\.\/)?([^"'/][^"']*)["']/.exec(line) ?? [];
+  const paths = program
+    ? searchPath.map((directory) => `${directory}/${program}`)
+    : [...pathsIn(line), ...present(spec.workingDir && relative && `${spec.workingDir}/${relative}`)];
+  const mounts = (spec.volumeMounts ?? []).filter(
+    ({ mountPath, subPath }) => !subPath && !mountPath.startsWith('/var/run/secrets'),
+  );
+  for (const mount of mounts) {
+    const files = yield* filesOf(container, mount);
+    const path = paths.find((each) => mountOf(container, each) === mount);
+    const inside = path?.slice(mount.mountPath.length).replace(/^\//, '');
+    if (path && inside && !files?.includes(inside)) {
+      return failing(
+        pod,
+        'HiddenByMount',
+        `mounts the volume "${mount.name}" over ${mount.mountPath}, where it hides the image's files and has no ${inside}`,
+        {
+          details: present(files && `files of the volume: ${listed(files)}`),
+          next: 'If the file is in the image, mount the volume elsewhere, or only single files of it with subPath. Otherwise add the file, or correct its name.',
+        },
+      );
+    }
+    const meant = !path && paths.find((each) => files?.includes(each.split('/').at(-1) ?? ''));
+    if (meant) {
+      return failing(pod, 'MountedElsewhere', `looks for ${meant}, but has that file in ${mount.mountPath}`, {
+        next: `Correct the mountPath of the volume "${mount.name}", or the path in the program.`,
+      });
+    }
+  }
+  return undefined;
+}
+
+/** Undefined unless the volume is a ConfigMap or a Secret. */
+function* filesOf({ pod }: PodContainer, { name }: VolumeMount): Reading<readonly string[] | undefined> {
+  const { configMap, secret } = pod.spec.volumes?.find((volume) => volume.name === name) ?? {};
+  const [items, source] = [(configMap ?? secret)?.items, configMap?.name ?? secret?.secretName];
+  if (items || !source) return items?.map(({ path }) => path);
+  const object = yield* get<ApiObject>(configMap ? configmaps : secrets, source, pod.metadata.namespace);
+  return typeof object === 'object' ? keysOf(object) : undefined;
+}

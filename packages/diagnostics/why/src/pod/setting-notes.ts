@@ -1,0 +1,44 @@
+import { parseTime } from '@trireme/api-machinery';
+import type { ApiObject } from '@trireme/schema';
+import { configmaps, secrets } from '@trireme/schema/resources';
+import type { Container, Pod } from '@trireme/schema/types/core/v1';
+import { lastWriteMs } from '../events.ts';
+import { keysOf } from '../missing.ts';
+import { collect, get, type Reading } from '../reads.ts';
+import { present, titleOf } from '../wording.ts';
+
+/** The settings that a container does not have, although nothing reports an error: optional ones that are missing, and outdated ones. */
+export function* settingNotes(
+  pod: Pod,
+  { name, env = [], envFrom = [], volumeMounts = [] }: Container,
+): Reading<readonly string[]> {
+  const status = pod.status?.containerStatuses?.find((each) => each.name === name);
+  const startedMs = parseTime(status?.state?.running?.startedAt) ?? Number.POSITIVE_INFINITY;
+  const sources = [
+    ...envFrom.map(({ configMapRef: map, secretRef: secret }) => ({ map, secret, isFixed: true })),
+    ...env.map(({ valueFrom }) => ({
+      map: valueFrom?.configMapKeyRef,
+      secret: valueFrom?.secretKeyRef,
+      isFixed: true,
+    })),
+    ...volumeMounts.map((mount) => {
+      const { configMap: map, secret } = pod.spec.volumes?.find((volume) => volume.name === mount.name) ?? {};
+      return { map, secret: secret && { ...secret, name: secret.secretName }, isFixed: mount.subPath !== undefined };
+    }),
+  ];
+  const notes = yield* collect(sources, function* ({ map, secret, isFixed }) {
+    const [source, ref] = [map ?? secret, map ? configmaps : secrets];
+    if (!source?.name || !(isFixed || source.optional)) return [];
+    const title = titleOf({ kind: ref.kind, name: source.name });
+    const object = yield* get<ApiObject>(ref, source.name, pod.metadata.namespace);
+    if (typeof object !== 'object') return present(object && source.optional && `the optional ${title} does not exist`);
+    const key = 'key' in source ? String(source.key) : undefined;
+    return present(
+      key && source.optional && keysOf(object)?.includes(key) === false && `${title} lacks the optional key "${key}"`,
+      isFixed &&
+        lastWriteMs(object) > startedMs &&
+        `${title} has changed since "${name}" started: variables and subPath mounts change only with a restart`,
+    );
+  });
+  return [...new Set(notes)];
+}
