@@ -1,6 +1,7 @@
 import type { Command } from 'commander';
 import { registerAgent } from './agent/command.ts';
 import { registerBackup } from './backup/command.ts';
+import { registerBlame } from './blame/command.ts';
 import { registerCertificate } from './certificate/command.ts';
 import { registerCheck } from './check/command.ts';
 import { registerCheckObjects } from './check-objects/command.ts';
@@ -16,6 +17,7 @@ import { registerHttpProxy } from './http-proxy/command.ts';
 import { registerInstall } from './install/command.ts';
 import { registerKubeconfig } from './kubeconfig/command.ts';
 import { registerKubectl } from './kubectl/command.ts';
+import { registerKubectlPlugins } from './kubectl-plugins/command.ts';
 import { registerLoad } from './load/command.ts';
 import { registerLogs } from './logs/command.ts';
 import { registerMember } from './member/command.ts';
@@ -47,6 +49,7 @@ export const commands: readonly ((program: Command) => void)[] = [
   registerStatus,
   registerDashboard,
   registerWhy,
+  registerBlame,
   registerWhatIf,
   registerEnvtest,
   registerHistory,
@@ -57,6 +60,7 @@ export const commands: readonly ((program: Command) => void)[] = [
   registerTop,
   registerCheck,
   registerKubectl,
+  registerKubectlPlugins,
   registerKubeconfig,
   registerLoad,
   registerUser,

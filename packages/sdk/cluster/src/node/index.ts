@@ -20,6 +20,7 @@
  * console.log(pod.spec.nodeName);
  */
 export type { AdmissionControl, AuditEvent, TokenSigner } from '@trireme/apiserver';
+export type { Blame } from '@trireme/blame';
 export type { Cloud, CloudMachine, CloudRoute } from '@trireme/controllers';
 export type { MemberAccess } from '@trireme/member';
 export { execTable, exitAfter, type ImageBehaviour, logLines, type SimulatedRuntime } from '@trireme/simulated-runtime';
@@ -38,6 +39,7 @@ export { type SimulateOptions, simulate } from '../simulation/simulate.ts';
 export { type SeedOptions, type SeedReport, simulateSeed } from '../simulation/simulate-seed.ts';
 export type { Check, Operator, OperatorPorts, Simulation } from '../simulation/simulation.ts';
 export type { Condition, WaitFor, WaitOptions } from '../wait-for.ts';
+export { blame } from './copy/blame.ts';
 export { whatIf } from './copy/what-if.ts';
 export {
   type CreateClusterOptions,

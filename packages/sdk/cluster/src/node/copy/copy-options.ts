@@ -4,6 +4,9 @@ import { type ClusterSnapshot, isolate, objectsOf } from '@trireme/what-if';
 
 const podRanges = { IPv4: '10.128.0.0/9', IPv6: 'fd00:10:128::/48' };
 
+/** A single member needs no heartbeats, and its timers would be most of the work. */
+export const calmStore = { heartbeatMs: 1000, electionTimeoutMs: 5000, requestTimeoutMs: 60_000 };
+
 /** The default options of `createCluster` for a copy, and the objects that it starts with. */
 export function copyOptions(snapshot: ClusterSnapshot) {
   if (!Array.isArray(snapshot.resources) || !Array.isArray(snapshot.unread) || !Number.isFinite(snapshot.takenAtMs)) {

@@ -24,9 +24,7 @@ import {
 import { type CopyObserver, observeCopy, startDrain } from '@trireme/what-if/host';
 import { applyObject } from '../../apply-manifest.ts';
 import { createCluster, type SimulatedCluster } from '../create-cluster.ts';
-
-/** A single member needs no heartbeats, and its timers would be most of the work. */
-const calmStore = { heartbeatMs: 1000, electionTimeoutMs: 5000, requestTimeoutMs: 60_000 };
+import { calmStore } from './copy-options.ts';
 
 /** Makes the change in a copy of the cluster, on a virtual clock, and returns its effects. The same input gives the same outcome. */
 export async function whatIf(real: ClusterSnapshot, change: Change = {}): Promise<Outcome> {

@@ -1,0 +1,51 @@
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { createCluster } from '@trireme/cluster/node';
+import { services } from '@trireme/schema/resources';
+import { expect, it, onTestFinished, vi } from 'vitest';
+import { createProgram } from '../../program.ts';
+
+async function trireme(line: string): Promise<string> {
+  const lines: string[] = [];
+  vi.spyOn(console, 'log').mockImplementation((text) => lines.push(text));
+  await createProgram().parseAsync(line.split(' '), { from: 'user' });
+  return lines.join('\n');
+}
+
+it('names a write in the cluster of $KUBECONFIG, and reverts only that one', async () => {
+  await using cluster = await createCluster({ https: true, nodes: 0 });
+  const directory = mkdtempSync(join(tmpdir(), 'blame-'));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
+  writeFileSync(join(directory, 'config'), cluster.kubeconfig);
+  vi.stubEnv('KUBECONFIG', join(directory, 'config'));
+  const [client, metadata] = [cluster.client.resource(services), { namespace: 'default', name: 'db' }];
+  await client.create({
+    apiVersion: 'v1',
+    kind: 'Service',
+    metadata,
+    spec: { type: 'ExternalName', externalName: 'db.test' },
+  });
+  const broken = await client.patch(
+    metadata,
+    { type: 'merge', body: { spec: { externalName: '10.1.2.3' } } },
+    { fieldManager: 'editor' },
+  );
+  const revision = broken.metadata.resourceVersion;
+
+  await expect
+    .poll(() => trireme('blame svc/db'))
+    .toMatch(
+      new RegExp(
+        `This write caused it.*service/db updated by \\S+ \\(editor\\).*\\+ +externalName: 10.1.2.3.*--revert ${revision}$`,
+        's',
+      ),
+    );
+  await expect(trireme('blame svc/db --revert 1')).rejects.toThrow('nothing was changed');
+  expect(JSON.parse(await trireme(`blame svc db -o json --revert ${revision}`))).toMatchObject({
+    verdict: 'confirmed',
+    reverted: true,
+  });
+  expect((await client.get(metadata)).spec?.externalName).toBe('db.test');
+  expect(JSON.parse(await trireme('why -o json'))).toMatchObject({ problems: [], examined: { services: 2 } });
+});

@@ -1,0 +1,44 @@
+import { withCommandName } from '@trireme/adapter-terminal';
+import { CodedError, escapeControls } from '@trireme/base';
+import { revertWrite } from '@trireme/blame/host';
+import { blame } from '@trireme/cluster/node';
+import { confirm } from '../../terminal/confirm.ts';
+import { printJson } from '../past/format-past.ts';
+import { withConnection } from '../past/with-connection.ts';
+import type { BlameOptions } from './command-options.ts';
+import { formatBlame, revertText } from './format-blame.ts';
+
+/** `object`: 'KIND/NAME'. */
+export function runBlame(object: string, options: BlameOptions): Promise<void> {
+  const action = `blame ${object}`;
+  const isJson = options.output === 'json';
+  return withConnection(action, options, async (connection) => {
+    const { ref, name } = await connection.find(object);
+    if (!name)
+      throw new CodedError(
+        'bad-subject',
+        `${action}: name one object as KIND/NAME. Find those in trouble with: ./trireme why`,
+      );
+    if (process.stderr.isTTY) console.error('Searching the history, and trying writes on copies of the cluster...\n');
+    const kind = `${ref.resource}${ref.group && `.${ref.group}`}`;
+    const found = await blame(connection, { kind, name, namespace: connection.namespace ?? '' });
+    const { write } = found;
+    if (!isJson) console.log(formatBlame(found));
+    // A script must not revert another write than the one that its author has seen.
+    if (options.revert !== undefined && options.revert !== write?.revision) {
+      const blamed = write ? `the blamed write has the revision ${write.revision}` : 'no write is blamed';
+      throw new CodedError('not-confirmed', `${action}: nothing was changed, because ${blamed}`);
+    }
+    const isAgreed =
+      write &&
+      (options.revert !== undefined ||
+        (!isJson && (await confirm(escapeControls(`\nRevert it, and ${revertText(write)}?`)))));
+    if (isAgreed) await revertWrite(connection, write);
+    if (isJson) printJson({ ...found, reverted: Boolean(isAgreed) });
+    else if (isAgreed) console.log(withCommandName(`\nReverted. See the effect with: ./trireme why ${object} --watch`));
+    else if (write)
+      console.log(
+        escapeControls(`\nTo ${revertText(write)}, run this command again with: --revert ${write.revision}`, '\n'),
+      );
+  });
+}

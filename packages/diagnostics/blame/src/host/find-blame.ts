@@ -1,0 +1,109 @@
+import { isStatus } from '@trireme/api-machinery';
+import { hasCode } from '@trireme/base';
+import { createApiClient, createDiscovery, objectPath } from '@trireme/client';
+import { type PastDeps, readAt, readChanges, readHistoryStatus } from '@trireme/past/host';
+import type { HttpTransport } from '@trireme/ports';
+import type { Change } from '@trireme/records';
+import { apiVersionOf } from '@trireme/schema';
+import type { Explanation } from '@trireme/why';
+import { askWhy } from '@trireme/why/host';
+import type { Blame, LastWrite } from '../blame.ts';
+import { chainOf, complaintOf, hasComplaint } from '../complaint.ts';
+import { distanceOf } from '../suspects.ts';
+import { findOnset } from './find-onset.ts';
+import { type BlameDeps, judge } from './judge.ts';
+import { resourceOf, targetOf } from './revert-write.ts';
+
+export interface BlameSubject {
+  /** Any name of the kind in kubectl. */
+  readonly kind: string;
+  readonly name: string;
+  readonly namespace: string;
+}
+
+const maxWrites = 5000;
+
+/** Finds the write behind the first cause that `why` names today. It only reads. */
+export async function findBlame(deps: BlameDeps, subject: BlameSubject): Promise<Blame> {
+  const { transport, time } = deps;
+  const readPaths = new Set<string>();
+  const noting: HttpTransport = {
+    request(request) {
+      readPaths.add(request.path);
+      return transport.request(request);
+    },
+  };
+  const explanation = await askWhy({ transport: noting, time }, subject);
+  const empty = {
+    apiVersion: 'trireme.dev/v1alpha1',
+    kind: 'Blame',
+    explanation,
+    others: [],
+    lastWrites: [],
+    notes: [],
+  } as const;
+  if (!hasComplaint(explanation)) return { ...empty, verdict: 'fine' };
+  if (!(await hasHistory(transport))) {
+    const notes = ['This cluster keeps no history, so only the times in managedFields are known.'];
+    return { ...empty, verdict: 'unknown', lastWrites: await lastWritesOf(deps, explanation), notes };
+  }
+  const writes = await userWrites(transport);
+  const all = writes.flatMap((change) => {
+    const distance = distanceOf(change, explanation, readPaths.has(objectPath(resourceOf(change), targetOf(change))));
+    return distance === undefined ? [] : { change, distance };
+  });
+  const namespaces = new Set(chainOf(explanation).map(({ object }) => object.namespace));
+  const search = {
+    transport,
+    complaint: complaintOf(explanation),
+    namespace: namespaces.size === 1 ? explanation.object.namespace : undefined,
+    askAt: (atRevision: number, at: string) =>
+      askWhy({ ...readAt(deps, { atRevision }, Date.parse(at)), nodeTransport: transport }, subject),
+  };
+  const onset = await findOnset(
+    search,
+    all.map(({ change }) => change),
+  );
+  if (onset === 'earlier')
+    return { ...empty, verdict: 'unknown', notes: ['The trouble is older than the writes in the history.'] };
+  const suspects = all.filter(({ change }) => !onset || change.revision <= onset.revision);
+  const since = onset && { revision: onset.revision, time: onset.time };
+  return { ...empty, since, ...(await judge(deps, explanation, suspects, onset)) };
+}
+
+async function hasHistory(transport: HttpTransport): Promise<boolean> {
+  try {
+    return Boolean(await readHistoryStatus(transport));
+  } catch (error) {
+    // RBAC of another Kubernetes refuses the path before the server can miss it.
+    if (hasCode(error, 'no-history') || isStatus(error, 'Forbidden')) return false;
+    throw error;
+  }
+}
+
+/** The newest first. */
+async function userWrites(transport: HttpTransport): Promise<readonly Change[]> {
+  const writes: Change[] = [];
+  for await (const change of readChanges(transport, { hideStatus: true, hideComponents: true })) {
+    if (change.part !== 'status') writes.push(change);
+    if (writes.length >= maxWrites) break;
+  }
+  return writes;
+}
+
+async function lastWritesOf({ transport, time }: PastDeps, explanation: Explanation): Promise<readonly LastWrite[]> {
+  const client = createApiClient(transport, { time });
+  const served = await createDiscovery(client).read();
+  const objects = new Map(chainOf(explanation).map(({ object }) => [JSON.stringify(object), object]));
+  const writes: LastWrite[] = [];
+  for (const object of objects.values()) {
+    const found = served.find(({ ref }) => ref.kind === object.kind && apiVersionOf(ref) === object.apiVersion);
+    // Reading a Secret would fetch its values.
+    const read = found && object.kind !== 'Secret' ? client.resource(found.ref).get(object) : undefined;
+    for (const { manager = '', time: at, subresource } of (await read?.catch(() => undefined))?.metadata
+      .managedFields ?? [])
+      if (at && subresource !== 'status' && !/^(kube-controller-manager|kube-scheduler|kubelet)$/.test(manager))
+        writes.push({ object, manager, time: at });
+  }
+  return writes.toSorted((a, b) => b.time.localeCompare(a.time));
+}

@@ -1,0 +1,12 @@
+/**
+ * Searches the history of a cluster for the write that broke an object, and reverts a write, with the permissions of the transport.
+ *
+ * @example
+ * import { findBlame, revertWrite } from '@trireme/blame/host';
+ *
+ * const { write } = await findBlame({ transport, time, tryWithout }, { kind: 'deploy', name: 'web', namespace: 'shop' });
+ * if (write) await revertWrite({ transport, time }, write);
+ */
+export { type BlameSubject, findBlame } from './find-blame.ts';
+export type { Trial } from './judge.ts';
+export { revertInCopy, revertWrite } from './revert-write.ts';

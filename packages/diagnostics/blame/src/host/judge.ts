@@ -1,0 +1,193 @@
+import { messageOf } from '@trireme/base';
+import { createApiClient } from '@trireme/client';
+import { changedFields, diffObjects, formatField } from '@trireme/past';
+import { type PastDeps, readChanges } from '@trireme/past/host';
+import { podReferences } from '@trireme/pod-rules';
+import type { HttpTransport } from '@trireme/ports';
+import type { Change } from '@trireme/records';
+import { pods } from '@trireme/schema/resources';
+import type { Pod } from '@trireme/schema/types/core/v1';
+import type { Explanation } from '@trireme/why';
+import { mainCause } from '@trireme/why/problems';
+import type { Blame, BlamedWrite } from '../blame.ts';
+import { complaintOf, complaintsOf, involvesProgram, isCured, needsOperator } from '../complaint.ts';
+import { changesProgram, type Distance, isWorkloadOf, mayMatter } from '../suspects.ts';
+import type { Onset } from './find-onset.ts';
+
+export interface Trial {
+  /** With its objects. Absent: the copy stays as it is. */
+  readonly without?: Change | undefined;
+  /** Replace the pods of the object, so that a revert that only returns to old pods is no cure. */
+  readonly replacesPods: boolean;
+}
+
+export interface BlameDeps extends PastDeps {
+  /** What `why` says in a copy of the present cluster. Undefined if the write cannot be reverted, or if the object is gone then. */
+  tryWithout(trial: Trial): Promise<Explanation | undefined>;
+}
+
+export interface Suspect {
+  readonly change: Change;
+  readonly distance: Distance;
+}
+
+type Verdict = Pick<Blame, 'verdict' | 'write' | 'others' | 'notes'>;
+
+const maxInputs = 4;
+const maxSuspects = 200;
+const maxTrials = 12;
+/** Without a trial, an older write is not taken for the cause. */
+const nearMs = 600_000;
+
+/** Chooses among the writes before the onset: by trials if a copy has the trouble, otherwise by their objects and their times. */
+export async function judge(
+  deps: BlameDeps,
+  explanation: Explanation,
+  suspects: readonly Suspect[],
+  onset: Onset | undefined,
+): Promise<Verdict> {
+  const complaint = complaintOf(explanation);
+  const isProgram = involvesProgram(explanation);
+  if (complaint === 'program') return await byInputs(deps, explanation, suspects, onset);
+  if (needsOperator(explanation))
+    return await byTime(deps, suspects, onset, 'A copy has no controller for this kind, so the write was not tried.');
+  const replacesPods = !isProgram;
+  const control = await deps.tryWithout({ replacesPods }).catch(messageOf);
+  if (typeof control === 'string') return await byTime(deps, suspects, onset, `No copy could be made: ${control}`);
+  if (!control || !complaintsOf(control).includes(complaint))
+    return await byTime(
+      deps,
+      suspects,
+      onset,
+      'A copy of the cluster does not have the trouble, so the write was not tried.',
+    );
+
+  // New pods have no log in a copy, so any change of their template would look like a cure.
+  const triable = suspects.filter(({ change }) => !isProgram || !isWorkloadOf(change, explanation));
+  const others: Blame['others'][number][] = [];
+  let cure: BlamedWrite | undefined;
+  for (const { change, distance } of triable.toSorted((a, b) => a.distance - b.distance).slice(0, maxSuspects)) {
+    if (others.length >= maxTrials) break;
+    // Many writes fill a node together. The last one has caused the trouble.
+    if (cure && (complaint !== 'Unschedulable' || distance > 1 || change.revision < cure.revision)) continue;
+    const without = await withObjects(deps.transport, change);
+    if (!mayMatter(without, explanation)) continue;
+    const trial = await deps.tryWithout({ without, replacesPods });
+    if (!trial || !isCured(trial, control, complaint))
+      others.push({ ...described(without), outcome: trial ? 'cleared' : 'untested' });
+    else {
+      if (cure) others.push({ ...cure, outcome: 'cures' });
+      cure = described(without);
+    }
+  }
+  if (cure) return { verdict: 'confirmed', write: cure, others, notes: [] };
+  if (isProgram) return await byInputs(deps, explanation, suspects, onset);
+  const created = suspects.filter(
+    ({ change, distance }) => !onset?.wasFine && distance === 0 && change.type === 'created',
+  );
+  const born = await byTime(
+    deps,
+    created,
+    onset,
+    'No revert helps in a copy: the trouble began when this object was created.',
+  );
+  const notes = born.write
+    ? born.notes
+    : ['No single write of a user explains it. A failure of a machine or a program leaves no write.'];
+  return { ...born, others: others.filter(({ revision }) => revision !== born.write?.revision), notes };
+}
+
+/** For a failing program: the last write to its template or its settings before the first failing pod got them. */
+async function byInputs(
+  deps: BlameDeps,
+  explanation: Explanation,
+  suspects: readonly Suspect[],
+  onset: Onset | undefined,
+): Promise<Verdict> {
+  const { object } = mainCause(onset?.explanation ?? explanation);
+  const { namespace, name } = object;
+  const client = createApiClient(deps.transport, { time: deps.time });
+  let born: Change | undefined;
+  for await (const change of readChanges(deps.transport, {
+    resource: 'pods',
+    namespace,
+    name,
+    hideStatus: true,
+    objects: true,
+  }))
+    if (change.type === 'created' && change.revision <= (onset?.revision ?? change.revision)) born ??= change;
+  const pod =
+    (born?.after as Pod | undefined) ??
+    (await client
+      .resource(pods)
+      .get({ namespace, name })
+      .catch(() => undefined));
+  const used = pod ? podReferences(pod) : [];
+  const inputs: Suspect[] = [];
+  for (const { change } of suspects) {
+    const isUsed =
+      change.namespace === namespace &&
+      used.some((each) => each.resource === change.resource && each.name === change.name);
+    const isOwn = isWorkloadOf(change, explanation) || (change.resource === 'pods' && change.name === name);
+    const hasReached =
+      isUsed || (isOwn && (change.resource === 'pods' || change.revision <= (born?.revision ?? change.revision)));
+    if (hasReached && changesProgram(await withObjects(deps.transport, change))) inputs.push({ change, distance: 0 });
+    if (inputs.length >= maxInputs) break;
+  }
+  // A setting can wait long for the restart that reads it.
+  const isNewPod = born && onset && Date.parse(onset.time) - Date.parse(born.time) < nearMs;
+  const note =
+    'A copy runs no programs, so the write was not tried. It is the last one that changed what the failing pod runs.';
+  return await byTime(deps, inputs, isNewPod ? undefined : onset, note);
+}
+
+async function byTime(
+  { transport }: PastDeps,
+  suspects: readonly Suspect[],
+  onset: Onset | undefined,
+  note: string,
+): Promise<Verdict> {
+  const near = suspects
+    .filter(
+      ({ change, distance }) => distance < 2 && (!onset || Date.parse(onset.time) - Date.parse(change.time) < nearMs),
+    )
+    .slice(0, maxInputs * 4);
+  // The write at which the complaint begins needs no further ranking.
+  const rank = ({ change, distance }: Suspect): number => (change.revision === onset?.revision ? -1 : distance);
+  const ranked = near.toSorted((a, b) => rank(a) - rank(b)).slice(0, maxInputs);
+  const [write, ...others] = await Promise.all(
+    ranked.map(async ({ change }) => described(await withObjects(transport, change))),
+  );
+  if (!write)
+    return {
+      verdict: 'unknown',
+      others: [],
+      notes: ['No user wrote to the objects in question shortly before the trouble began.'],
+    };
+  return { verdict: 'likely', write, others: others.map((each) => ({ ...each, outcome: 'untested' })), notes: [note] };
+}
+
+async function withObjects(transport: HttpTransport, change: Change): Promise<Change> {
+  const { group, resource, name, uid, time, revision } = change;
+  const since = new Date(Date.parse(time) - 1).toISOString();
+  const query = {
+    group,
+    resource,
+    namespace: change.namespace || undefined,
+    name,
+    uid,
+    since,
+    until: time,
+    objects: true,
+  };
+  for await (const each of readChanges(transport, query)) if (each.revision === revision) return each;
+  return change;
+}
+
+function described({ before, after, ...change }: Change): BlamedWrite {
+  return {
+    ...change,
+    fields: before && after ? changedFields(before, after).map(formatField) : [],
+    diff: diffObjects(before, after),
+  };
+}
