@@ -14,7 +14,7 @@ import {
   readSchedulerSetup,
 } from '@trireme/server';
 import { afterAll, describe, expect, it, onTestFinished } from 'vitest';
-import { readManifestFiles } from './commands/what-if/manifest-files.ts';
+import { readManifestFiles } from './commands/options/manifest-files.ts';
 
 const root = mkdtempSync(join(tmpdir(), 'trireme-user-file-'));
 afterAll(() => rmSync(root, { recursive: true }));

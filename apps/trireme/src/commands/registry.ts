@@ -29,8 +29,10 @@ import { registerRecover } from './recover/command.ts';
 import { registerServer } from './server/command.ts';
 import { registerService } from './service/command.ts';
 import { registerSetup } from './setup/command.ts';
+import { registerSimulate } from './simulate/command.ts';
 import { registerStatus } from './status/command.ts';
 import { registerStore } from './store/command.ts';
+import { registerTestCluster } from './test-cluster/command.ts';
 import { registerToken } from './token/command.ts';
 import { registerTop } from './top/command.ts';
 import { registerUninstall } from './uninstall/command.ts';
@@ -52,6 +54,8 @@ export const commands: readonly ((program: Command) => void)[] = [
   registerBlame,
   registerWhatIf,
   registerEnvtest,
+  registerTestCluster,
+  registerSimulate,
   registerHistory,
   registerDiff,
   registerGet,

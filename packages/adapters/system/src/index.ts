@@ -16,6 +16,7 @@ export { createHeapGauge, type HeapGauge } from './heap-gauge.ts';
 export { createLineLogger, type LineLoggerOptions } from './line-logger.ts';
 export { type CommandOptions, type CommandResult, commandEnvironment, mustRun, runCommand } from './run-command.ts';
 export { saveMemoryAtRest } from './save-memory-at-rest.ts';
+export { startUserProgram } from './start-user-program.ts';
 export { systemCiphers } from './system-ciphers.ts';
 export { createSystemRandom } from './system-random.ts';
 export { createSystemTime } from './system-time.ts';

@@ -40,7 +40,7 @@ export type { RequestHeaderSettings } from './auth/request-header-authenticator.
 export type { TokenSigner } from './auth/token-signer.ts';
 export type { TokenWebhook } from './auth/token-webhook.ts';
 export { type AuthorizationSettings, defaultAuthorization } from './authz/configured-authorizer.ts';
-export { covers as rulesCover } from './authz/policy-rules.ts';
+export { breakdown as singlePermissions, covers as rulesCover } from './authz/policy-rules.ts';
 export {
   type AuthorizationConfiguration,
   type AuthorizerConfiguration,

@@ -19,8 +19,15 @@ export async function applyManifest(client: ApiClient, manifest: string | Bytes)
 export async function applyObject(
   client: ApiClient,
   object: ApiObject,
-  { fieldManager, namespace = 'default' }: { readonly fieldManager: string; readonly namespace?: string | undefined },
+  { fieldManager, namespace }: { readonly fieldManager: string; readonly namespace?: string | undefined },
 ): Promise<ApiObject> {
+  const { ref, target } = await placeOf(client, object, namespace);
+  const patch = { type: 'apply', body: object as unknown as JsonObject } as const;
+  return await client.resource(ref).patch(target, patch, { fieldManager, force: true });
+}
+
+/** The resource of an object and its place there. Throws 'unknown-kind' if the server has no such kind. */
+export async function placeOf(client: ApiClient, object: ApiObject, namespace = 'default') {
   const { apiVersion, kind, metadata } = object;
   const { name } = metadata;
   const isWanted = ({ ref }: { readonly ref: ResourceRef<ApiObject> }): boolean =>
@@ -28,6 +35,5 @@ export async function applyObject(
   const ref = (builtinKinds.find(isWanted) ?? (await createDiscovery(client).read()).find(isWanted))?.ref;
   if (!ref) throw new CodedError('unknown-kind', `apply ${kind} ${name}: ${apiVersion} has no such kind.`);
   const target = { name, ...(ref.namespaced ? { namespace: metadata.namespace || namespace } : {}) };
-  const patch = { type: 'apply', body: object as unknown as JsonObject } as const;
-  return await client.resource(ref).patch(target, patch, { fieldManager, force: true });
+  return { ref, target };
 }

@@ -23,7 +23,7 @@ export { clusterName, domain, machineName } from './names.ts';
 export { duration, integerIn, timeout } from './numbers.ts';
 export { directory, file, newFile } from './paths.ts';
 export { type PodChoiceOptions, withPodChoice } from './pod-choice-options.ts';
-export { nonEmpty, repeated } from './repeated.ts';
+export { nonEmpty, repeatable, repeated } from './repeated.ts';
 export {
   examples,
   historyRetention,

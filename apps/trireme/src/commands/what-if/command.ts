@@ -1,5 +1,5 @@
 import { Argument, type Command, InvalidArgumentError, Option } from 'commander';
-import { examples, newFile, nonEmpty, repeated, withUserCluster } from '../options/index.ts';
+import { examples, newFile, nonEmpty, repeatable, withUserCluster } from '../options/index.ts';
 import type { WhatIfOptions } from './command-options.ts';
 
 export function registerWhatIf(program: Command): void {
@@ -31,10 +31,6 @@ export function registerWhatIf(program: Command): void {
     const { runWhatIf } = await import('./run-what-if.ts');
     await runWhatIf(drain === undefined ? undefined : nodes, options);
   });
-}
-
-function repeatable(flags: string, description: string): Option {
-  return new Option(flags, `${description}; can be repeated`).argParser(repeated(nonEmpty)).default([], 'none');
 }
 
 /** The sign is required, because `up --nodes 3` means three in all. */

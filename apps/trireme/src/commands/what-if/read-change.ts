@@ -1,7 +1,7 @@
 import { CodedError } from '@trireme/base';
 import type { Change } from '@trireme/what-if';
+import { readManifestFiles } from '../options/manifest-files.ts';
 import type { WhatIfOptions } from './command-options.ts';
-import { readManifestFiles } from './manifest-files.ts';
 
 /** Checks the arguments and reads the manifests. `drain` is undefined without that word. */
 export async function readChange(

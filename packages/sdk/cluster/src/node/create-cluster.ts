@@ -144,7 +144,8 @@ export async function startCluster(world: SimulatedWorld, options: CreateCluster
       },
     );
     const { time: clock, logger } = world;
-    const endpoint = ca && sockets?.openHttpsEndpoint({ ca, handler: cluster.handler, time: clock, logger }, listening);
+    const handler = world.front?.(cluster) ?? sockets?.withControlEndpoint(cluster, world.skip) ?? cluster.handler;
+    const endpoint = ca && sockets?.openHttpsEndpoint({ ca, handler, time: clock, logger }, listening);
     return withHttps(world, cluster, endpoint && (await endpoint));
   } catch (error) {
     world.end();

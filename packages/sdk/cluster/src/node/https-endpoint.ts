@@ -5,6 +5,8 @@ import { hostPort, messageOf, utf8 } from '@trireme/base';
 import { type Ca, createCa, createCertificateIssuer, issue, kubeconfig } from '@trireme/pki';
 import type { CertificateIssuer, HttpHandler, Logger, Time } from '@trireme/ports';
 
+export { withControlEndpoint } from './control/control-endpoint.ts';
+
 export interface HttpsEndpoint {
   /** 'https://127.0.0.1:40123' */
   readonly url: string;

@@ -35,6 +35,10 @@ export type { Cluster } from '../compose-cluster.ts';
 export type { ApiAnswer } from '../simulation/api-links.ts';
 export type { ClusterState, ObjectChange, RunningContainer } from '../simulation/cluster-state.ts';
 export { type FaultName, faultNames } from '../simulation/faults/inflict-faults.ts';
+export type { OptionalCheck } from '../simulation/judge-seed.ts';
+export { formatProgramOutcome } from '../simulation/program/format-program-outcome.ts';
+export type { ProgramOptions, ProgramStep } from '../simulation/program/program-options.ts';
+export { type ProgramFailure, type ProgramOutcome, simulateProgram } from '../simulation/program/simulate-program.ts';
 export { type SimulateOptions, simulate } from '../simulation/simulate.ts';
 export { type SeedOptions, type SeedReport, simulateSeed } from '../simulation/simulate-seed.ts';
 export type { Check, Operator, OperatorPorts, Simulation } from '../simulation/simulation.ts';
@@ -48,3 +52,4 @@ export {
   type SimulatedCluster,
 } from './create-cluster.ts';
 export type { HttpsOptions } from './https-endpoint.ts';
+export { serviceAccountKubeconfig } from './service-account-kubeconfig.ts';

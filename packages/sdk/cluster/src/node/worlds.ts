@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { createSystemRandom, createSystemTime, systemCiphers, verifySignature } from '@trireme/adapter-system';
 import { toBase64 } from '@trireme/base';
 import { createAnsweringProber, createMemoryNodeFiles, withProcFiles } from '@trireme/kubelet/testing';
-import type { ConnectRemoteServer, HttpTransport, Logger, Random, Time, Timers } from '@trireme/ports';
+import type { ConnectRemoteServer, HttpHandler, HttpTransport, Logger, Random, Time, Timers } from '@trireme/ports';
 import {
   createSimulatedRuntime,
   type ImageBehaviour,
@@ -16,9 +16,11 @@ import {
   type PeerNetwork,
   type SeededRandom,
 } from '@trireme/testkit';
+import type { Cluster } from '../compose-cluster.ts';
 import { createLifetime } from '../lifetime.ts';
 import type { ClusterWorld, NodePlace } from '../world.ts';
 import { createMemoryMachine } from './memory-machine.ts';
+import { createSkippableTime } from './skippable-time.ts';
 import { createLocalTokenSigner } from './token-signer.ts';
 
 /** The parts of a world that differ between the real and the virtual clock. */
@@ -34,6 +36,10 @@ interface Pace {
 export interface SimulatedWorld extends ClusterWorld<SimulatedRuntime> {
   /** The network between the store's members. */
   readonly network: PeerNetwork;
+  /** Moves a real clock forward. */
+  readonly skip?: (ms: number) => Promise<void>;
+  /** The handler for clients that come through sockets. Default: the API with the control endpoint. */
+  readonly front?: (cluster: Cluster<SimulatedRuntime>) => HttpHandler;
   /** Cancels all timers: messages in transit, running containers. */
   end(): void;
 }
@@ -48,13 +54,14 @@ export interface WorldOptions {
 /** A world on the machine's clock, without artificial delays. */
 export function createRealWorld(options: WorldOptions): SimulatedWorld {
   const system = createSystemRandom();
+  const time = createSkippableTime(createSystemTime());
   const world = createWorld(options, {
-    time: createSystemTime(),
+    time,
     drive: (work) => work,
     random: () => system,
     delays: { sandboxMs: 5, createMs: 1, startMs: 5, pullMs: 10, termMs: 5 },
   });
-  return { ...world, connectRemote: connectOnFirstUse };
+  return { ...world, connectRemote: connectOnFirstUse, skip: time.skip };
 }
 
 /** Few tests have a server outside of the cluster, so the code for sockets is loaded on first use. */

@@ -79,7 +79,7 @@ export function createApiLinks({ time, random, onAnswer }: ApiLinksDeps): ApiLin
   return { link, interferences };
 }
 
-export function isWrite({ verb }: ApiCall): boolean {
+export function isWrite({ verb }: Pick<ApiCall, 'verb'>): boolean {
   return verb !== 'get' && verb !== 'list' && verb !== 'watch';
 }
 

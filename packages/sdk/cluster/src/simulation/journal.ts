@@ -5,6 +5,10 @@ export interface Violation {
   /** The name of the check that failed. */
   readonly checker: string;
   readonly what: string;
+  /** The object that it is about, if the check knows one: 'ConfigMap default/settings'. */
+  readonly object?: string | undefined;
+  /** The time of the write that caused it, if that is known. */
+  readonly atMs?: number | undefined;
 }
 
 /** The record of one seed. It ends with the first violation. */
@@ -16,7 +20,7 @@ export interface Journal {
   /** `text` is called only if a trace is wanted. */
   trace(source: string, text: () => string): void;
   count(name: string): void;
-  fail(checker: string, what: string): void;
+  fail(checker: string, what: string, details?: Pick<Violation, 'object' | 'atMs'>): void;
   /** Reports an error that no code has handled. */
   crash(error: unknown): void;
 }
@@ -27,9 +31,9 @@ export function createJournal(clock: Clock, print: ((line: string) => void) | un
   const trace: Journal['trace'] = (source, text) => {
     if (!violation) print?.(`${(clock.monotonic() / 1000).toFixed(3).padStart(8)} ${source.padEnd(7)} ${text()}`);
   };
-  const fail = (checker: string, what: string): void => {
+  const fail: Journal['fail'] = (checker, what, details) => {
     trace('FAILED', () => checker);
-    violation ??= { checker, what };
+    violation ??= { ...details, checker, what };
   };
   return {
     get violation() {

@@ -5,7 +5,7 @@ import type { SimulatedCluster } from '../node/create-cluster.ts';
 import { type ApiAnswer, isWrite } from './api-links.ts';
 import { createCheckList } from './checks/check-list.ts';
 import { type ClusterState, createStoredObjects, groupKindOf, type ObjectChange } from './cluster-state.ts';
-import { describeChange, isRoutine } from './describe-change.ts';
+import { describeChange, describeObject, isRoutine } from './describe-change.ts';
 import type { Journal, Violation } from './journal.ts';
 import { operatorName } from './operator-process.ts';
 import type { Simulation } from './simulation.ts';
@@ -17,6 +17,8 @@ export interface Observer {
   lastChange(): { readonly atMs: number; readonly change: ObjectChange } | undefined;
   /** The first check of `eventually` that does not hold now. */
   unmet(): Violation | undefined;
+  /** Removes the checks of objects. */
+  endChecks(): void;
   /** Must be called between events, to follow members that have started. */
   followMembers(): void;
   onAnswer(answer: ApiAnswer): void;
@@ -27,11 +29,12 @@ export interface ObserverDeps {
   readonly clock: Clock;
   readonly journal: Journal;
   readonly digest: Digest;
+  readonly onChange: ((change: ObjectChange) => void) | undefined;
   /** Undefined while it starts. */
   readonly cluster: () => SimulatedCluster | undefined;
 }
 
-export function createObserver({ clock, journal, digest, cluster }: ObserverDeps): Observer {
+export function createObserver({ clock, journal, digest, cluster, onChange }: ObserverDeps): Observer {
   const always = createCheckList<ClusterState>();
   const eventually = createCheckList<ClusterState>();
   const changes = createCheckList<ObjectChange>();
@@ -47,7 +50,9 @@ export function createObserver({ clock, journal, digest, cluster }: ObserverDeps
       lastChange = { atMs: clock.monotonic(), change };
       journal.trace('store', () => describeChange(change));
     }
-    report(changes.run(change) ?? always.run(state));
+    onChange?.(change);
+    const found = changes.run(change) ?? always.run(state);
+    if (found) journal.fail(found.checker, found.what, { object: describeObject(change.object) });
   });
   const state: ClusterState = { ...objects, containers: () => containersOf(cluster()) };
   const eachChange: Simulation['eachChange'] = (name, ref, check) => {
@@ -60,6 +65,9 @@ export function createObserver({ clock, journal, digest, cluster }: ObserverDeps
     checks: { state, always: always.add, eachChange, eachRequest: requests.add, eventually: eventually.add },
     lastChange: () => lastChange,
     unmet: () => eventually.run(state),
+    endChecks() {
+      for (const list of [always, eventually, changes]) list.clear();
+    },
     followMembers() {
       for (const { store } of cluster()?.members ?? []) {
         if (!store || followed.has(store)) continue;

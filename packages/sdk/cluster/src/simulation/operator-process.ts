@@ -4,8 +4,10 @@ import { peerOf, subjects } from '@trireme/member';
 import type { Cluster } from '../compose-cluster.ts';
 import { createFailover } from '../failover.ts';
 import { createLifetime, type Lifetime } from '../lifetime.ts';
+import { parseServiceAccount } from '../service-account-name.ts';
 import type { LinkToApi } from '../world.ts';
 import type { Journal } from './journal.ts';
+import type { RequestLog } from './request-log.ts';
 import type { Operator } from './simulation.ts';
 
 export const operatorName = 'operator';
@@ -17,11 +19,18 @@ export interface OperatorProcess {
   kill(): void;
 }
 
-export function createOperatorProcess(
-  deps: { readonly cluster: Cluster; readonly link: LinkToApi; readonly journal: Journal },
-  operator: Operator,
-): OperatorProcess {
-  const { cluster, link, journal } = deps;
+interface OperatorProcessDeps {
+  readonly cluster: Cluster;
+  readonly link: LinkToApi;
+  readonly journal: Journal;
+  readonly log: RequestLog;
+  /** 'namespace/name'. Absent: the operator is an administrator. */
+  readonly serviceAccount: string | undefined;
+}
+
+export function createOperatorProcess(deps: OperatorProcessDeps, operator: Operator): OperatorProcess {
+  const { cluster, link, journal, log, serviceAccount } = deps;
+  const peer = peerOf(serviceAccount ? subjectOf(serviceAccount) : subjects.administrator);
   const { time, random, members } = cluster;
   const logger = journal.logger.with({ process: operatorName });
   let life: Lifetime | undefined;
@@ -29,7 +38,7 @@ export function createOperatorProcess(
 
   const run = async (own: Lifetime): Promise<void> => {
     // Each process prefers another member, whose caches may be older than those of the last one.
-    const api = createDirectTransport(createFailover(members, starts++), peerOf(subjects.administrator));
+    const api = log.recording('operator', createDirectTransport(createFailover(members, starts++), peer));
     try {
       await operator({ transport: link(operatorName, own, api), time: own.time, random, logger });
     } catch (error) {
@@ -49,4 +58,10 @@ export function createOperatorProcess(
     run(life).catch(journal.crash);
   };
   return { restart, kill };
+}
+
+function subjectOf(serviceAccount: string) {
+  const { namespace, name } = parseServiceAccount(serviceAccount);
+  const organizations = ['system:serviceaccounts', `system:serviceaccounts:${namespace}`];
+  return { commonName: `system:serviceaccount:${namespace}:${name}`, organizations };
 }

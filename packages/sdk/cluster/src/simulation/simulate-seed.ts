@@ -6,14 +6,18 @@ import { type CreateClusterOptions, type SimulatedCluster, startCluster } from '
 import { seededFor } from '../node/worlds.ts';
 import { type ApiLinks, createApiLinks } from './api-links.ts';
 import { checkHotLoops } from './checks/hot-loops.ts';
-import { checkOwners } from './checks/owners.ts';
-import { describeChange } from './describe-change.ts';
+import { findLeftover, findOrphan, findStuckDeletion } from './checks/owners.ts';
+import { type Result, resultOf } from './checks/results.ts';
+import type { ClusterState } from './cluster-state.ts';
+import { describeChange, describeObject } from './describe-change.ts';
 import { type FaultName, faultNames, inflictFaults } from './faults/inflict-faults.ts';
 import { createFaultyWorld, type FaultyWorld } from './faulty-world.ts';
 import { createJournal, type Journal, type Violation } from './journal.ts';
 import { createObserver, type Observer } from './observer.ts';
 import { createOperatorProcess } from './operator-process.ts';
 import { createPatientTransport } from './patient-transport.ts';
+import { cleanupOf, performStep } from './program/scenario.ts';
+import { createRequestLog, type RequestLog } from './request-log.ts';
 import type { Operator, Simulation } from './simulation.ts';
 
 export interface SeedOptions {
@@ -23,6 +27,10 @@ export interface SeedOptions {
   readonly scenario?: ((simulation: Simulation) => unknown) | undefined;
   /** The faults that may happen. Default: all. */
   readonly faults?: readonly FaultName[] | undefined;
+  /** The positions of the seed's faults that happen, as a failure names them. Default: all. */
+  readonly onlyFaults?: readonly number[] | undefined;
+  /** 'shop/operator': the operator has the permissions of this account. Default: those of an administrator. */
+  readonly serviceAccount?: string | undefined;
   /** Faults begin within this time from the start of the scenario. Default 10 000. */
   readonly faultsMs?: number | undefined;
   /** The cluster is at rest when no object has changed for this time. Default 3000. */
@@ -35,7 +43,7 @@ export interface SeedOptions {
   readonly trace?: ((line: string) => void) | undefined;
 }
 
-type ClusterOptionName = 'members' | 'nodes' | 'images' | 'delays' | 'capacity' | 'gatewayApi' | 'store';
+export type ClusterOptionName = 'members' | 'nodes' | 'images' | 'delays' | 'capacity' | 'gatewayApi' | 'store';
 
 export interface SeedReport {
   readonly seed: number;
@@ -51,13 +59,35 @@ export interface SeedReport {
   readonly violation: Violation | undefined;
 }
 
-interface Run {
+/** A seed with all that it has recorded. */
+export interface SeedRun {
+  readonly report: SeedReport;
+  readonly state: ClusterState;
+  /** Has no changes without an operator. */
+  readonly log: RequestLog;
+  /** The positions of the faults that have begun. */
+  readonly faults: readonly number[];
+  /** Undefined without an operator, and if a violation has ended the scenario. */
+  readonly result: Result | undefined;
+}
+
+interface RunVariant {
+  /** For the random numbers of the cluster and the operator. Default: the seed. */
+  readonly worldSeed?: number;
+  /** Deletes the scenario's objects at the end, and checks what is left. */
+  readonly cleansUp?: boolean;
+}
+
+interface Run extends RunVariant {
   readonly seed: number;
   readonly cluster: SimulatedCluster;
   readonly world: FaultyWorld;
   readonly links: ApiLinks;
   readonly observer: Observer;
   readonly journal: Journal;
+  readonly log: RequestLog;
+  readonly faults: number[];
+  onResult(): void;
 }
 
 /** Heartbeats of the store would otherwise be most of the events. */
@@ -67,17 +97,34 @@ const defaults = { faultsMs: 10_000, quietMs: 3000, settleMs: 600_000 };
 
 /** Runs one seed to its end, or to the first violation, which it reports and does not throw. */
 export async function simulateSeed(seed: number, options: SeedOptions, operator?: Operator): Promise<SeedReport> {
+  return (await runSeed(seed, options, operator)).report;
+}
+
+export async function runSeed(
+  seed: number,
+  options: SeedOptions,
+  operator: Operator | undefined,
+  variant: RunVariant = {},
+): Promise<SeedRun> {
+  let result: Result | undefined;
   let cluster: SimulatedCluster | undefined;
   let isOver = false;
   const digest = createDigest();
   const loop = createEventLoop({ event: digest.mix, settled: () => observer.followMembers() });
   const journal = createJournal(loop, options.trace);
-  const observer = createObserver({ clock: loop, journal, digest, cluster: () => cluster });
+  const log = createRequestLog(loop);
+  const onChange = operator && log.onChange;
+  const observer = createObserver({ clock: loop, journal, digest, cluster: () => cluster, onChange });
+  const { state } = observer.checks;
+  const faults: number[] = [];
+  const onResult = (): void => {
+    result = operator && resultOf(state, log);
+  };
   const links = createApiLinks({ time: loop, random: seededFor(seed, 'links'), onAnswer: observer.onAnswer });
   const { images = {}, delays, store } = options.cluster ?? {};
   const world = createFaultyWorld(
     { time: loop, linkToApi: links.link, onContainerStart: observer.onContainerStart },
-    { seed, logger: journal.logger, images, delays },
+    { seed: variant.worldSeed ?? seed, logger: journal.logger, images, delays },
   );
   const live = async (): Promise<void> => {
     const size = { members: seed % 4 === 0 ? 3 : 1, nodes: 2 };
@@ -87,7 +134,11 @@ export async function simulateSeed(seed: number, options: SeedOptions, operator?
       time: 'virtual',
       store: { ...calmStore, ...store },
     });
-    await play({ seed, cluster, world, links, observer, journal }, options, operator);
+    await play(
+      { ...variant, seed, cluster, world, links, observer, journal, log, faults, onResult },
+      options,
+      operator,
+    );
     isOver = true;
   };
   process.on('unhandledRejection', journal.crash);
@@ -97,11 +148,21 @@ export async function simulateSeed(seed: number, options: SeedOptions, operator?
   process.off('unhandledRejection', journal.crash);
   const { counts, violation } = journal;
   const messages = world.network.delivered;
-  return { seed, digest: digest.value, events: loop.events, virtualMs: loop.monotonic(), messages, counts, violation };
+  const report = {
+    seed,
+    digest: digest.value,
+    events: loop.events,
+    virtualMs: loop.monotonic(),
+    messages,
+    counts,
+    violation,
+  };
+  return { report, state, log, faults, result };
 }
 
 async function play(run: Run, options: SeedOptions, start: Operator | undefined): Promise<void> {
-  const { seed, cluster, world, links, journal } = run;
+  const { seed, cluster, world, links, journal, log } = run;
+  const { serviceAccount, onlyFaults: only, faults = faultNames } = options;
   const { faultsMs = defaults.faultsMs, settleMs = defaults.settleMs, quietMs = defaults.quietMs } = options;
   const simulation = simulationOf(run);
   const perform = async (step: 'setup' | 'scenario', calm: Promise<void>): Promise<void> => {
@@ -122,27 +183,56 @@ async function play(run: Run, options: SeedOptions, start: Operator | undefined)
   // Lets all members serve the definitions of the setup.
   await cluster.sleep(pollMs);
   journal.trace('test', () => 'the scenario begins');
-  const operator = start && createOperatorProcess({ cluster, link: links.link, journal }, start);
+  const startMs = cluster.time.monotonic();
+  const operator = start && createOperatorProcess({ cluster, link: links.link, journal, log, serviceAccount }, start);
   operator?.restart();
   const targets = { cluster, operator, disks: world.disks, interferences: links.interferences };
   const random = seededFor(seed, 'faults');
-  await perform('scenario', inflictFaults({ targets, random, journal }, options.faults ?? faultNames, faultsMs));
+  const onFault = (position: number): void => void run.faults.push(position);
+  await perform('scenario', inflictFaults({ targets, random, journal, only, onFault }, faults, faultsMs));
   journal.trace('test', () => 'the scenario and all faults have ended');
-  // Last, because the test's own checks say more about a failure.
-  checkOwners(simulation);
-  await comeToRest(run, quietMs, settleMs);
+  const { state } = simulation;
+  // The test's own checks come first, because they say more about a failure.
+  const unmet = () => run.observer.unmet() ?? findOrphan(state) ?? findStuckDeletion(state);
+  const found = await comeToRest(run, unmet, quietMs, settleMs);
+  run.onResult();
+  const violation = found ?? (run.cleansUp ? await cleanUp(run, simulation, startMs, quietMs, settleMs) : undefined);
+  if (violation) journal.fail(violation.checker, violation.what, violation);
 }
 
-function simulationOf({ seed, cluster, observer }: Run): Simulation {
+/** Deletes the objects that the scenario has created. Returns a violation if objects that the operator has made for them stay. */
+async function cleanUp(run: Run, simulation: Simulation, startMs: number, quietMs: number, settleMs: number) {
+  const { log, observer, journal } = run;
+  const { state } = simulation;
+  const created = log.changes.filter(
+    (change) => change.type === 'created' && change.atMs >= startMs && change.request()?.author === 'scenario',
+  );
+  observer.endChecks();
+  journal.trace('test', () => "the scenario's objects are deleted");
+  await performStep(
+    simulation,
+    cleanupOf([{ action: 'apply', name: '', objects: created.map(({ object }) => object) }]),
+  );
+  // Objects that the operator has created before the scenario's first one are its own.
+  const sinceMs = created[0]?.atMs ?? Number.POSITIVE_INFINITY;
+  return await comeToRest(run, () => findStuckDeletion(state) ?? findLeftover(state, log, sinceMs), quietMs, settleMs);
+}
+
+function simulationOf({ seed, cluster, observer, log }: Run): Simulation {
   const { time, serve } = cluster;
-  const client = createApiClient(createPatientTransport(cluster), { time, maxRetries: 0 });
+  const client = createApiClient(log.recording('scenario', createPatientTransport(cluster)), { time, maxRetries: 0 });
   const apply: Simulation['apply'] = (manifest) => applyManifest(client, manifest);
   const random = seededFor(seed, 'scenario');
   return { ...observer.checks, seed, random, time, serve, client, apply, sleep: cluster.sleep };
 }
 
-/** Waits until the control plane works, the checks of `eventually` hold, and no object changes any more. */
-async function comeToRest({ cluster, observer, journal }: Run, quietMs: number, settleMs: number): Promise<void> {
+/** Waits until the control plane works, nothing is `unmet`, and no object changes any more. */
+async function comeToRest(
+  { cluster, observer }: Run,
+  unmet: () => Violation | undefined,
+  quietMs: number,
+  settleMs: number,
+): Promise<Violation | undefined> {
   const { time, members } = cluster;
   const startMs = time.monotonic();
   let workingSinceMs = startMs;
@@ -152,12 +242,17 @@ async function comeToRest({ cluster, observer, journal }: Run, quietMs: number, 
     if (time.monotonic() - workingSinceMs <= quietMs)
       return { checker: 'recovery', what: 'a member is not ready, or the controllers or the scheduler have no leader' };
     const last = observer.lastChange();
-    if (!last || time.monotonic() - last.atMs >= quietMs) return observer.unmet();
-    return { checker: 'no-hot-loop', what: `objects still change: ${describeChange(last.change)}` };
+    if (!last || time.monotonic() - last.atMs >= quietMs) return unmet();
+    return {
+      checker: 'no-hot-loop',
+      what: `objects still change: ${describeChange(last.change)}`,
+      object: describeObject(last.change.object),
+    };
   };
   for (let found = obstacle(); found; found = obstacle()) {
     if (time.monotonic() - startMs > settleMs + quietMs)
-      return journal.fail(found.checker, `${settleMs / 1000} s after the last fault: ${found.what}`);
+      return { ...found, what: `${settleMs / 1000} s after the last fault: ${found.what}` };
     await cluster.sleep(pollMs);
   }
+  return undefined;
 }

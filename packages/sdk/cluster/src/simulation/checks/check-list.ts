@@ -5,6 +5,7 @@ import type { Check } from '../simulation.ts';
 /** Checks that run at the same moments. */
 export interface CheckList<Subject> {
   add(name: string, check: Check<Subject>): void;
+  clear(): void;
   /** Returns the first violation. */
   run(subject: Subject): Violation | undefined;
 }
@@ -13,6 +14,7 @@ export function createCheckList<Subject>(): CheckList<Subject> {
   const checks: (readonly [string, Check<Subject>])[] = [];
   return {
     add: (name, check) => void checks.push([name, check]),
+    clear: () => void checks.splice(0),
     run(subject) {
       for (const [checker, check] of checks) {
         const what = failureOf(check, subject);

@@ -1,8 +1,7 @@
-import { statusErrors } from '@trireme/api-machinery';
-import { utf8 } from '@trireme/base';
 import { type ApiCall, isWrite } from '../api-links.ts';
 import { operatorName } from '../operator-process.ts';
-import { breakConnection, type Fault, interfere, killAfterRequest, type Strike } from './fault.ts';
+import { type Fault, interfere, killAfterRequest, type Strike } from './fault.ts';
+import { annotateTarget, breakConnection, expiredEvent } from './fault-effects.ts';
 
 /** Picks the clients that a fault affects. With an operator, that is mostly the operator. */
 function pickClients({ random, operator }: Strike): { name: string; affects(call: ApiCall): boolean } {
@@ -33,8 +32,7 @@ export const staleWatches: Fault = async (strike) => {
 /** The client must list again, and never sees the changes in between. */
 export const expiredWatches: Fault = async (strike) => {
   const { name, affects } = pickClients(strike);
-  const { status } = statusErrors.watchExpired();
-  const expired = utf8(`${JSON.stringify({ type: 'ERROR', object: status })}\n`);
+  const expired = expiredEvent('json');
   await interfere(strike, strike.last(`watches of ${name} end with 410 Gone`, [500, 3000]), {
     affects: (call) => call.verb === 'watch' && affects(call),
     events: async (chunk) => (strike.random.chance(0.3) ? expired : chunk),
@@ -45,17 +43,13 @@ export const expiredWatches: Fault = async (strike) => {
 export const conflicts: Fault = async (strike) => {
   const { cluster, random } = strike;
   const { name, affects } = pickClients(strike);
-  const headers = { 'content-type': 'application/merge-patch+json', 'user-agent': 'simulation' };
   // Limit the conflicts: each annotation makes controllers write again, which would cause the next one.
   let left = 10;
   await interfere(strike, strike.last(`another client annotates objects just before ${name} can write them`), {
     affects: (call) => ['update', 'patch'].includes(call.verb) && call.resource !== 'leases' && affects(call),
-    async request(send, { path, subresource }) {
+    async request(send, call) {
       if (random.chance(0.6) || left-- <= 0) return await send();
-      const annotations = { 'trireme.dev/simulated-conflict': cluster.time.monotonic().toFixed() };
-      const body = utf8(JSON.stringify({ metadata: { annotations } }));
-      const object = subresource ? path.slice(0, path.lastIndexOf('/')) : path;
-      return await cluster.transport.request({ method: 'PATCH', path: object, headers, body }).then(send, send);
+      return await annotateTarget(cluster.transport, call, cluster.time.monotonic().toFixed()).then(send, send);
     },
   });
 };

@@ -1,4 +1,3 @@
-import { CodedError, hasCode } from '@trireme/base';
 import type { SeededRandom } from '@trireme/testkit';
 import type { SimulatedCluster } from '../../node/create-cluster.ts';
 import type { ApiCall, Interference } from '../api-links.ts';
@@ -49,15 +48,4 @@ export async function killAfterRequest(
     affects,
     request: (send) => send().finally(() => strike.random.chance(0.3) && killOnce()),
   });
-}
-
-/** Lets a process start while the next faults happen, which may kill it again. */
-export function startInBackground(starting: Promise<void>): void {
-  starting.catch((error: unknown) => {
-    if (!hasCode(error, 'broken-off')) throw error;
-  });
-}
-
-export function breakConnection(): never {
-  throw new CodedError('broken-off', 'the connection was reset');
 }

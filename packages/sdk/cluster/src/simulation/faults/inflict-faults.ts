@@ -44,6 +44,10 @@ interface FaultDeps {
   readonly targets: FaultTargets;
   readonly random: SeededRandom;
   readonly journal: Journal;
+  /** The positions of the faults that happen. Absent: all. */
+  readonly only?: readonly number[] | undefined;
+  /** Gets the position of each fault that begins. */
+  readonly onFault: (position: number) => void;
 }
 
 /** Begins faults at random moments within `durationMs`. They overlap. Resolves when all have ended. */
@@ -55,14 +59,17 @@ export async function inflictFaults(deps: FaultDeps, allowed: readonly FaultName
   const strikes = Array.from({ length: Math.ceil(durationMs / random.pick([1000, 2000])) }, async (_, position) => {
     // The first fault meets the first steps of the scenario.
     if (position > 0) await targets.cluster.sleep(random.below(durationMs));
-    await strikeOnce(deps, random.pick(kinds), reserved);
+    // A fault that is left out draws its numbers too, so that the others stay the same.
+    const [name, own] = [random.pick(kinds), random.fork()];
+    if (deps.only && !deps.only.includes(position)) return;
+    deps.onFault(position);
+    await strikeOnce({ ...deps, random: own }, name, reserved);
   });
   await Promise.all(strikes);
 }
 
 async function strikeOnce(deps: FaultDeps, name: FaultName, reserved: Set<object>): Promise<void> {
-  const { targets, journal } = deps;
-  const random = deps.random.fork();
+  const { targets, journal, random } = deps;
   const own: object[] = [];
   const strike: Strike = {
     ...targets,

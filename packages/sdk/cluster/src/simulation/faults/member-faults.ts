@@ -1,6 +1,7 @@
 import type { ClusterMember } from '../../cluster-member.ts';
 import { type ApiCall, isWrite } from '../api-links.ts';
-import { type Fault, killAfterRequest, type Strike, startInBackground } from './fault.ts';
+import { type Fault, killAfterRequest, type Strike } from './fault.ts';
+import { startInBackground } from './fault-effects.ts';
 
 /** Prefers the members that lead the store or the controllers. */
 function reserveMember({ cluster, random, reserve }: Strike): ClusterMember | undefined {

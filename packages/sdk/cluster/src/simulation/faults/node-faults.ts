@@ -1,4 +1,5 @@
-import { breakConnection, type Fault, interfere, startInBackground } from './fault.ts';
+import { type Fault, interfere } from './fault.ts';
+import { breakConnection, startInBackground } from './fault-effects.ts';
 
 /** The longest absence is long enough for the cluster to mark the node as unreachable. */
 const absencesMs = [3000, 20_000, 90_000];

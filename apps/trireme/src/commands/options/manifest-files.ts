@@ -80,5 +80,5 @@ function isUrl(source: string): boolean {
 }
 
 function refusal(source: string, problem: string, cause?: unknown): Error {
-  return new CodedError('bad-manifest', `what-if: read ${source}: ${problem}`, { cause });
+  return new CodedError('bad-manifest', `read ${source}: ${problem}`, { cause });
 }
