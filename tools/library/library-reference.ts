@@ -13,12 +13,12 @@ const sections: readonly Section[] = [
     entryPoint: 'trireme',
     described: [
       ...['createCluster', 'CreateClusterOptions', 'Cluster', 'ServedCluster', 'ClusterMember', 'ClusterNode'],
-      ...['simulate', 'SeedOptions', 'SimulateOptions', 'Simulation'],
+      ...['simulate', 'SeedOptions', 'SimulateOptions', 'Simulation', 'simulateProgram', 'ProgramOptions'],
     ],
   },
   {
     entryPoint: 'trireme/client',
-    described: ['createApiClient', 'ApiClient', 'createInformerFactory', 'Informer'],
+    described: ['createApiClient', 'ApiClient', 'createInformerFactory', 'Informer', 'ControllerDefinition', 'ReconcileContext', 'startControllers', 'StartControllersOptions'],
   },
   { entryPoint: 'trireme/client/node', described: ['createHttpsTransport'] },
   {

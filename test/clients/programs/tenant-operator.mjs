@@ -19,6 +19,11 @@ function unlessExists(error) {
 async function reconcile(name) {
   const tenant = informer.get(name, namespace);
   if (!tenant || tenant.status?.seeded) return;
+  if (bug === 'stuck-finalizer' && !tenant.metadata.finalizers) {
+    tenant.metadata.finalizers = ['example.com/never-removed'];
+    Object.assign(tenant, await objects.replaceNamespacedCustomObject({ ...tenants, name, body: tenant }));
+  }
+  while (bug === 'hot-loop') await objects.replaceNamespacedCustomObject({ ...tenants, name, body: tenant });
   const ownerReferences = [{ apiVersion: 'example.com/v1', kind: 'Tenant', name, uid: tenant.metadata.uid }];
 
   const settings = { name: `tenant-${name}`, ...(bug !== 'no-owner' && { ownerReferences }) };

@@ -35,6 +35,7 @@ import { registerStore } from './store/command.ts';
 import { registerTestCluster } from './test-cluster/command.ts';
 import { registerToken } from './token/command.ts';
 import { registerTop } from './top/command.ts';
+import { registerTypes } from './types/command.ts';
 import { registerUninstall } from './uninstall/command.ts';
 import { registerUp } from './up/command.ts';
 import { registerUpgrade, registerUpgradeWorker } from './upgrade/command.ts';
@@ -56,6 +57,7 @@ export const commands: readonly ((program: Command) => void)[] = [
   registerEnvtest,
   registerTestCluster,
   registerSimulate,
+  registerTypes,
   registerHistory,
   registerDiff,
   registerGet,

@@ -21,3 +21,4 @@ export { systemCiphers } from './system-ciphers.ts';
 export { createSystemRandom } from './system-random.ts';
 export { createSystemTime } from './system-time.ts';
 export { verifySignature } from './verify-signature.ts';
+export { manifestFilesIn } from './manifest-files-in.ts';

@@ -20,7 +20,7 @@ export interface ResourceClient<T extends ApiObject> {
   listAll(options?: ListOptions): Promise<ObjectList<T>>;
   /** Ends when the server ends the watch. Throws a StatusError for an ERROR event; after 410 Gone, list again. */
   watch(options: WatchOptions): AsyncIterable<WatchEvent<T>>;
-  create(object: T, options?: WriteOptions): Promise<T>;
+  create(object: T | Unnamed<T>, options?: WriteOptions): Promise<T>;
   /** POSTs to a subresource: pods/binding, serviceaccounts/token, pods/eviction. */
   createSubresource<Body extends object, Answer>(target: Target, subresource: string, body: Body): Promise<Answer>;
   /** Guarded by metadata.resourceVersion where it is set. `subresource: 'status'` writes the status. */
@@ -30,6 +30,18 @@ export interface ResourceClient<T extends ApiObject> {
   delete(target: Target, options?: DeleteCallOptions): Promise<T | Status>;
   deleteCollection(options: ListOptions & DeleteCallOptions): Promise<void>;
 }
+
+/** A new object whose name the server generates. */
+export type Unnamed<T extends ApiObject> = Omit<T, 'metadata'> & {
+  readonly metadata: Omit<ApiObject['metadata'], 'name'> & { readonly generateName: string };
+};
+
+/** The body of a merge patch for objects of the type `T`: `{ spec: { replicas: 2 } } satisfies MergePatch<Deployment>`. */
+export type MergePatch<T> = T extends readonly unknown[]
+  ? T
+  : T extends object
+    ? { readonly [Name in keyof T]?: MergePatch<T[Name]> | null }
+    : T;
 
 /** Namespace is absent for cluster-scoped resources. */
 export interface Target {

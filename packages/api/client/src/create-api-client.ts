@@ -31,7 +31,7 @@ function createResourceClient<T extends ApiObject>(sender: RequestSender, ref: R
     const path = withQuery(resourcePath(ref, options.namespace), listQuery(options));
     return withTypes(await sender.json<ObjectList<T>>({ method: 'GET', path, signal: options.signal }), ref);
   };
-  return {
+  const calls: ResourceClient<T> = {
     get: (target, options = {}) =>
       sender.json({
         method: 'GET',
@@ -69,6 +69,26 @@ function createResourceClient<T extends ApiObject>(sender: RequestSender, ref: R
       const path = withQuery(resourcePath(ref, options.namespace), listQuery(options));
       await sender.json({ method: 'DELETE', path, body: deleteBody(options), signal: options.signal });
     },
+  };
+  return {
+    ...calls,
+    get: rejecting(calls.get),
+    create: rejecting(calls.create),
+    createSubresource: rejecting(calls.createSubresource),
+    update: rejecting(calls.update),
+    patch: rejecting(calls.patch),
+    delete: rejecting(calls.delete),
+  };
+}
+
+/** Turns an exception, such as for a missing namespace, into a rejection, so that `.catch` sees it. */
+function rejecting<Args extends unknown[], Result>(call: (...args: Args) => Promise<Result>) {
+  return (...args: Args): Promise<Result> => {
+    try {
+      return call(...args);
+    } catch (error) {
+      return Promise.reject(error);
+    }
   };
 }
 

@@ -15,7 +15,7 @@
  * console.log(informer.lister.list('default').length, 'pods in default');
  */
 export { actingAs } from './acting-as.ts';
-export type { ApiClient, ResourceClient, Target, WatchEvent, WatchOptions } from './api-client.ts';
+export type { ApiClient, MergePatch, ResourceClient, Target, WatchEvent, WatchOptions } from './api-client.ts';
 export { createBackoff } from './backoff.ts';
 export { createApiClient } from './create-api-client.ts';
 export { createDiscovery, type DiscoveredResource, type Discovery, type DiscoveryDocument } from './discovery.ts';

@@ -39,6 +39,10 @@ describe('simulate', () => {
     [{ seeds: 0 }, 'seeds must be a positive integer'],
     [{ seeds: [] }, 'seeds must be a positive integer'],
     [{ faults: ['fire'] }, "there is no fault 'fire'"],
+    [{ seed: 3 }, "there is no option 'seed'"],
+    [{ cluster: { node: 3 } }, "there is no option 'node'"],
+    [{ checks: ['all'] }, "there is no optional check 'all'"],
+    [{ checks: ['permissions-used'] }, 'needs the option serviceAccount'],
     [{ quietMs: -1 }, 'quietMs must be a number'],
   ])('refuses %j', async (options, message) => {
     await expect(simulate(idle, options as SimulateOptions)).rejects.toThrow(message);

@@ -19,11 +19,11 @@ spec:
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata: { name: tenants }
+# Without a bug, the operator updates no Tenant and deletes no Job.
 rules:
-  - { apiGroups: [example.com], resources: [tenants], verbs: [list, watch] }
+  - { apiGroups: [example.com], resources: [tenants], verbs: [list, watch, update] }
   - { apiGroups: [example.com], resources: [tenants/status], verbs: [update] }
   - { apiGroups: [""], resources: [configmaps], verbs: [get, create, update] }
-  # The operator deletes no Job.
   - { apiGroups: [batch], resources: [jobs], verbs: [create, delete] }
 ---
 apiVersion: rbac.authorization.k8s.io/v1

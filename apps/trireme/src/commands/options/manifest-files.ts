@@ -1,7 +1,7 @@
-import { existsSync, globSync, readdirSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { existsSync, globSync, readFileSync } from 'node:fs';
 import { buffer } from 'node:stream/consumers';
 import { isDirectory } from '@trireme/adapter-machine';
+import { manifestFilesIn } from '@trireme/adapter-system';
 import { type Bytes, CodedError, messageOf } from '@trireme/base';
 import { readManifest } from '@trireme/cluster';
 
@@ -46,16 +46,7 @@ function pathsOf(value: string): readonly string[] {
 }
 
 function manifestsIn(directory: string, recursive: boolean): readonly string[] {
-  const walk = (parent: string): readonly string[] =>
-    readdirSync(parent, { withFileTypes: true })
-      .sort((a, b) => (a.name < b.name ? -1 : 1))
-      .flatMap((entry) => {
-        const path = join(parent, entry.name);
-        // Links to directories are not followed, because they can form a loop.
-        if (entry.isDirectory()) return recursive ? walk(path) : [];
-        return /\.(ya?ml|json)$/.test(entry.name) && !isDirectory(path) ? [path] : [];
-      });
-  const files = walk(directory);
+  const files = manifestFilesIn(directory, recursive);
   if (files.length > 0) return files;
   throw refusal(
     directory,

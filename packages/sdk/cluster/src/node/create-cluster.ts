@@ -9,6 +9,7 @@ import { createVirtualTime, type PeerNetwork, type VirtualTime } from '@trireme/
 import type { ClusterSnapshot } from '@trireme/what-if';
 import { createAddressPlan } from '../address-plan.ts';
 import { type Cluster, composeCluster } from '../compose-cluster.ts';
+import { type OptionNames, refuseUnknownOptions } from '../known-options.ts';
 import type { NodeCapacity } from '../world.ts';
 import { copyOptions } from './copy/copy-options.ts';
 import { copyWorld } from './copy/copy-world.ts';
@@ -79,6 +80,9 @@ export interface CreateClusterOptions {
   readonly logger?: Logger;
 }
 
+const optionNames: OptionNames<CreateClusterOptions> = {
+members: true, nodes: true, controllers: true, from: true, runtime: true, time: true, seed: true, https: true, images: true, delays: true, capacity: true, loadBalancerAddresses: true, cloud: true, podCidr: true, serviceCidr: true, access: true, admission: true, runtimeConfig: true, tokenSigner: true, gatewayApi: true, store: true, onRequest: true, logger: true};
+
 /** A cluster with simulated nodes. */
 export interface SimulatedCluster extends Cluster<SimulatedRuntime> {
   /** The network between the store's members, which a test can partition and heal. */
@@ -101,6 +105,7 @@ export function createCluster(
 ): Promise<ServedCluster>;
 export function createCluster(options?: CreateClusterOptions): Promise<SimulatedCluster>;
 export async function createCluster(options: CreateClusterOptions = {}): Promise<SimulatedCluster> {
+  refuseUnknownOptions('create a cluster', options, optionNames);
   const { https = false, time = 'real' } = options;
   if (https && time !== 'real')
     throw new CodedError('bad-options', 'create a cluster: sockets need the real clock. Leave out https or time.');

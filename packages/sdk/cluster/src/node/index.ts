@@ -53,3 +53,5 @@ export {
 } from './create-cluster.ts';
 export type { HttpsOptions } from './https-endpoint.ts';
 export { serviceAccountKubeconfig } from './service-account-kubeconfig.ts';
+export { readManifests } from './read-manifests.ts';
+export { generateTypes } from '../generate-types.ts';

@@ -62,7 +62,7 @@ export interface ProgramSettings extends Pick<ProgramOptions, 'command' | 'servi
   readonly onProgress: (line: string) => void;
 }
 
-const checkNames = ['has-owner', 'guarded-updates', 'no-hot-loop', 'deletions-end', 'same-result'];
+const checkNames = ['has-owner', 'guarded-updates', 'no-hot-loop', 'retries-end', 'deletions-end', 'same-result'];
 const optionNames: OptionNames<ProgramOptions> = {
   command: true,
   setup: true,

@@ -64,7 +64,7 @@ export function createProgramProcess(
       await launched;
     },
     kill,
-    output: () => printed.split('\n').filter(Boolean).slice(-keptLines),
+    output: () => printed.split('\n').filter((line, i, lines) => line !== '' && line !== lines[i - 1]).slice(-keptLines),
     async close() {
       isClosed = true;
       await kill();

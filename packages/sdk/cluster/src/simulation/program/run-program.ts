@@ -3,6 +3,7 @@ import { isWrite } from '../api-links.ts';
 import { isRoutineRequest } from '../api-request.ts';
 import { findUnguardedUpdate } from '../checks/guarded-updates.ts';
 import { findLeftover, findStuckDeletion } from '../checks/owners.ts';
+import { findEndlessRetry, findHotLoop } from '../checks/repetitions.ts';
 import { type Result, resultOf } from '../checks/results.ts';
 import type { StoredObjects } from '../cluster-state.ts';
 import { describeChange, describeObject } from '../describe-change.ts';
@@ -42,7 +43,6 @@ const startLimitMs = 180_000;
 /** With faults, a program may end and be restarted as in a pod. */
 const maxExits = 5;
 const maxFaultsPerStep = 4;
-const hotLoop = { writes: 30, requests: 200, windowMs: 5000 };
 
 /** Runs the scenario once in a new cluster, to its end or to the first violation. */
 export async function runProgram(options: ProgramSettings, plan: RunPlan): Promise<ProgramRun> {
@@ -72,6 +72,7 @@ export async function runProgram(options: ProgramSettings, plan: RunPlan): Promi
       const isLast = isCleanup || step === plan.lastStep;
       const unmet = (): Violation | undefined =>
         [
+          findEndlessRetry(log),
           isCleanup ? findStuckDeletion(state) : undefined,
           isCleanup ? findLeftover(state, log, scenarioMs) : undefined,
           plan.compare?.(step, resultOf(state, log)),
@@ -102,14 +103,15 @@ async function comeToRest(bench: Bench, options: ProgramSettings, wait: Wait): P
   const { plan, given, sinceMs, isLast } = wait;
   // A result that is known to be right needs less proof.
   const isKnown = plan.compare && !isLast && !skip.includes('same-result');
+  const idleSince = createIdleTimer(bench.nowMs);
   for (; ; await bench.sleep(pollMs)) {
-    const found = [findCrash(bench, plan), findUnguardedUpdate(log)?.violation, findRepetition(bench)].find(
+    const found = [findCrash(bench, plan), findUnguardedUpdate(log)?.violation, findHotLoop(log, bench.nowMs())].find(
       (violation) => violation && !skip.includes(violation.checker),
     );
     if (found) return found;
     if (activity.startingSinceMs !== undefined) continue;
     const last = log.changes.at(-1);
-    const idleMs = bench.nowMs() - Math.max(sinceMs, activity.disturbedUntilMs, activity.newRequestMs, last?.atMs ?? 0);
+    const idleMs = idleSince(Math.max(sinceMs, activity.disturbedUntilMs, activity.newRequestMs, last?.atMs ?? 0));
     if (idleMs >= (isKnown ? quietMs / 4 : quietMs)) {
       const unmet = wait.unmet();
       const awaitsReaction = !plan.compare && given?.action === 'apply' && writesSince(log, sinceMs) === 0;
@@ -122,6 +124,20 @@ async function comeToRest(bench: Bench, options: ProgramSettings, wait: Wait): P
   }
 }
 
+/**
+ * Measures the time since the last activity, and is called at each poll. A late poll counts only in part: on a busy machine, the program
+ * has had no time to work either.
+ */
+function createIdleTimer(nowMs: () => number): (activeMs: number) => number {
+  let [polledMs, idleMs] = [nowMs(), 0];
+  return (activeMs) => {
+    const passedMs = Math.min(nowMs() - polledMs, pollMs * 1.2);
+    idleMs = activeMs >= polledMs ? 0 : idleMs + passedMs;
+    polledMs = nowMs();
+    return idleMs;
+  };
+}
+
 function findCrash({ activity, nowMs, output }: Bench, plan: RunPlan): Violation | undefined {
   const { error, exits, startingSinceMs } = activity;
   if (error) throw error;
@@ -132,19 +148,6 @@ function findCrash({ activity, nowMs, output }: Bench, plan: RunPlan): Violation
   if (exits.length <= (plan.faultsOf ? maxExits : 0)) return undefined;
   const times = exits.length > 1 ? ` ${exits.length} times` : '';
   return { checker: 'no-crash', what: `the program has ended by itself${times}, with ${exits.at(-1)}` };
-}
-
-/** Finds a request that is repeated although nothing changes. Clients that limit their rate stay far below the limit for reads. */
-function findRepetition({ log, nowMs }: Bench): Violation | undefined {
-  const sinceMs = Math.max(log.changes.at(-1)?.atMs ?? 0, nowMs() - hotLoop.windowMs);
-  const recent = log.requests.slice(log.requests.findLastIndex(({ atMs }) => atMs <= sinceMs) + 1);
-  const own = recent.filter((request) => request.author === 'operator' && request.resource !== 'events');
-  for (const [text, all] of Map.groupBy(own, ({ text, status }) => `"${text}" with the result ${status}`)) {
-    if (all.length < (all.some(isWrite) ? hotLoop.writes : hotLoop.requests)) continue;
-    const what = `the operator sent ${text} ${all.length} times within ${hotLoop.windowMs / 1000} s, while nothing changed`;
-    return { checker: 'no-hot-loop', what };
-  }
-  return undefined;
 }
 
 function writesSince({ requests }: RequestLog, sinceMs: number): number {

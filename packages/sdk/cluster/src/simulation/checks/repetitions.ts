@@ -1,0 +1,44 @@
+import { isWrite } from '../api-links.ts';
+import { describeObject } from '../describe-change.ts';
+import type { Violation } from '../journal.ts';
+import type { LoggedRequest, RequestLog } from '../request-log.ts';
+
+const hotLoop = { writes: 30, requests: 200, windowMs: 5000 };
+const maxConflicts = 3;
+
+/** Finds a request that is repeated without pause although nothing changes. Clients that limit their rate stay below the limit for reads. */
+export function findHotLoop(log: RequestLog, nowMs: number): Violation | undefined {
+  for (const [text, all] of repeatedSince(log, nowMs - hotLoop.windowMs)) {
+    if (all.length < (all.some(isWrite) ? hotLoop.writes : hotLoop.requests)) continue;
+    const what = `the operator sent ${text} ${all.length} times within ${hotLoop.windowMs / 1000} s, while nothing changed`;
+    return { checker: 'no-hot-loop', what, object: objectOf(log, all) };
+  }
+  return undefined;
+}
+
+/** Finds a write that fails with 409 again and again. While nothing changes, no retry can succeed. */
+export function findEndlessRetry(log: RequestLog): Violation | undefined {
+  for (const [text, all] of repeatedSince(log, 0)) {
+    if (all[0]?.status !== 409 || all.length < maxConflicts) continue;
+    const advice = all[0].verb === 'create' ? 'Expect that the object exists already' : 'Read the object again before a retry';
+    const what = `the operator sent ${text} ${all.length} times, while nothing changed. ${advice}`;
+    return { checker: 'retries-end', what, object: objectOf(log, all) };
+  }
+  return undefined;
+}
+
+/** The operator's requests after the last change, by their text and result. */
+function repeatedSince({ requests, changes }: RequestLog, earliestMs: number) {
+  const sinceMs = Math.max(changes.at(-1)?.atMs ?? 0, earliestMs);
+  const recent = requests.slice(requests.findLastIndex(({ atMs }) => atMs <= sinceMs) + 1);
+  const own = recent.filter(({ author, resource }) => author === 'operator' && resource !== 'events' && resource !== 'leases');
+  return Map.groupBy(own, ({ text, status }) => `"${text}" with the result ${status}`);
+}
+
+function objectOf({ changes }: RequestLog, [first]: readonly LoggedRequest[]): string | undefined {
+  const change = changes.findLast((each) => {
+    const { resource, namespace, name } = each.request() ?? {};
+    return resource === first?.resource && namespace === first?.namespace && name === first?.name;
+  });
+  return change && describeObject(change.object);
+}
