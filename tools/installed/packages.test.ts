@@ -32,7 +32,7 @@ describe('what is packed for people outside this repository', () => {
     const types = `@types/node@${devDependencies['@types/node']}`;
     run('npm', 'install', '--prefer-offline', '--no-audit', '--no-fund', types, ...tarballs.map(({ path }) => path));
     const installed = (path: string): string => readFileSync(join(directory, 'node_modules/@trireme', path), 'utf8');
-    const guide = codeOf(read('docs/guides/cluster-from-code.md')).filter(standsAlone);
+    const guide = codeOf(read('docs/guides/cluster-from-code.md')).map(withLibraryImports).filter(standsAlone);
     const examples = {
       ...Object.fromEntries(guide.map((code, index) => [`guide-${index}`, code])),
       'operator-simulation': read('examples/operator-simulation.ts'),
@@ -59,6 +59,13 @@ describe('what is packed for people outside this repository', () => {
     expect(run(process.execPath, `${name}.js`)).toMatch(printed);
   });
 });
+
+/** The guide imports the package `trireme`, which has the same entry points as the library. */
+function withLibraryImports(code: string): string {
+  return code
+    .replaceAll("from 'trireme'", "from '@trireme/cluster/node'")
+    .replaceAll("from 'trireme/", "from '@trireme/cluster/");
+}
 
 /** It needs no other file, and no package that would have to be fetched for this test alone. */
 function standsAlone(code: string): boolean {

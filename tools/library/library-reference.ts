@@ -18,7 +18,16 @@ const sections: readonly Section[] = [
   },
   {
     entryPoint: 'trireme/client',
-    described: ['createApiClient', 'ApiClient', 'createInformerFactory', 'Informer', 'ControllerDefinition', 'ReconcileContext', 'startControllers', 'StartControllersOptions'],
+    described: [
+      'createApiClient',
+      'ApiClient',
+      'createInformerFactory',
+      'Informer',
+      'ControllerDefinition',
+      'ReconcileContext',
+      'startControllers',
+      'StartControllersOptions',
+    ],
   },
   { entryPoint: 'trireme/client/node', described: ['createHttpsTransport'] },
   {

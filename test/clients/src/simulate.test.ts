@@ -17,10 +17,14 @@ beforeAll(async () => {
 
 async function simulate(bug: string, flags: string): Promise<ProgramOutcome> {
   const args = `simulate --setup setup.yaml -f tenants.yaml --service-account tenants -o json ${flags}`.split(' ');
-  const { code, stdout, stderr } = await run(process.execPath, [trireme, ...args, '--', process.execPath, operator, bug], {
-    cwd: join(import.meta.dirname, '../testdata/tenants'),
-    timeoutMs: 280_000,
-  });
+  const { code, stdout, stderr } = await run(
+    process.execPath,
+    [trireme, ...args, '--', process.execPath, operator, bug],
+    {
+      cwd: join(import.meta.dirname, '../testdata/tenants'),
+      timeoutMs: 280_000,
+    },
+  );
   expect(stdout, stderr).not.toBe('');
   const outcome: ProgramOutcome = JSON.parse(stdout);
   expect(code).toBe(outcome.failure ? 1 : 0);
@@ -33,7 +37,10 @@ describe.concurrent('trireme simulate with an operator on the official client', 
     const { failure, passed, unusedPermissions, denied } = await simulate('none', '--seeds 3');
     expect(failure).toBeUndefined();
     expect(Object.keys(passed.faults).length).toBeGreaterThan(2);
-    expect([unusedPermissions, denied]).toEqual([['Role tenants: update of tenants.example.com', 'Role tenants: delete of jobs.batch'], []]);
+    expect([unusedPermissions, denied]).toEqual([
+      ['Role tenants: update of tenants.example.com', 'Role tenants: delete of jobs.batch'],
+      [],
+    ]);
   });
 
   it('finds an object without an owner', async () => {
@@ -43,18 +50,26 @@ describe.concurrent('trireme simulate with an operator on the official client', 
 
   it('finds a finalizer that is never removed', async () => {
     const { failure } = await simulate('stuck-finalizer', '--settle 3s');
-    expect(failure).toMatchObject({ check: 'deletions-end', what: expect.stringContaining('example.com/never-removed') });
+    expect(failure).toMatchObject({
+      check: 'deletions-end',
+      what: expect.stringContaining('example.com/never-removed'),
+    });
   });
 
   it('finds a hot loop', async () => {
-    const { failure } = await simulate('hot-loop', '--settle 20s');
+    const { failure } = await simulate('hot-loop', '--quiet 4s');
     expect(failure).toMatchObject({ check: 'no-hot-loop', what: expect.stringContaining('update tenants default/') });
   });
 
   it('finds a lost update, and shows the two writes', async () => {
     const { failure } = await simulate('lost-update', '--settle 3s');
-    expect(failure).toMatchObject({ check: 'guarded-updates', what: expect.stringContaining('undid the write before it') });
-    expect(failure?.writes.slice(-2).join('\n')).toMatch(/updated ConfigMap.*\n.*the operator updated.*without a resourceVersion/);
+    expect(failure).toMatchObject({
+      check: 'guarded-updates',
+      what: expect.stringContaining('undid the write before it'),
+    });
+    expect(failure?.writes.slice(-2).join('\n')).toMatch(
+      /updated ConfigMap.*\n.*the operator updated.*without a resourceVersion/,
+    );
   });
 
   it('finds a second Job with a generated name, and the one fault that causes it', async () => {
@@ -66,7 +81,10 @@ describe.concurrent('trireme simulate with an operator on the official client', 
 
   it('finds a create that fails for ever once its object exists', async () => {
     const { failure } = await simulate('exists-is-fatal', '--settle 3s');
-    expect(failure).toMatchObject({ check: 'retries-end', object: expect.stringMatching(/^ConfigMap default\/tenant-/) });
+    expect(failure).toMatchObject({
+      check: 'retries-end',
+      object: expect.stringMatching(/^ConfigMap default\/tenant-/),
+    });
     expect(failure?.refusals.join('\n')).toMatch(/create configmaps default\/tenant-.: 409, \d+ times/);
   });
 });

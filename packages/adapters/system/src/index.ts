@@ -14,6 +14,7 @@ export { type CurrentTls, currentTls, keepCurrent, trustAnchors } from './curren
 export { extractFile } from './extract-file.ts';
 export { createHeapGauge, type HeapGauge } from './heap-gauge.ts';
 export { createLineLogger, type LineLoggerOptions } from './line-logger.ts';
+export { manifestFilesIn } from './manifest-files-in.ts';
 export { type CommandOptions, type CommandResult, commandEnvironment, mustRun, runCommand } from './run-command.ts';
 export { saveMemoryAtRest } from './save-memory-at-rest.ts';
 export { startUserProgram } from './start-user-program.ts';
@@ -21,4 +22,3 @@ export { systemCiphers } from './system-ciphers.ts';
 export { createSystemRandom } from './system-random.ts';
 export { createSystemTime } from './system-time.ts';
 export { verifySignature } from './verify-signature.ts';
-export { manifestFilesIn } from './manifest-files-in.ts';

@@ -9,7 +9,8 @@ export function manifestFilesIn(directory: string, recursive: boolean): readonly
       const path = join(directory, entry.name);
       // Links to directories are not followed, because they can form a loop.
       if (entry.isDirectory()) return recursive ? manifestFilesIn(path, recursive) : [];
-      const isManifest = /\.(ya?ml|json)$/.test(entry.name) && !statSync(path, { throwIfNoEntry: false })?.isDirectory();
+      const isManifest =
+        /\.(ya?ml|json)$/.test(entry.name) && !statSync(path, { throwIfNoEntry: false })?.isDirectory();
       return isManifest ? [path] : [];
     });
 }

@@ -33,7 +33,7 @@ export interface ResourceClient<T extends ApiObject> {
 
 /** A new object whose name the server generates. */
 export type Unnamed<T extends ApiObject> = Omit<T, 'metadata'> & {
-  readonly metadata: Omit<ApiObject['metadata'], 'name'> & { readonly generateName: string };
+  readonly metadata: Omit<ApiObject['metadata'], 'name'> & { readonly name?: undefined; readonly generateName: string };
 };
 
 /** The body of a merge patch for objects of the type `T`: `{ spec: { replicas: 2 } } satisfies MergePatch<Deployment>`. */

@@ -74,7 +74,7 @@ function createResourceClient<T extends ApiObject>(sender: RequestSender, ref: R
     ...calls,
     get: rejecting(calls.get),
     create: rejecting(calls.create),
-    createSubresource: rejecting(calls.createSubresource),
+    createSubresource: rejecting(calls.createSubresource) as typeof calls.createSubresource,
     update: rejecting(calls.update),
     patch: rejecting(calls.patch),
     delete: rejecting(calls.delete),

@@ -11,7 +11,16 @@
 export { accountOf } from './accounts.ts';
 export { after, createAction, eventAction, inOrder, targetOf, updateAction, updateStatusAction } from './actions.ts';
 export { type Cloud, type CloudHook, type CloudMachine, type CloudRoute, cloudHookGroups } from './cloud/cloud.ts';
-export { type Action, type ApiAnswer, type Controller, type Plan, type View, type Watch, watchOf, watchSelf } from './controller.ts';
+export {
+  type Action,
+  type ApiAnswer,
+  type Controller,
+  type Plan,
+  type View,
+  type Watch,
+  watchOf,
+  watchSelf,
+} from './controller.ts';
 export { createControllers, createOwnControllers } from './registry.ts';
 export type { RootCaOptions } from './root-ca/root-ca.ts';
 export type { LoadBalancerAddresses } from './service-load-balancer/reconcile.ts';

@@ -28,8 +28,25 @@ export {
   referenceTo,
   type WorkQueue,
 } from '@trireme/client';
-export { type Action, type Controller, createAction, eventAction, inOrder, type Plan, targetOf, updateAction, updateStatusAction, type View, watchOf } from '@trireme/controllers';
+export {
+  type Action,
+  type Controller,
+  createAction,
+  eventAction,
+  inOrder,
+  type Plan,
+  targetOf,
+  updateAction,
+  updateStatusAction,
+  type View,
+  watchOf,
+} from '@trireme/controllers';
 export { type HttpTransport, type Logger, type Random, silentLogger, sleep, type Time } from '@trireme/ports';
 export { formatJson } from '@trireme/schema';
 export { type ControllerDefinition, defineController, type ReconcileContext } from './define-controller.ts';
-export { type ControllerPorts, type RunningControllers, type StartControllersOptions, startControllers } from './start-controllers.ts';
+export {
+  type ControllerPorts,
+  type RunningControllers,
+  type StartControllersOptions,
+  startControllers,
+} from './start-controllers.ts';

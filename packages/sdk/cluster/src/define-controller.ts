@@ -1,5 +1,13 @@
 import { controllerOf, joinObjectKey, newControllerRef, splitObjectKey } from '@trireme/api-machinery';
-import { type Action, type Controller, type Plan, type View, type Watch, watchOf, watchSelf } from '@trireme/controllers';
+import {
+  type Action,
+  type Controller,
+  type Plan,
+  type View,
+  type Watch,
+  watchOf,
+  watchSelf,
+} from '@trireme/controllers';
 import { type ApiObject, apiVersionOf, type ResourceRef } from '@trireme/schema';
 import { type OptionNames, refuseUnknownOptions } from './known-options.ts';
 
@@ -28,7 +36,13 @@ export interface ReconcileContext {
   owned<Child extends ApiObject>(child: Child): Child;
 }
 
-const optionNames: OptionNames<ControllerDefinition<ApiObject>> = { name: true, for: true, owns: true, watches: true, reconcile: true };
+const optionNames: OptionNames<ControllerDefinition<ApiObject>> = {
+  name: true,
+  for: true,
+  owns: true,
+  watches: true,
+  reconcile: true,
+};
 
 /** Builds a controller for `startControllers`. */
 export function defineController<T extends ApiObject>(definition: ControllerDefinition<T>): Controller {

@@ -4,7 +4,18 @@ import { formatJson, isKind } from '@trireme/schema';
 import { customresourcedefinitions } from '@trireme/schema/resources';
 
 /** Names that a kind or a plural may have, but a declaration may not. */
-const reserved = ['ApiObject', 'ResourceRef', 'arguments', 'class', 'extends', 'implements', 'this', 'interface', 'package', 'function'];
+const reserved = [
+  'ApiObject',
+  'ResourceRef',
+  'arguments',
+  'class',
+  'extends',
+  'implements',
+  'this',
+  'interface',
+  'package',
+  'function',
+];
 
 /**
  * TypeScript for the CustomResourceDefinitions in the manifests: for each served version, an interface of its objects and a reference for
@@ -16,7 +27,10 @@ export function generateTypes(manifests: readonly (string | Bytes)[], library = 
     .flatMap((manifest) => readManifest(manifest))
     .filter((object) => isKind(object, customresourcedefinitions));
   if (definitions.length === 0)
-    throw new CodedError('bad-manifest', 'generate types: the manifests have no CustomResourceDefinition of apiextensions.k8s.io/v1.');
+    throw new CodedError(
+      'bad-manifest',
+      'generate types: the manifests have no CustomResourceDefinition of apiextensions.k8s.io/v1.',
+    );
   const taken = new Set(reserved);
   const declare = (wish: string): string => {
     const base = wish.replace(/[^A-Za-z\d]+(.?)/g, (_, next: string) => next.toUpperCase());
@@ -28,7 +42,10 @@ export function generateTypes(manifests: readonly (string | Bytes)[], library = 
   const declarations = definitions.flatMap(({ metadata, spec }) => {
     const { group, names, scope, versions } = spec ?? {};
     if (!group || !names?.kind || !names.plural || !Array.isArray(versions))
-      throw new CodedError('bad-manifest', `generate types: ${metadata.name} needs spec.group, spec.names.kind, spec.names.plural and spec.versions.`);
+      throw new CodedError(
+        'bad-manifest',
+        `generate types: ${metadata.name} needs spec.group, spec.names.kind, spec.names.plural and spec.versions.`,
+      );
     return spec.versions
       .filter(({ served }) => served)
       .map(({ name: version, storage, schema }) => {
@@ -36,7 +53,12 @@ export function generateTypes(manifests: readonly (string | Bytes)[], library = 
         const [type, constant] = [declare(names.kind + suffix), declare(names.plural + suffix)];
         const ref = { group, version, resource: names.plural, kind: names.kind, namespaced: scope === 'Namespaced' };
         const fields = Object.entries(ref).map(([name, value]) => `  ${name}: ${formatJson(value)},\n`);
-        const body = interfaceOf(objectOf(schema?.openAPIV3Schema as JsonValue), type, `${group}/${version}`, names.kind);
+        const body = interfaceOf(
+          objectOf(schema?.openAPIV3Schema as JsonValue),
+          type,
+          `${group}/${version}`,
+          names.kind,
+        );
         return `${body}\n\nexport const ${constant}: ResourceRef<${type}> = {\n${fields.join('')}};\n`;
       });
   });

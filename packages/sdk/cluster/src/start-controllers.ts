@@ -2,7 +2,14 @@ import { untilAborted } from '@trireme/async';
 import { createApiClient, createInformerFactory, createLeaderElector } from '@trireme/client';
 import type { Controller } from '@trireme/controllers';
 import { createReconcileHost } from '@trireme/controllers/host';
-import { type CancelSignal, type HttpTransport, type Logger, type Random, silentLogger, type Time } from '@trireme/ports';
+import {
+  type CancelSignal,
+  type HttpTransport,
+  type Logger,
+  type Random,
+  silentLogger,
+  type Time,
+} from '@trireme/ports';
 import { type OptionNames, refuseUnknownOptions } from './known-options.ts';
 
 export interface ControllerPorts {
@@ -17,7 +24,9 @@ export interface StartControllersOptions {
   /** The objects that each controller reconciles at the same time. Default 5. */
   readonly concurrency?: number | undefined;
   /** The controllers run only while this process holds the Lease. `identity` must differ between processes. */
-  readonly leaderElection?: { readonly name: string; readonly namespace: string; readonly identity: string } | undefined;
+  readonly leaderElection?:
+    | { readonly name: string; readonly namespace: string; readonly identity: string }
+    | undefined;
 }
 
 export interface RunningControllers {

@@ -33,7 +33,7 @@ async function send(action: string, fields: object, transport = admin, headers =
 
 async function control(action: string, fields: object) {
   const answer = await send(action, fields);
-  expect(answer).toMatchObject({ code: 200 });
+  expect(answer).toMatchObject({ code: 201 });
   return answer;
 }
 
@@ -78,7 +78,7 @@ describe('the control endpoint', () => {
       subjects: [{ kind: ServiceAccount, name: ci, namespace: default }]
       roleRef: { apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: cluster-admin }
     `);
-    await expect.poll(() => codeOf(account)).toBe(200);
+    await expect.poll(() => codeOf(account)).toBe(201);
   });
 
   it('is no part of the API server', async () => {

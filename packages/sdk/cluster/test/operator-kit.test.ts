@@ -1,7 +1,13 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { createAction, defineController, type MergePatch, startControllers, updateStatusAction } from '../src/client.ts';
+import {
+  createAction,
+  defineController,
+  type MergePatch,
+  startControllers,
+  updateStatusAction,
+} from '../src/client.ts';
 import { type CreateClusterOptions, createCluster, generateTypes, readManifests } from '../src/node/index.ts';
 import { configmaps, leases } from '../src/resources.ts';
 import { type Backup, backups } from './generated/backups.ts';
@@ -21,7 +27,9 @@ describe('generated types', () => {
   });
 
   it('need a definition', () => {
-    expect(() => generateTypes(['apiVersion: v1\nkind: Secret\nmetadata: { name: a }'])).toThrow('no CustomResourceDefinition');
+    expect(() => generateTypes(['apiVersion: v1\nkind: Secret\nmetadata: { name: a }'])).toThrow(
+      'no CustomResourceDefinition',
+    );
   });
 });
 
@@ -35,8 +43,13 @@ it('a built controller waits for its definition, replaces what it owns, and hand
       reconcile(backup, { view, owned }) {
         const [job] = view.controlledBy(configmaps, backup.metadata.uid ?? '');
         const metadata = { name: backup.metadata.name };
-        if (!job) return [createAction(configmaps, owned({ apiVersion: 'v1', kind: 'ConfigMap', metadata, data: { identity } }))];
-        return backup.status?.job ? [] : [updateStatusAction(backups, { ...backup, status: { job: job.metadata.name } })];
+        if (!job)
+          return [
+            createAction(configmaps, owned({ apiVersion: 'v1', kind: 'ConfigMap', metadata, data: { identity } })),
+          ];
+        return backup.status?.job
+          ? []
+          : [updateStatusAction(backups, { ...backup, status: { job: job.metadata.name } })];
       },
     });
   const start = (identity: string) =>
@@ -46,9 +59,15 @@ it('a built controller waits for its definition, replaces what it owns, and hand
   start('second');
   await cluster.apply(definitions);
   const { metadata } = await cluster.waitFor('a Backup', () =>
-    cluster.client.resource(backups).create({ apiVersion: 'example.com/v1', kind: 'Backup', metadata: { generateName: 'b-', namespace }, spec: { mode: 'full' } }),
+    cluster.client.resource(backups).create({
+      apiVersion: 'example.com/v1',
+      kind: 'Backup',
+      metadata: { generateName: 'b-', namespace },
+      spec: { mode: 'full' },
+    }),
   );
-  const made = () => cluster.waitFor('its ConfigMap', () => cluster.client.resource(configmaps).get(metadata), { timeoutMs: 60_000 });
+  const made = () =>
+    cluster.waitFor('its ConfigMap', () => cluster.client.resource(configmaps).get(metadata), { timeoutMs: 60_000 });
   expect((await made()).data).toEqual({ identity: 'first' });
   await cluster.waitFor('its status', async () => (await cluster.client.resource(backups).get(metadata)).status?.job);
 

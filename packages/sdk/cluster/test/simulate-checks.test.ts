@@ -1,5 +1,14 @@
 import { describe, expect, it } from 'vitest';
-import { createAction, createApiClient, createInformerFactory, defineController, isStatus, sleep, startControllers, updateAction } from '../src/client.ts';
+import {
+  createAction,
+  createApiClient,
+  createInformerFactory,
+  defineController,
+  isStatus,
+  sleep,
+  startControllers,
+  updateAction,
+} from '../src/client.ts';
 import { type Operator, type SimulateOptions, simulate, simulateProgram } from '../src/node/index.ts';
 import { configmaps, type corev1, secrets } from '../src/resources.ts';
 
@@ -18,7 +27,11 @@ function operatorWith(bug: 'no-owner' | 'unguarded' | 'generated-name'): Operato
       const map = { apiVersion: 'v1', kind: 'ConfigMap', data: { random: String(random.float()) } } as const;
       await client
         .resource(configmaps)
-        .create(bug === 'generated-name' ? { ...map, metadata: { generateName: `${name}-`, namespace, ownerReferences } } : { ...map, metadata: { name, namespace, ownerReferences } })
+        .create(
+          bug === 'generated-name'
+            ? { ...map, metadata: { generateName: `${name}-`, namespace, ownerReferences } }
+            : { ...map, metadata: { name, namespace, ownerReferences } },
+        )
         .catch((error) => isStatus(error, 'AlreadyExists') || Promise.reject(error));
       const metadata = bug === 'unguarded' ? { name, namespace } : secret.metadata;
       await client.resource(secrets).update(done({ ...secret, metadata }));
@@ -42,8 +55,16 @@ const options: SimulateOptions = {
 describe('the optional checks of simulate', () => {
   it.each([
     ['no-owner', 'has-owner', /"has-owner".*ConfigMap default\/a was created by the operator.*It needs no fault/s],
-    ['unguarded', 'guarded-updates', /undid the write.*matter \(1 of \d\).*another client updated Secret.*\n.*the operator updated Secret/s],
-    ['generated-name', 'same-result', /there are \d of ConfigMap default\/.-\*, but 1 without faults.*matter \(1 of \d\)/s],
+    [
+      'unguarded',
+      'guarded-updates',
+      /undid the write.*matter \(1 of \d\).*another client updated Secret.*\n.*the operator updated Secret/s,
+    ],
+    [
+      'generated-name',
+      'same-result',
+      /there are \d of ConfigMap default\/.-\*, but 1 without faults.*matter \(1 of \d\)/s,
+    ],
   ] as const)('find the bug %s, and only if asked', async (bug, check, message) => {
     await simulate(operatorWith(bug), { ...options, seeds: 1 });
     await expect(simulate(operatorWith(bug), { ...options, checks: [check] })).rejects.toThrow(message);
@@ -103,7 +124,9 @@ describe('the optional checks of simulate', () => {
 });
 
 describe('simulateProgram', () => {
-  const steps = [{ action: 'apply', name: 'a', manifests: ['apiVersion: v1\nkind: Secret\nmetadata: { name: a }'] }] as const;
+  const steps = [
+    { action: 'apply', name: 'a', manifests: ['apiVersion: v1\nkind: Secret\nmetadata: { name: a }'] },
+  ] as const;
 
   it.each([
     [{ faults: ['fire'] }, "there is no fault 'fire'"],
@@ -118,6 +141,10 @@ describe('simulateProgram', () => {
 
   it('reports a program that ends, with its output', async () => {
     const { failure } = await simulateProgram({ command: ['sh', '-c', 'echo no config; exit 3'], steps });
-    expect(failure).toMatchObject({ check: 'no-crash', what: expect.stringContaining('exit code 3'), output: ['no config'] });
+    expect(failure).toMatchObject({
+      check: 'no-crash',
+      what: expect.stringContaining('exit code 3'),
+      output: ['no config'],
+    });
   });
 });

@@ -7,7 +7,11 @@ export function registerTypes(program: Command): void {
     .description('print TypeScript types and resource references for CustomResourceDefinitions')
     .argument('<path...>', 'a manifest, a directory of them, a URL, or - for standard input')
     .option('-R, --recursive', 'also read the directories within a directory of manifests')
-    .addOption(new Option('--library <name>', 'the package that the code imports').choices(['trireme', '@trireme/cluster']).default('trireme'))
+    .addOption(
+      new Option('--library <name>', 'the package that the code imports')
+        .choices(['trireme', '@trireme/cluster'])
+        .default('trireme'),
+    )
     .addHelpText('after', examples('types config/crd/bases > src/resources.ts'))
     .action(async (paths: readonly string[], flags: { readonly recursive?: boolean; readonly library: string }) => {
       const { readManifestFiles } = await import('../options/manifest-files.ts');

@@ -125,7 +125,8 @@ function createFakeResource<T extends ApiObject>(world: World, ref: ResourceRef<
     list,
     listAll: list,
     watch: (options) => fakeWatch(world, ref, options, typed),
-    async create(object, options: WriteOptions = {}) {
+    async create(given, options: WriteOptions = {}) {
+      const object = given as T;
       const namespace = ref.namespaced ? (object.metadata.namespace ?? options.namespace) : undefined;
       await world.enter('create', ref, { name: object.metadata.name || object.metadata.generateName, namespace });
       refuseTerminating(store, ref, object.metadata.name, namespace);

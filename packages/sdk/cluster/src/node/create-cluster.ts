@@ -81,7 +81,30 @@ export interface CreateClusterOptions {
 }
 
 const optionNames: OptionNames<CreateClusterOptions> = {
-members: true, nodes: true, controllers: true, from: true, runtime: true, time: true, seed: true, https: true, images: true, delays: true, capacity: true, loadBalancerAddresses: true, cloud: true, podCidr: true, serviceCidr: true, access: true, admission: true, runtimeConfig: true, tokenSigner: true, gatewayApi: true, store: true, onRequest: true, logger: true};
+  members: true,
+  nodes: true,
+  controllers: true,
+  from: true,
+  runtime: true,
+  time: true,
+  seed: true,
+  https: true,
+  images: true,
+  delays: true,
+  capacity: true,
+  loadBalancerAddresses: true,
+  cloud: true,
+  podCidr: true,
+  serviceCidr: true,
+  access: true,
+  admission: true,
+  runtimeConfig: true,
+  tokenSigner: true,
+  gatewayApi: true,
+  store: true,
+  onRequest: true,
+  logger: true,
+};
 
 /** A cluster with simulated nodes. */
 export interface SimulatedCluster extends Cluster<SimulatedRuntime> {

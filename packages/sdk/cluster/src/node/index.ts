@@ -32,6 +32,7 @@ export type { ClusterMember } from '../cluster-member.ts';
 export type { ClusterNode } from '../cluster-node.ts';
 export type { FetchHandler, ServedAddress } from '../code-servers.ts';
 export type { Cluster } from '../compose-cluster.ts';
+export { generateTypes } from '../generate-types.ts';
 export type { ApiAnswer } from '../simulation/api-links.ts';
 export type { ClusterState, ObjectChange, RunningContainer } from '../simulation/cluster-state.ts';
 export { type FaultName, faultNames } from '../simulation/faults/inflict-faults.ts';
@@ -52,6 +53,5 @@ export {
   type SimulatedCluster,
 } from './create-cluster.ts';
 export type { HttpsOptions } from './https-endpoint.ts';
-export { serviceAccountKubeconfig } from './service-account-kubeconfig.ts';
 export { readManifests } from './read-manifests.ts';
-export { generateTypes } from '../generate-types.ts';
+export { serviceAccountKubeconfig } from './service-account-kubeconfig.ts';

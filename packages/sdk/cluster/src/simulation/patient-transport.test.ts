@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { createApiClient, type HttpTransport } from '../client.ts';
 import { createCluster } from '../node/index.ts';
 import { configmaps } from '../resources.ts';
-import { breakConnection } from './faults/fault.ts';
+import { breakConnection } from './faults/fault-effects.ts';
 import { createPatientTransport } from './patient-transport.ts';
 
 it('hides lost answers of creations and deletions', async () => {

@@ -63,7 +63,7 @@ export interface SeedReport {
 export interface SeedRun {
   readonly report: SeedReport;
   readonly state: ClusterState;
-  /** Has no changes without an operator. */
+  /** Empty without an operator. */
   readonly log: RequestLog;
   /** The positions of the faults that have begun. */
   readonly faults: readonly number[];
@@ -164,7 +164,7 @@ async function play(run: Run, options: SeedOptions, start: Operator | undefined)
   const { seed, cluster, world, links, journal, log } = run;
   const { serviceAccount, onlyFaults: only, faults = faultNames } = options;
   const { faultsMs = defaults.faultsMs, settleMs = defaults.settleMs, quietMs = defaults.quietMs } = options;
-  const simulation = simulationOf(run);
+  const simulation = simulationOf(run, start !== undefined);
   const perform = async (step: 'setup' | 'scenario', calm: Promise<void>): Promise<void> => {
     const late = calm
       .then(() => cluster.sleep(settleMs))
@@ -218,9 +218,10 @@ async function cleanUp(run: Run, simulation: Simulation, startMs: number, quietM
   return await comeToRest(run, () => findStuckDeletion(state) ?? findLeftover(state, log, sinceMs), quietMs, settleMs);
 }
 
-function simulationOf({ seed, cluster, observer, log }: Run): Simulation {
+function simulationOf({ seed, cluster, observer, log }: Run, isRecorded: boolean): Simulation {
   const { time, serve } = cluster;
-  const client = createApiClient(log.recording('scenario', createPatientTransport(cluster)), { time, maxRetries: 0 });
+  const patient = createPatientTransport(cluster);
+  const client = createApiClient(isRecorded ? log.recording('scenario', patient) : patient, { time, maxRetries: 0 });
   const apply: Simulation['apply'] = (manifest) => applyManifest(client, manifest);
   const random = seededFor(seed, 'scenario');
   return { ...observer.checks, seed, random, time, serve, client, apply, sleep: cluster.sleep };

@@ -26,7 +26,8 @@ export function withControlEndpoint(cluster: Cluster<SimulatedRuntime>, skip = c
       await requireAdministrator(handler, request, peer);
       const result = await perform({ cluster, faults, skip }, request);
       const body = { apiVersion: `${group}/v1`, kind: 'Result', metadata: {}, ...result };
-      return { status: 200, headers: { 'content-type': 'application/json' }, body: utf8(JSON.stringify(body)) };
+      // The Python client reads the answer of a POST only with this status.
+      return { status: 201, headers: { 'content-type': 'application/json' }, body: utf8(JSON.stringify(body)) };
     } catch (error) {
       if (error instanceof StatusError) return answerOfError(error);
       throw error;

@@ -36,6 +36,7 @@ function undoneFields(earlier: LoggedChange, later: LoggedChange): readonly stri
     (path) =>
       !path.startsWith('metadata.managedFields') &&
       before.get(path) !== between.get(path) &&
-      before.get(path) === after.get(path),
+      between.get(path) !== after.get(path) &&
+      (before.get(path) === after.get(path) || !after.has(path)),
   );
 }

@@ -1,4 +1,6 @@
-import { seededFor } from '../../node/worlds.ts';
+import { fnv32a } from '@trireme/api-machinery';
+import { utf8 } from '@trireme/base';
+import { createSeededRandom } from '@trireme/testkit';
 import { isWrite } from '../api-links.ts';
 import type { ApiRequest } from '../api-request.ts';
 
@@ -46,7 +48,7 @@ export interface FaultChance {
 /** The result depends only on the arguments, not on other requests. */
 export function drawFault(chance: FaultChance, request: ApiRequest, occurrence: number): RequestFault | undefined {
   const possible = chance.faults.filter((name) => targets[name](request));
-  const random = seededFor(chance.seed, `${request.text}#${occurrence}`);
+  const random = createSeededRandom(fnv32a(utf8(`${chance.seed}/${request.text}#${occurrence}`)));
   if (possible.length === 0 || !random.chance(chance.probability)) return undefined;
   return { name: random.pick(possible), request: request.text, occurrence };
 }

@@ -23,6 +23,7 @@ export interface Bench {
   nowMs(): number;
   sleep(ms: number): Promise<void>;
   perform(step: ScenarioStep): Promise<void>;
+  isComputing(): boolean;
   output(): readonly string[];
   close(): Promise<void>;
 }
@@ -105,7 +106,8 @@ export async function openBench(options: ProgramSettings, pickFault: PickFault):
   }
   const client = createApiClient(log.recording('scenario', cluster.transport), { time });
   const perform = (step: ScenarioStep): Promise<void> => performStep({ client, time }, step);
-  return { state, log, activity, nowMs, sleep: cluster.sleep, perform, output: program.output, close };
+  const { isComputing, output } = program;
+  return { state, log, activity, nowMs, sleep: cluster.sleep, perform, isComputing, output, close };
 }
 
 /** Notes that the program lives and works, and picks the fault of each request. */

@@ -3,12 +3,14 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { startUserProgram } from '@trireme/adapter-system';
+import { isComputing } from './is-computing.ts';
 
 /** An operator's program, one process at a time. */
 export interface ProgramProcess {
   start(): Promise<void>;
   /** Ends it at once, with the processes that it has started. Resolves when its ports are free. */
   kill(): Promise<void>;
+  isComputing(): boolean;
   /** The last lines that its processes have printed. */
   output(): readonly string[];
   /** Kills it, and removes its kubeconfig. */
@@ -64,7 +66,12 @@ export function createProgramProcess(
       await launched;
     },
     kill,
-    output: () => printed.split('\n').filter((line, i, lines) => line !== '' && line !== lines[i - 1]).slice(-keptLines),
+    isComputing: () => running?.child.pid !== undefined && isComputing(running.child.pid),
+    output: () =>
+      printed
+        .split('\n')
+        .filter((line, i, lines) => line !== '' && line !== lines[i - 1])
+        .slice(-keptLines),
     async close() {
       isClosed = true;
       await kill();

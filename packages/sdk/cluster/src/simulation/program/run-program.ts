@@ -3,10 +3,9 @@ import { isWrite } from '../api-links.ts';
 import { isRoutineRequest } from '../api-request.ts';
 import { findUnguardedUpdate } from '../checks/guarded-updates.ts';
 import { findLeftover, findStuckDeletion } from '../checks/owners.ts';
-import { findEndlessRetry, findHotLoop } from '../checks/repetitions.ts';
+import { findEndlessRetry, findHotLoop, findRestlessObject } from '../checks/repetitions.ts';
 import { type Result, resultOf } from '../checks/results.ts';
 import type { StoredObjects } from '../cluster-state.ts';
-import { describeChange, describeObject } from '../describe-change.ts';
 import type { RequestFault } from '../faults/request-faults.ts';
 import type { Violation } from '../journal.ts';
 import { section } from '../object-story.ts';
@@ -103,7 +102,7 @@ async function comeToRest(bench: Bench, options: ProgramSettings, wait: Wait): P
   const { plan, given, sinceMs, isLast } = wait;
   // A result that is known to be right needs less proof.
   const isKnown = plan.compare && !isLast && !skip.includes('same-result');
-  const idleSince = createIdleTimer(bench.nowMs);
+  const idleSince = createIdleTimer(bench);
   for (; ; await bench.sleep(pollMs)) {
     const found = [findCrash(bench, plan), findUnguardedUpdate(log)?.violation, findHotLoop(log, bench.nowMs())].find(
       (violation) => violation && !skip.includes(violation.checker),
@@ -116,23 +115,27 @@ async function comeToRest(bench: Bench, options: ProgramSettings, wait: Wait): P
       const unmet = wait.unmet();
       const awaitsReaction = !plan.compare && given?.action === 'apply' && writesSince(log, sinceMs) === 0;
       if (idleMs >= settleMs || !(unmet || awaitsReaction)) return unmet;
-    } else if (last && last.atMs - Math.max(sinceMs, activity.disturbedUntilMs) > 3 * settleMs) {
-      if (skip.includes('no-hot-loop')) return wait.unmet();
-      const what = `objects still change after ${(3 * settleMs) / 1000} s: ${describeChange(last)}`;
-      return { checker: 'no-hot-loop', what, object: describeObject(last.object) };
     }
+    const calmMs = Math.max(sinceMs, activity.disturbedUntilMs);
+    const limitMs = 3 * settleMs;
+    if (!last || last.atMs - calmMs <= limitMs) continue;
+    const restless = findRestlessObject(log, calmMs, limitMs);
+    if (restless) return skip.includes(restless.checker) ? wait.unmet() : restless;
+    // The cluster may change for ever by itself, as with a pod that crashes.
+    const lastOwn = log.changes.findLast((change) => change.request()?.author === 'operator');
+    if (last.atMs - (lastOwn?.atMs ?? 0) > limitMs) return wait.unmet();
   }
 }
 
 /**
- * Measures the time since the last activity, and is called at each poll. A late poll counts only in part: on a busy machine, the program
- * has had no time to work either.
+ * Measures the time since the last activity, and is called at each poll. On a busy machine, the program may have had no time to
+ * work. So a late poll counts only in part, and so does one while the program computes or waits for a CPU.
  */
-function createIdleTimer(nowMs: () => number): (activeMs: number) => number {
+function createIdleTimer({ nowMs, isComputing }: Bench): (activeMs: number) => number {
   let [polledMs, idleMs] = [nowMs(), 0];
   return (activeMs) => {
-    const passedMs = Math.min(nowMs() - polledMs, pollMs * 1.2);
-    idleMs = activeMs >= polledMs ? 0 : idleMs + passedMs;
+    const passedMs = Math.min(nowMs() - polledMs, pollMs * 2);
+    idleMs = activeMs >= polledMs ? 0 : idleMs + passedMs / (isComputing() ? 20 : 1);
     polledMs = nowMs();
     return idleMs;
   };

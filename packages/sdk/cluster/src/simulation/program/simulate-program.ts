@@ -8,6 +8,7 @@ import { drawFault, formatRequestFault, type RequestFault } from '../faults/requ
 import type { Violation } from '../journal.ts';
 import { refusalsOf, section, writesOf } from '../object-story.ts';
 import { shrink } from '../shrink.ts';
+import type { PickFault } from './program-bench.ts';
 import { type ProgramOptions, type ProgramSettings, settingsOf } from './program-options.ts';
 import { type ProgramRun, type RunPlan, runProgram } from './run-program.ts';
 
@@ -160,16 +161,14 @@ async function explain(failed: Failed, run: Run, options: ProgramSettings): Prom
   return { ...failureOf(shrunk?.failed ?? failed), faultsAtFirst: faults.length, isRepeatable: shrunk !== undefined };
 }
 
-/** An unguarded update does harm only if another write comes first. One conflict shows that. */
+/** An unguarded update does harm only if another write comes first. Conflicts show that. */
 async function explainWithoutFaults(failed: Failed, run: Run): Promise<ProgramFailure> {
   const update = failed.violation.checker === 'guarded-updates' ? findUnguardedUpdate(failed.log) : undefined;
   if (!update || update.hasCollided) return failureOf(failed);
   const { text } = update.request;
-  const occurrence = failed.log.requests.filter((request) => request.text === text).indexOf(update.request) + 1;
-  const again = await run({
-    faultsOf: exactly([{ name: 'conflicts', request: text, occurrence }]),
-    lastStep: failed.step,
-  });
+  const conflict: PickFault = (request, occurrence) =>
+    request.text === text ? { name: 'conflicts', request: text, occurrence } : undefined;
+  const again = await run({ faultsOf: () => conflict, lastStep: failed.step });
   return failureOf(hasFailed(again) && again.violation.checker === 'guarded-updates' ? again : failed);
 }
 
