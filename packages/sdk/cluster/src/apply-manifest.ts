@@ -1,18 +1,44 @@
-import { type Bytes, CodedError, type JsonObject } from '@trireme/base';
+import { type Bytes, CodedError, hasCode, type JsonObject } from '@trireme/base';
 import { type ApiClient, createDiscovery } from '@trireme/client';
 import { builtinKinds } from '@trireme/kinds';
 import { readManifest } from '@trireme/manifests';
 import { type ApiObject, apiVersionOf, type ResourceRef } from '@trireme/schema';
+import { customresourcedefinitions } from '@trireme/schema/resources';
+
+const definitionWait = { pollMs: 50, polls: 200 };
 
 /**
  * Server-side applies every object of a YAML or JSON text in order, including the items of a `kind: List`. An object without a
- * namespace goes to `default`.
+ * namespace goes to `default`. An object whose definition is new waits until the server serves its kind.
  */
-export async function applyManifest(client: ApiClient, manifest: string | Bytes): Promise<readonly ApiObject[]> {
+export async function applyManifest(
+  client: ApiClient,
+  manifest: string | Bytes,
+  sleep: (ms: number) => Promise<void>,
+): Promise<readonly ApiObject[]> {
   const applied: ApiObject[] = [];
-  for (const object of readManifest(manifest))
-    applied.push(await applyObject(client, object, { fieldManager: 'cluster-from-code' }));
+  for (const object of readManifest(manifest)) {
+    for (let polls = 0; ; polls++) {
+      try {
+        applied.push(await applyObject(client, object, { fieldManager: 'cluster-from-code' }));
+        break;
+      } catch (error) {
+        const mayCome = hasCode(error, 'unknown-kind') && polls < definitionWait.polls;
+        if (!mayCome || !(await isDefined(client, object))) throw error;
+        await sleep(definitionWait.pollMs);
+      }
+    }
+  }
   return applied;
+}
+
+async function isDefined(client: ApiClient, { apiVersion, kind }: ApiObject): Promise<boolean> {
+  const { items } = await client.resource(customresourcedefinitions).list();
+  return items.some(
+    ({ spec }) =>
+      spec.names.kind === kind &&
+      spec.versions.some(({ name, served }) => served && apiVersion === `${spec.group}/${name}`),
+  );
 }
 
 /** `namespace`: for an object without one. */

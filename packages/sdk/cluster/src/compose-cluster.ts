@@ -177,7 +177,7 @@ function assembleCluster<R extends ContainerRuntime>(
     leader: () => members.find((member) => member.isLeader()),
     ...calls,
     snapshot: () => drive(takeSnapshot({ transport, time })),
-    apply: (manifest) => applyManifest(client, manifest),
+    apply: (manifest) => applyManifest(client, manifest, pass),
     waitFor: createWaitFor(time, pass),
     why: async (object, namespace = 'default') =>
       await drive(askWhy({ transport, time }, { ...parseSubject(object), namespace })),

@@ -78,6 +78,15 @@ it('a built controller waits for its definition, replaces what it owns, and hand
   await expect(cluster.client.resource(configmaps).get({ name: 'a' })).rejects.toThrow('needs a namespace');
 });
 
+it('applies an object right after its definition', async () => {
+  await using cluster = await createCluster({ time: 'virtual', members: 3, nodes: 0 });
+  const backup = (version: string) =>
+    `apiVersion: example.com/${version}\nkind: Backup\nmetadata: { name: a }\nspec: { mode: full }`;
+  await cluster.apply(definitions);
+  expect(await cluster.apply(backup('v1'))).toMatchObject([{ spec: { mode: 'full' } }]);
+  await expect(cluster.apply(backup('v9'))).rejects.toThrow('has no such kind');
+});
+
 it('refuses unknown options', async () => {
   await expect(createCluster({ node: 3 } as CreateClusterOptions)).rejects.toThrow("there is no option 'node'");
   const definition = { name: 'a', for: backups, own: [], reconcile: () => [] };

@@ -222,7 +222,7 @@ function simulationOf({ seed, cluster, observer, log }: Run, isRecorded: boolean
   const { time, serve } = cluster;
   const patient = createPatientTransport(cluster);
   const client = createApiClient(isRecorded ? log.recording('scenario', patient) : patient, { time, maxRetries: 0 });
-  const apply: Simulation['apply'] = (manifest) => applyManifest(client, manifest);
+  const apply: Simulation['apply'] = (manifest) => applyManifest(client, manifest, cluster.sleep);
   const random = seededFor(seed, 'scenario');
   return { ...observer.checks, seed, random, time, serve, client, apply, sleep: cluster.sleep };
 }

@@ -35,6 +35,7 @@ interface Activity {
   disturbedUntilMs: number;
   /** The last time that the program has sent a request for the first time. */
   newRequestMs: number;
+  faults: number;
   /** How each process ended that was not killed. */
   readonly exits: string[];
   /** Why the program could not be started again. */
@@ -53,7 +54,7 @@ export async function openBench(options: ProgramSettings, pickFault: PickFault):
   const nowMs = (): number => time.monotonic() - originMs;
   const log = createRequestLog({ now: time.now, monotonic: nowMs });
   const state = createStoredObjects(log.onChange);
-  const activity: Activity = { startingSinceMs: undefined, disturbedUntilMs: 0, newRequestMs: 0, exits: [] };
+  const activity: Activity = { startingSinceMs: undefined, disturbedUntilMs: 0, newRequestMs: 0, faults: 0, exits: [] };
   let program: ProgramProcess | undefined;
   /** From the end of a process until the start of the next one. */
   let isDown = false;
@@ -133,7 +134,9 @@ function watchActivity(deps: {
     const occurrence = occurrenceOf(request);
     const name = pickFault(request, occurrence)?.name;
     if (occurrence === 1) activity.newRequestMs = nowMs();
-    if (name) disturbFor(name === 'slow-requests' || name === 'stale-watches' ? delayMs : 0);
+    if (!name) return undefined;
+    activity.faults += 1;
+    disturbFor(name === 'slow-requests' || name === 'stale-watches' ? delayMs : 0);
     return name;
   };
 }

@@ -39,8 +39,8 @@ export interface ProgramRun {
 const pollMs = 50;
 /** A program may be compiled first. */
 const startLimitMs = 180_000;
-/** With faults, a program may end and be restarted as in a pod. */
-const maxExits = 5;
+/** After a fault, a program may end and be restarted as in a pod. */
+const maxExitsPerFault = 2;
 const maxFaultsPerStep = 4;
 
 /** Runs the scenario once in a new cluster, to its end or to the first violation. */
@@ -104,7 +104,7 @@ async function comeToRest(bench: Bench, options: ProgramSettings, wait: Wait): P
   const isKnown = plan.compare && !isLast && !skip.includes('same-result');
   const idleSince = createIdleTimer(bench);
   for (; ; await bench.sleep(pollMs)) {
-    const found = [findCrash(bench, plan), findUnguardedUpdate(log)?.violation, findHotLoop(log, bench.nowMs())].find(
+    const found = [findCrash(bench), findUnguardedUpdate(log)?.violation, findHotLoop(log, bench.nowMs())].find(
       (violation) => violation && !skip.includes(violation.checker),
     );
     if (found) return found;
@@ -141,14 +141,14 @@ function createIdleTimer({ nowMs, isComputing }: Bench): (activeMs: number) => n
   };
 }
 
-function findCrash({ activity, nowMs, output }: Bench, plan: RunPlan): Violation | undefined {
+function findCrash({ activity, nowMs, output }: Bench): Violation | undefined {
   const { error, exits, startingSinceMs } = activity;
   if (error) throw error;
   if (startingSinceMs !== undefined && nowMs() - startingSinceMs > startLimitMs) {
     const what = `the program has sent no request within ${startLimitMs / 1000} s. It must use the cluster of $KUBECONFIG.`;
     throw new CodedError('bad-command', [what, ...section('Its last output', output())].join('\n\n'));
   }
-  if (exits.length <= (plan.faultsOf ? maxExits : 0)) return undefined;
+  if (exits.length <= maxExitsPerFault * activity.faults) return undefined;
   const times = exits.length > 1 ? ` ${exits.length} times` : '';
   return { checker: 'no-crash', what: `the program has ended by itself${times}, with ${exits.at(-1)}` };
 }

@@ -137,7 +137,7 @@ function drawnFrom(seed: number, baseline: ProgramRun, options: ProgramSettings)
   const faults = Array.from({ length: kindsPerSeed }, () => random.pick(options.faults));
   return (step) => {
     // A step has only a few faults, which must be spread over all its requests. A power of two rarely changes with their number.
-    const probability = Math.min(0.3, 4 / 2 ** Math.ceil(Math.log2(baseline.ended[step]?.writes || 1)));
+    const probability = Math.min(0.5, 4 / 2 ** Math.ceil(Math.log2(baseline.ended[step]?.writes || 1)));
     return (request, occurrence) => drawFault({ seed, faults, probability }, request, occurrence);
   };
 }
