@@ -22,7 +22,7 @@ async function simulate(bug: string, flags: string): Promise<ProgramOutcome> {
     [trireme, ...args, '--', process.execPath, operator, bug],
     {
       cwd: join(import.meta.dirname, '../testdata/tenants'),
-      timeoutMs: 280_000,
+      timeoutMs: 290_000,
     },
   );
   expect(stdout, stderr).not.toBe('');

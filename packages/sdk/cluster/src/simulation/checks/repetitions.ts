@@ -10,9 +10,12 @@ const restless = { changesOfOne: 10, changes: 1000 };
 
 /** Finds a request that is repeated without pause although nothing changes. Clients that limit their rate stay below the limit for reads. */
 export function findHotLoop(log: RequestLog, nowMs: number): Violation | undefined {
-  for (const [text, all] of repeatedSince(log, nowMs - hotLoop.windowMs)) {
-    if (all.length < (all.some(isWrite) ? hotLoop.writes : hotLoop.requests)) continue;
-    const what = `the operator sent ${text} ${all.length} times within ${hotLoop.windowMs / 1000} s, while nothing changed`;
+  for (const [text, all] of repetitionsOf(log)) {
+    const recent = all.filter(({ atMs }) => atMs > nowMs - hotLoop.windowMs);
+    const useless = all.filter((request) => isWrite(request) && request.status < 300);
+    if (recent.length < hotLoop.requests && useless.length < hotLoop.writes) continue;
+    const seconds = ((nowMs - (all[0]?.atMs ?? 0)) / 1000).toFixed(1);
+    const what = `the operator sent ${text} ${all.length} times within ${seconds} s, while nothing changed`;
     return { checker: 'no-hot-loop', what, object: objectOf(log, all) };
   }
   return undefined;
@@ -32,7 +35,7 @@ export function findRestlessObject({ changes }: RequestLog, sinceMs: number, lim
 
 /** Finds a write that fails with 409 again and again. While nothing changes, no retry can succeed. */
 export function findEndlessRetry(log: RequestLog): Violation | undefined {
-  for (const [text, all] of repeatedSince(log, 0)) {
+  for (const [text, all] of repetitionsOf(log)) {
     if (all[0]?.status !== 409 || all.length < maxConflicts) continue;
     const advice =
       all[0].verb === 'create' ? 'Expect that the object exists already' : 'Read the object again before a retry';
@@ -43,8 +46,8 @@ export function findEndlessRetry(log: RequestLog): Violation | undefined {
 }
 
 /** The operator's requests after the last change, by their text and result. */
-function repeatedSince({ requests, changes }: RequestLog, earliestMs: number) {
-  const sinceMs = Math.max(changes.at(-1)?.atMs ?? 0, earliestMs);
+function repetitionsOf({ requests, changes }: RequestLog) {
+  const sinceMs = changes.at(-1)?.atMs ?? 0;
   const recent = requests.slice(requests.findLastIndex(({ atMs }) => atMs <= sinceMs) + 1);
   const own = recent.filter(
     ({ author, resource }) => author === 'operator' && resource !== 'events' && resource !== 'leases',

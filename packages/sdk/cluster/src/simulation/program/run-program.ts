@@ -129,14 +129,15 @@ async function comeToRest(bench: Bench, options: ProgramSettings, wait: Wait): P
 
 /**
  * Measures the time since the last activity, and is called at each poll. On a busy machine, the program may have had no time to
- * work. So a late poll counts only in part, and so does one while the program computes or waits for a CPU.
+ * work. So a late poll counts only in part, and so does one while the program computes, waits for a CPU or sends requests.
  */
-function createIdleTimer({ nowMs, isComputing }: Bench): (activeMs: number) => number {
-  let [polledMs, idleMs] = [nowMs(), 0];
+function createIdleTimer({ nowMs, isComputing, log }: Bench): (activeMs: number) => number {
+  let [polledMs, idleMs, requests] = [nowMs(), 0, 0];
   return (activeMs) => {
     const passedMs = Math.min(nowMs() - polledMs, pollMs * 2);
-    idleMs = activeMs >= polledMs ? 0 : idleMs + passedMs / (isComputing() ? 20 : 1);
-    polledMs = nowMs();
+    const isBusy = log.requests.length > requests || isComputing();
+    idleMs = activeMs >= polledMs ? 0 : idleMs + passedMs / (isBusy ? 20 : 1);
+    [polledMs, requests] = [nowMs(), log.requests.length];
     return idleMs;
   };
 }

@@ -164,7 +164,9 @@ async function explain(failed: Failed, run: Run, options: ProgramSettings): Prom
 /** An unguarded update does harm only if another write comes first. Conflicts show that. */
 async function explainWithoutFaults(failed: Failed, run: Run): Promise<ProgramFailure> {
   const update = failed.violation.checker === 'guarded-updates' ? findUnguardedUpdate(failed.log) : undefined;
-  if (!update || update.hasCollided) return failureOf(failed);
+  if (!update) return failureOf(failed);
+  // The collision may have happened while the run ended.
+  if (update.hasCollided) return failureOf({ ...failed, violation: update.violation });
   const { text } = update.request;
   const conflict: PickFault = (request, occurrence) =>
     request.text === text ? { name: 'conflicts', request: text, occurrence } : undefined;
