@@ -350,6 +350,14 @@ describe.skipIf(!hasPrograms('the dashboard in a browser', 'chromium'))('the das
     await asText('notes.example.com?open=notes.example.com/default/first&tab=yaml', '.cm-content', 'onerror');
   });
 
+  it('shows what the loss of each node would do', async () => {
+    const { page } = await open(asAdmin);
+    await press(page, 'What if a node is lost?');
+    await page.locator('dialog .boxed').waitFor({ timeout: 240_000 });
+    await textOf(page.locator('dialog .boxed')).toMatch(/node-1.*node-2.*node-3/s);
+    expect(await findingsOfAxe(page)).toEqual([]);
+  });
+
   it('drains a node after showing where its pods would go', async () => {
     const { page } = await open(asAdmin, 'nodes?open=nodes//node-3');
     await press(page, 'Drain');

@@ -14,15 +14,22 @@ export { nodeLike } from './copy/node-like.ts';
 export { changeManager, prepareChange, withoutSchedule } from './copy/prepare-change.ts';
 export { labelOf } from './difference/cluster-index.ts';
 export { differenceOf } from './difference/difference.ts';
+export { nodeLossOf, podsToMove } from './node-loss.ts';
 export type {
   Change,
+  ConnectionChange,
   Difference,
+  EndpointChange,
   NodeChange,
+  NodeLoss,
   NodeRoom,
   Obstacle,
   Outcome,
   PodChange,
   Replicas,
+  Resilience,
+  RouteChange,
+  RouteTarget,
   WorkloadChange,
 } from './outcome.ts';
 export { isSilent } from './pod-state.ts';

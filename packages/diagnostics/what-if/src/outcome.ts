@@ -38,6 +38,12 @@ export interface Difference {
   readonly workloads: readonly WorkloadChange[];
   /** All nodes, changed or not. */
   readonly nodes: readonly NodeChange[];
+  /** Ports of Services whose target port or number of ready endpoints changes. */
+  readonly endpoints: readonly EndpointChange[];
+  readonly routes: readonly RouteChange[];
+  readonly connections: readonly ConnectionChange[];
+  /** Workloads that need a key which their Secret or ConfigMap lacks afterwards. */
+  readonly missingKeys: readonly Obstacle[];
 }
 
 /** `before` is absent for a new object, and `after` for a deleted object. */
@@ -77,7 +83,59 @@ export interface NodeChange extends Sides<NodeRoom> {
 
 export interface NodeRoom {
   readonly state: 'ready' | 'cordoned' | 'down';
+  /** A taint keeps ordinary pods off the node. */
+  readonly isTainted?: boolean;
   readonly pods: number;
   /** Allocatable resources less the requests of its pods. `cpu` is in thousandths, `memory` in bytes. */
   readonly free: Readonly<Record<string, number>>;
+}
+
+export interface EndpointChange extends Sides<{ readonly ready: number; readonly targetPort: number | string }> {
+  /** 'shop/service/web' */
+  readonly service: string;
+  /** '80/TCP' */
+  readonly port: string;
+}
+
+/** One rule of an Ingress, or of a route of the Gateway API. */
+export interface RouteChange extends Sides<RouteTarget> {
+  /** 'shop/ingress/web' */
+  readonly route: string;
+  /** 'shop.example.com/cart' */
+  readonly match: string;
+}
+
+export interface RouteTarget {
+  /** 'web:80' */
+  readonly backends: readonly string[];
+  /** False if a Service among the backends is missing, lacks the port, or has no ready endpoint. */
+  readonly hasEndpoints: boolean;
+}
+
+export interface ConnectionChange {
+  readonly effect: 'closes' | 'opens';
+  /** Workloads, and 'outside the cluster'. */
+  readonly from: readonly string[];
+  /** 'shop/service/db 5432/TCP', or 'outside the cluster'. */
+  readonly to: string;
+  /** The network policies that deny it: afterwards if it closes, before if it opens. */
+  readonly policies: readonly string[];
+}
+
+/** What the loss of each node would do. */
+export interface Resilience {
+  /** No loss of one node strands a pod or takes data with it. */
+  readonly isResilient: boolean;
+  readonly losses: readonly NodeLoss[];
+  readonly unknowns: readonly string[];
+}
+
+export interface NodeLoss {
+  readonly node: string;
+  /** Workloads with ready pods that would not become ready again anywhere. */
+  readonly stranded: readonly (Obstacle & { readonly pods: number })[];
+  /** Claims whose data only this node has. */
+  readonly data: readonly Obstacle[];
+  /** Workloads that come back, but have no ready pod until then. */
+  readonly interrupted: readonly string[];
 }

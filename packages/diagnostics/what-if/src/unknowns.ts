@@ -7,10 +7,12 @@ import {
   persistentvolumeclaims,
   persistentvolumes,
   pods,
+  secrets,
 } from '@trireme/schema/resources';
 import { bindingAnnotations, localPathProvisioner } from '@trireme/volume-rules';
 import { isWebhookConfiguration } from './copy/isolate.ts';
 import { podChanges } from './difference/pod-changes.ts';
+import { keyUses, managedKeys } from './key-uses.ts';
 import type { Change } from './outcome.ts';
 import { type ClusterSnapshot, objectsOf, resourceName } from './snapshot.ts';
 
@@ -44,7 +46,12 @@ export function unknownsOf({ real, change, applied, before, after, isAtRest }: T
     ),
     'No program runs: failing containers keep failing, and new images and templates are assumed to work.',
     'Scheduler and admission have their default settings. Among equally good nodes, the real choice can differ.',
-    applied.length > 0 && 'Secrets were not read: one that exists is assumed to have the keys that new pods use.',
+    about(
+      'These Secrets do not list their keys, and are assumed to have those that new pods use',
+      applied.flatMap((object) => assumedSecretsOf(object, real)),
+    ),
+    applied.some(({ kind }) => kind === 'Ingress' || kind.endsWith('Route') || kind === 'Gateway') &&
+      'Routes are compared by hosts, paths and backends. Classes, listeners, filters and annotations are not.',
     (change.kill?.length ?? 0) > 0 && 'The control plane is assumed to survive the loss of the nodes.',
     about('Could not be listed', real.unread.map(resourceName)),
     about(
@@ -74,6 +81,15 @@ export function unknownsOf({ real, change, applied, before, after, isAtRest }: T
       'Autoscalers get no metrics, so they only keep their minimum and maximum.',
     (kinds.has(jobs.kind) || kinds.has(cronjobs.kind)) && 'Jobs do not finish, and CronJobs start no Jobs.',
   ].flatMap((sentence) => sentence || []);
+}
+
+function assumedSecretsOf(user: ApiObject, real: ClusterSnapshot): readonly string[] {
+  const names = [...keyUses(user)].flatMap(({ kind, name, keys }) =>
+    kind === 'Secret' && keys.length > 0 ? name : [],
+  );
+  return objectsOf(real, secrets)
+    .filter((secret) => secret.metadata.namespace === user.metadata.namespace && !managedKeys(secret))
+    .flatMap(({ metadata: { name } }) => (names.includes(name) ? name : []));
 }
 
 const mostNames = 5;

@@ -1,4 +1,4 @@
-import { takeSnapshot, whatIf } from '@trireme/cluster/node';
+import { type ClusterSnapshot, checkResilience, takeSnapshot, whatIf } from '@trireme/cluster/node';
 import { type HttpRequest, type HttpResponse, type HttpTransport, readBody, type Time } from '@trireme/ports';
 import { askWhy } from '@trireme/why/host';
 import { failure, json, readField } from './answers.ts';
@@ -25,18 +25,24 @@ export async function explainObject(deps: Deps, request: HttpRequest): Promise<H
   return json(await askWhy(deps, { kind, name: decodeURIComponent(name), namespace }));
 }
 
-/** Drains a node in a copy of the cluster. One copy runs at a time, because each holds the whole cluster in memory. */
-export function createDrainTrial(): (deps: Deps, request: HttpRequest) => Promise<HttpResponse> {
+/** Trials in a copy of the cluster. One runs at a time, because each holds the whole cluster in memory. */
+export function createTrials() {
   let isRunning = false;
-  return async (deps, request) => {
-    const node = await readField(request, 'node');
-    if (!node) return failure(400, 'try a drain: send {"node": "NAME"}');
-    if (isRunning) return failure(429, 'try a drain: another trial is running. Try again in a moment');
+  const attempt = async (deps: Deps, trial: (snapshot: ClusterSnapshot) => Promise<object>): Promise<HttpResponse> => {
+    if (isRunning) return failure(429, 'try a change: another trial is running. Try again in a moment');
     isRunning = true;
     try {
-      return json(await whatIf(await takeSnapshot(deps), { drain: [node] }));
+      return json(await trial(await takeSnapshot(deps)));
     } finally {
       isRunning = false;
     }
+  };
+  return {
+    async drain(deps: Deps, request: HttpRequest): Promise<HttpResponse> {
+      const node = await readField(request, 'node');
+      if (!node) return failure(400, 'try a drain: send {"node": "NAME"}');
+      return await attempt(deps, (snapshot) => whatIf(snapshot, { drain: [node] }));
+    },
+    resilience: (deps: Deps): Promise<HttpResponse> => attempt(deps, checkResilience),
   };
 }

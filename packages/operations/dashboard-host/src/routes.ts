@@ -1,7 +1,7 @@
 import type { HttpHandler, HttpRequest, HttpResponse, HttpTransport, Time } from '@trireme/ports';
 import { failure, failureOf, json } from './answers.ts';
 import { proxyApi, streamApi } from './api-proxy.ts';
-import { createDrainTrial, explainObject } from './diagnoses.ts';
+import { createTrials, explainObject } from './diagnoses.ts';
 import type { StaticFiles } from './static-files.ts';
 
 interface Session {
@@ -32,11 +32,12 @@ export interface RouteDeps {
  * | WebSocket `/stream?path=PATH&accept=TYPE` | the body of a GET, as text messages |
  * | `GET /why/PATH` | the explanation of an object |
  * | `POST /what-if/drain` | the outcome of draining `{node}` |
+ * | `POST /what-if/resilience` | what the loss of each node would do |
  * | `GET /status` | the state of members and nodes |
  */
 export function createRoutes(deps: RouteDeps): HttpHandler {
   const { time } = deps;
-  const tryDrain = createDrainTrial();
+  const trials = createTrials();
   const route = async (request: HttpRequest): Promise<HttpResponse> => {
     const { method, path, headers } = request;
     const [pathname = ''] = path.split('?', 1);
@@ -51,7 +52,8 @@ export function createRoutes(deps: RouteDeps): HttpHandler {
     if (action.startsWith('GET /why/')) return await explainObject({ transport, time }, below);
     if (action === 'GET /stream')
       return streamApi(transport, request, new URLSearchParams(path.slice(pathname.length)));
-    if (action === 'POST /what-if/drain') return await tryDrain({ transport, time }, request);
+    if (action === 'POST /what-if/drain') return await trials.drain({ transport, time }, request);
+    if (action === 'POST /what-if/resilience') return await trials.resilience({ transport, time });
     if (action === 'GET /status') return json(await deps.status(transport));
     return failure(404, `${action}: the dashboard has no such route`);
   };

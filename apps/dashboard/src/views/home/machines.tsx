@@ -1,5 +1,6 @@
 import type { Pod } from '@trireme/schema/types/core/v1';
 import { Archive, Cpu, ShieldCheck } from 'lucide';
+import { showResilience } from '../../dialogs/show.tsx';
 import {
   backupHealth,
   type ClusterStatus,
@@ -15,7 +16,7 @@ import { ObjectLink } from '../../parts/object-link.tsx';
 import { Sparkline } from '../../parts/sparkline.tsx';
 import { Status } from '../../parts/status.tsx';
 import { nowMs } from '../../state/cluster.ts';
-import { href, toView } from '../../state/location.ts';
+import { atMs, href, toView } from '../../state/location.ts';
 import { useRecentUsage } from '../../state/use-usage.ts';
 
 const mostNodes = 12;
@@ -48,6 +49,11 @@ export function Nodes({ nodes, pods }: { readonly nodes: readonly Row[]; readonl
             </li>
           ))}
       </ul>
+      {atMs.value === undefined && nodes.length > 1 && (
+        <button type="button" class="button quiet" onClick={showResilience}>
+          What if a node is lost?
+        </button>
+      )}
     </Card>
   );
 }

@@ -2,10 +2,10 @@ import { createSystemWorld } from '@trireme/adapter-machine';
 import { withCommandName } from '@trireme/adapter-terminal';
 import { findCluster } from '@trireme/local-cluster';
 import { countResults, gatherFacts, renderReport, rules } from '@trireme/security-check';
-import type { CheckSecurityOptions } from './command-options.ts';
+import type { CheckClusterOptions } from './command-options.ts';
 
 /** Prints the result of every check. Exits with 1 if one fails. */
-export async function checkSecurity(options: CheckSecurityOptions): Promise<void> {
+export async function checkSecurity(options: CheckClusterOptions): Promise<void> {
   const facts = await gatherFacts(createSystemWorld(), findCluster(options));
   const results = rules.map((rule) => ({ id: rule.id, title: rule.title, verdict: rule.judge(facts) }));
   const totals = countResults(results);

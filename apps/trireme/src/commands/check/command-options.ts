@@ -1,6 +1,6 @@
 import type { ClusterChoice } from '@trireme/local-cluster';
 
-export interface CheckSecurityOptions extends ClusterChoice {
+export interface CheckClusterOptions extends ClusterChoice {
   readonly json?: boolean;
 }
 

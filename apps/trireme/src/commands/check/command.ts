@@ -1,6 +1,6 @@
 import { type Command, Option } from 'commander';
-import { clusterPodRange, directory, examples, serviceRange, withCluster } from '../options/index.ts';
-import type { CheckHostOptions, CheckSecurityOptions } from './command-options.ts';
+import { clusterPodRange, directory, examples, serviceRange, withCluster, withUserCluster } from '../options/index.ts';
+import type { CheckClusterOptions, CheckHostOptions } from './command-options.ts';
 
 export function registerCheck(program: Command): void {
   const check = program.command('check').description('check this machine or a running cluster');
@@ -37,8 +37,23 @@ Changes nothing. A check passes only if it measured something. Exits with 1 if a
 Files are checked on this machine only, so run it on each machine that has a member.
 With only a kubeconfig, what needs a machine's files or processes is reported as not measured.`,
       ),
-  ).action(async (options: CheckSecurityOptions) => {
+  ).action(async (options: CheckClusterOptions) => {
     const { checkSecurity } = await import('./check-security.ts');
     await checkSecurity(options);
+  });
+  withUserCluster(
+    check
+      .command('resilience')
+      .description('let a copy of the cluster lose each node in turn, and name what would not come back')
+      .option('--json', 'print the result as JSON')
+      .addHelpText(
+        'after',
+        `${examples('check resilience', 'check resilience --json --kubeconfig ~/.kube/config')}
+
+Only reads the cluster, which can be any Kubernetes. Exits with 1 if a loss leaves a pod without a place or a claim without its data.`,
+      ),
+  ).action(async (options: CheckClusterOptions) => {
+    const { runCheckResilience } = await import('./check-resilience.ts');
+    await runCheckResilience(options);
   });
 }

@@ -1,18 +1,57 @@
 import { formatBytes, formatTable } from '@trireme/adapter-terminal';
 import { equalJson } from '@trireme/base';
-import type { NodeChange, NodeRoom, Obstacle, Outcome, PodChange, Replicas, WorkloadChange } from '@trireme/what-if';
+import type {
+  ConnectionChange,
+  EndpointChange,
+  NodeChange,
+  NodeRoom,
+  Obstacle,
+  Outcome,
+  PodChange,
+  Replicas,
+  Resilience,
+  RouteChange,
+  RouteTarget,
+  WorkloadChange,
+} from '@trireme/what-if';
 
 /** Obstacles come first. Pods of one workload with the same fate share a line. */
 export function formatOutcome(outcome: Outcome): string {
-  const sections = [
+  return joinSections([
     obstacles('The API would refuse', outcome.refused),
     obstacles('The drain would not finish', outcome.blocked),
+    obstacles('Pods would fail at their next start', outcome.missingKeys),
     podTable(outcome.pods) || 'No pod would change.',
     obstacles('Still pending', outcome.stillPending),
     workloadTable(outcome.workloads),
+    endpointTable(outcome.endpoints),
+    routeTable(outcome.routes),
+    connectionTable(outcome.connections),
     nodeTable(outcome.nodes),
     list('What the copy cannot know', outcome.unknowns),
-  ];
+  ]);
+}
+
+export function formatResilience({ isResilient, losses, unknowns }: Resilience): string {
+  const fragile = losses.filter(({ stranded, data }) => stranded.length + data.length > 0).map(({ node }) => node);
+  return joinSections([
+    ...losses.map(({ node, stranded, data, interrupted }) =>
+      list(`Without ${node}`, [
+        ...stranded.map(
+          ({ object, pods, reason }) => `${object} loses ${pods} ${pods === 1 ? 'pod' : 'pods'}: ${reason}`,
+        ),
+        ...data.map(({ object, reason }) => `${object} loses its data: ${reason}`),
+        ...interrupted.map((workload) => `${workload} is down until its pods have moved`),
+      ]),
+    ),
+    list('What the copy cannot know', unknowns),
+    isResilient
+      ? `The loss of any one of ${losses.length} nodes leaves no pod without a place and no claim without its data.`
+      : `The cluster does not recover from the loss of: ${fragile.join(', ')}.`,
+  ]);
+}
+
+function joinSections(sections: readonly string[]): string {
   // Messages can come from other users, and must not control the terminal.
   return sections
     .filter(Boolean)
@@ -62,6 +101,34 @@ function workloadTable(workloads: readonly WorkloadChange[]): string {
   );
 }
 
+function endpointTable(changes: readonly EndpointChange[]): string {
+  const rows = changes.map(({ service, port, before, after }) => [
+    service,
+    port,
+    arrow(String(before?.targetPort ?? 'none'), String(after?.targetPort ?? 'none')),
+    arrow(String(before?.ready ?? 'none'), String(after?.ready ?? 'none')),
+  ]);
+  return table(['SERVICE', 'PORT', 'TARGET-PORT', 'ENDPOINTS'], rows);
+}
+
+function routeTable(changes: readonly RouteChange[]): string {
+  const text = (target: RouteTarget | undefined): string =>
+    target ? `${target.backends.join(', ') || 'no backend'}${target.hasEndpoints ? '' : ' (no endpoints)'}` : 'none';
+  return table(
+    ['ROUTE', 'MATCH', 'BACKENDS'],
+    changes.map(({ route, match, before, after }) => [route, match, arrow(text(before), text(after))]),
+  );
+}
+
+function connectionTable(changes: readonly ConnectionChange[]): string {
+  const some = (names: readonly string[]): string =>
+    names.length > 3 ? `${names.slice(0, 2).join(', ')} and ${names.length - 2} more` : names.join(', ');
+  return table(
+    ['CONNECTION-TO', 'EFFECT', 'FROM', 'POLICIES'],
+    changes.map(({ to, effect, from, policies }) => [to, effect, some(from), some(policies)]),
+  );
+}
+
 const nodeColumns: readonly ((room: NodeRoom) => string)[] = [
   ({ state }) => state,
   ({ pods }) => String(pods),
@@ -69,7 +136,7 @@ const nodeColumns: readonly ((room: NodeRoom) => string)[] = [
   ({ state, free }) => (state === 'ready' ? formatBytes(Math.max(0, free.memory ?? 0)) : 'none'),
 ];
 
-/** The nodes that change, and the sum of all that take pods. */
+/** The nodes that change, and the sum of all that take ordinary pods. */
 function nodeTable(nodes: readonly NodeChange[]): string {
   const changed = nodes.filter(({ before, after }) => !equalJson(before, after));
   const rows = [...changed, { name: '(all)', before: sumOf(nodes, 'before'), after: sumOf(nodes, 'after') }].map(
@@ -82,7 +149,9 @@ function nodeTable(nodes: readonly NodeChange[]): string {
 }
 
 function sumOf(nodes: readonly NodeChange[], side: 'before' | 'after'): NodeRoom {
-  const rooms = nodes.flatMap((node) => node[side] ?? []).filter(({ state }) => state === 'ready');
+  const rooms = nodes
+    .flatMap((node) => node[side] ?? [])
+    .filter(({ state, isTainted }) => state === 'ready' && !isTainted);
   const sum = (amount: (room: NodeRoom) => number | undefined): number =>
     rooms.reduce((total, room) => total + (amount(room) ?? 0), 0);
   return {

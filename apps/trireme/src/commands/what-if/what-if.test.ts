@@ -33,7 +33,19 @@ it('prints pods with the same fate in one line, and only the nodes that change',
   ];
   const blocked = ['db-0', 'db-1'].map((name) => ({ object: `shop/pod/${name}`, reason: 'a\u001bbudget' }));
   expect(
-    formatOutcome({ pods: [move, move], nodes, blocked, refused: [], stillPending: [], workloads: [], unknowns: [] }),
+    formatOutcome({
+      pods: [move, move],
+      nodes,
+      blocked,
+      refused: [],
+      stillPending: [],
+      workloads: [],
+      unknowns: [],
+      endpoints: [],
+      routes: [],
+      connections: [],
+      missingKeys: [],
+    }),
   ).toBe(`The drain would not finish:
   shop/pod/db-0 and 1 more: a budget
 

@@ -1,18 +1,21 @@
 import { joinObjectKey, objectKey } from '@trireme/api-machinery';
-import { isJsonObject } from '@trireme/base';
 import { containerStatusesOf } from '@trireme/pod-rules';
 import { type ApiObject, isKind } from '@trireme/schema';
 import { pods, secrets } from '@trireme/schema/resources';
 import type { Secret } from '@trireme/schema/types/core/v1';
+import { keyUses, managedKeys } from '../key-uses.ts';
 import { type ClusterSnapshot, isSameResource, objectsOf, withObjects } from '../snapshot.ts';
 
 /**
- * A snapshot has at most the names of Secrets. This adds an empty value for each key that an object of the snapshot or
- * of `coming` uses, unless a pod reports the key as missing. If Secrets could not be listed, it adds the Secrets
- * themselves by the same rule.
+ * A snapshot has at most the metadata of Secrets. This adds an empty value for each key that their managedFields name, and for each
+ * key that an object of the snapshot uses, unless a pod reports the key as missing. The keys that `coming` uses are assumed only
+ * for Secrets without managedFields. If Secrets could not be listed, it adds the Secrets themselves by the same rule.
  */
 export function withAssumedSecrets(snapshot: ClusterSnapshot, coming: readonly ApiObject[]): ClusterSnapshot {
-  const found = new Map(objectsOf(snapshot, secrets).map((secret) => [objectKey(secret), secret]));
+  const found = new Map(
+    objectsOf(snapshot, secrets).map((secret) => [objectKey(secret), withKeys(secret, managedKeys(secret))]),
+  );
+  const isComing = new Set(coming);
   const isUnread = snapshot.unread.some((ref) => isSameResource(ref, secrets));
   const complaints = new Set(
     objectsOf(snapshot, pods).flatMap((pod) =>
@@ -21,7 +24,8 @@ export function withAssumedSecrets(snapshot: ClusterSnapshot, coming: readonly A
   );
   for (const user of [...snapshot.resources.flatMap(({ objects }) => objects), ...coming]) {
     const { namespace } = user.metadata;
-    for (const { name, keys } of namespace && 'spec' in user ? secretUses(user.spec) : []) {
+    for (const { kind, name, keys } of namespace && 'spec' in user ? keyUses(user.spec) : []) {
+      if (kind !== 'Secret') continue;
       const id = joinObjectKey(namespace, name);
       if (!found.has(id) && (!isUnread || complaints.has(`${namespace}: secret "${name}" not found`))) continue;
       const secret: Secret = found.get(id) ?? {
@@ -29,8 +33,9 @@ export function withAssumedSecrets(snapshot: ClusterSnapshot, coming: readonly A
         kind: 'Secret',
         metadata: { name, namespace, uid: id },
       };
+      if (isComing.has(user) && managedKeys(secret)) continue;
       const present = keys.filter((key) => !complaints.has(`${namespace}: couldn't find key ${key} in Secret ${id}`));
-      found.set(id, { ...secret, data: { ...Object.fromEntries(present.map((key) => [key, ''])), ...secret.data } });
+      found.set(id, withKeys(secret, present));
     }
   }
   // The type is unknown too, and an update may not change it.
@@ -42,18 +47,6 @@ export function withAssumedSecrets(snapshot: ClusterSnapshot, coming: readonly A
   );
 }
 
-const secretFields = new Set(['secret', 'secretRef', 'secretKeyRef']);
-
-/** Searches the whole value, because pod templates are at other places in each kind. */
-function* secretUses(value: unknown): Generator<{ readonly name: string; readonly keys: readonly string[] }> {
-  if (typeof value !== 'object' || value === null) return;
-  for (const [field, inner] of Object.entries(value)) {
-    if (secretFields.has(field) && isJsonObject(inner)) {
-      const name = inner.secretName ?? inner.name;
-      const keys = [inner, inner.items]
-        .flat()
-        .flatMap((item) => (isJsonObject(item) && typeof item.key === 'string' ? item.key : []));
-      if (typeof name === 'string') yield { name, keys };
-    } else yield* secretUses(inner);
-  }
+function withKeys(secret: Secret, keys: readonly string[] = []): Secret {
+  return { ...secret, data: { ...Object.fromEntries(keys.map((key) => [key, ''])), ...secret.data } };
 }

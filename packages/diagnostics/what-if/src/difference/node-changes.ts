@@ -36,6 +36,7 @@ function roomOf({ spec, status }: Node, own: readonly Pod[]): NodeRoom {
   const ifReady = spec?.unschedulable ? 'cordoned' : 'ready';
   return {
     state: isNodeReady({ status }) ? ifReady : 'down',
+    ...(spec?.taints?.some(({ effect }) => effect !== 'PreferNoSchedule') && { isTainted: true }),
     pods: own.length,
     free: Object.fromEntries(free),
   };

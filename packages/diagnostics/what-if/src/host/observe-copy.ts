@@ -4,6 +4,7 @@ import { persistentvolumeclaims } from '@trireme/schema/resources';
 import { comparedResources } from '../difference/difference.ts';
 import { motionOf } from '../rest.ts';
 import type { ClusterSnapshot } from '../snapshot.ts';
+import { isGatewayRoute } from '../traffic/route-changes.ts';
 
 export interface CopyObserver {
   /** The objects that an outcome is made of, as they are now. */
@@ -19,10 +20,12 @@ export interface CopyObserver {
 const stepMs = 2500;
 const limitMs = 3_600_000;
 
-export async function observeCopy(deps: InformerFactoryDeps): Promise<CopyObserver> {
+/** `real`: the snapshot that the copy was made from. It tells which kinds of routes exist. */
+export async function observeCopy(deps: InformerFactoryDeps, real?: ClusterSnapshot): Promise<CopyObserver> {
   const { time } = deps;
   const informers = createInformerFactory(deps);
-  const followed = [...comparedResources, persistentvolumeclaims].map((ref) => ({
+  const routes = real?.resources.map(({ ref }) => ref).filter(isGatewayRoute) ?? [];
+  const followed = [...comparedResources, ...routes, persistentvolumeclaims].map((ref) => ({
     ref,
     informer: informers.informer(ref),
   }));

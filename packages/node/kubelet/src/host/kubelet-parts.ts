@@ -1,6 +1,5 @@
 import { createMetrics } from '@trireme/base/metrics';
-import type { InformerFactory } from '@trireme/client';
-import { createEventRecorder } from '@trireme/client';
+import { type InformerFactory, createEventRecorder } from '@trireme/client';
 import { pods, services } from '@trireme/schema/resources';
 import { recordsDirectory } from '../pod-paths.ts';
 import { createDeviceAssignments } from './devices/device-assignments.ts';
@@ -216,6 +215,7 @@ export function createPodParts(
       recorder,
       logger,
       isolationPolicy: isolationPolicy(options, runtime),
+      isSettled: ports.imitation?.isSettled,
     },
     (worker) => createPodWorker(workerDeps, worker),
   );

@@ -9,6 +9,8 @@ export interface SimulatedNodeHooks {
   probe(pod: Pod, container: Container, kind: ProbeKind): ProbeOutcome;
   /** Why the volumes of the pod cannot be mounted. */
   mountProblem(pod: Pod): string | undefined;
+  /** True: a pod that the kubelet finds at its start needs no sync until it changes. */
+  readonly isSettled?: ((pod: Pod) => boolean) | undefined;
 }
 
 /** Mounts only the volumes that are made from objects of the API, since a pod must wait if these are missing. */

@@ -12,7 +12,7 @@ import { type Cluster, composeCluster } from '../compose-cluster.ts';
 import { type OptionNames, refuseUnknownOptions } from '../known-options.ts';
 import type { NodeCapacity } from '../world.ts';
 import { copyOptions } from './copy/copy-options.ts';
-import { copyWorld } from './copy/copy-world.ts';
+import { copyWorld, type SyncedPods } from './copy/copy-world.ts';
 import { createDrive } from './drive.ts';
 import type { HttpsEndpoint, HttpsOptions } from './https-endpoint.ts';
 import { createRealWorld, createVirtualWorld, type SimulatedWorld } from './worlds.ts';
@@ -133,8 +133,15 @@ export async function createCluster(options: CreateClusterOptions = {}): Promise
   if (https && time !== 'real')
     throw new CodedError('bad-options', 'create a cluster: sockets need the real clock. Leave out https or time.');
   if (!options.from) return await startCluster(createWorld(options), options);
+  return await createCopy({ ...options, from: options.from }, 'all');
+}
+
+export async function createCopy(
+  options: CreateClusterOptions & { readonly from: ClusterSnapshot },
+  synced: SyncedPods,
+): Promise<SimulatedCluster> {
   const { from, ...defaults } = copyOptions(options.from);
-  return await startCluster(copyWorld(createWorld(options), from), { ...defaults, ...options, from });
+  return await startCluster(copyWorld(createWorld(options), from, synced), { ...defaults, ...options, from });
 }
 
 /** Starts a cluster in a world of the caller. The world ends with the cluster. */

@@ -25,7 +25,14 @@ export type { Cloud, CloudMachine, CloudRoute } from '@trireme/controllers';
 export type { MemberAccess } from '@trireme/member';
 export { execTable, exitAfter, type ImageBehaviour, logLines, type SimulatedRuntime } from '@trireme/simulated-runtime';
 export { createVirtualTime, type PeerNetwork, type VirtualTime } from '@trireme/testkit';
-export { type Change, type ClusterSnapshot, type Difference, differenceOf, type Outcome } from '@trireme/what-if';
+export {
+  type Change,
+  type ClusterSnapshot,
+  type Difference,
+  differenceOf,
+  type Outcome,
+  type Resilience,
+} from '@trireme/what-if';
 export { takeSnapshot } from '@trireme/what-if/host';
 export { type Explanation, type Finding, firstCauses, formatExplanation } from '@trireme/why';
 export type { ClusterMember } from '../cluster-member.ts';
@@ -45,6 +52,7 @@ export { type SeedOptions, type SeedReport, simulateSeed } from '../simulation/s
 export type { Check, Operator, OperatorPorts, Simulation } from '../simulation/simulation.ts';
 export type { Condition, WaitFor, WaitOptions } from '../wait-for.ts';
 export { blame } from './copy/blame.ts';
+export { checkResilience } from './copy/check-resilience.ts';
 export { whatIf } from './copy/what-if.ts';
 export {
   type CreateClusterOptions,

@@ -15,6 +15,7 @@ import type { DeviceSupply } from '../devices/device-supply.ts';
 import type { LocalNode } from '../node/local-node.ts';
 import type { PressureGauge } from '../node/pressure-gauge.ts';
 import type { PodIdentity, RuntimeView } from '../runtime/runtime-view.ts';
+import type { SimulatedNodeHooks } from '../simulated-node-hooks.ts';
 import type { NodePods } from '../static-pods/node-pods.ts';
 import type { PodAllocations } from './pod-allocations.ts';
 import type { PodWorker, PodWorkerOptions } from './pod-worker.ts';
@@ -45,6 +46,7 @@ export interface PodManagerDeps {
   readonly nodePods: Pick<NodePods, 'list' | 'get' | 'subscribe'>;
   readonly isolationPolicy: IsolationPolicy;
   readonly gauge: Pick<PressureGauge, 'pressure'>;
+  readonly isSettled?: SimulatedNodeHooks['isSettled'];
 }
 
 export function createPodManager(
@@ -67,7 +69,7 @@ export function createPodManager(
     allocations.keep(pod);
     const worker = createWorker({ pod: allocations.allocated(pod), gone, failure, onRemoved });
     workers.set(uid, worker);
-    worker.wake();
+    if (!deps.isSettled?.(pod)) worker.wake();
   };
 
   /** A refusal is final, and the scheduler may know newer labels of the node. So the node is read again before. */

@@ -1,7 +1,8 @@
 import type { SimulatedNodeHooks } from '@trireme/kubelet/host';
 import { reportedSandbox } from '@trireme/kubelet/testing';
-import { isPodTerminal } from '@trireme/pod-rules';
+import { isPodReady, isPodTerminal } from '@trireme/pod-rules';
 import { nodes, pods } from '@trireme/schema/resources';
+import type { Pod } from '@trireme/schema/types/core/v1';
 import type { ImageBehaviour } from '@trireme/simulated-runtime';
 import {
   type ClusterSnapshot,
@@ -12,10 +13,14 @@ import {
 } from '@trireme/what-if';
 import type { SimulatedWorld } from '../worlds.ts';
 
+/** 'changed': kubelets leave a ready pod alone until it changes. That halves the cost of a large copy, but such a pod has no logs. */
+export type SyncedPods = 'all' | 'changed';
+
 /** A world whose nodes already have the containers of the snapshot, and which reaches no server outside of this process. */
 export function copyWorld(
   { connectRemote: _sockets, ...world }: SimulatedWorld,
   snapshot: ClusterSnapshot,
+  synced: SyncedPods,
 ): SimulatedWorld {
   const failures = knownFailures(snapshot);
   const podsByNode = Map.groupBy(
@@ -45,10 +50,13 @@ export function copyWorld(
         pullErrors: failures.pullErrors,
         behaviourOf: (pod, { name, userImage }) => behaviourOf(failures.of(pod, { name, image: userImage })),
       });
-      return { ...node, imitation: simulatedNodeHooks(failures) };
+      return { ...node, imitation: { ...simulatedNodeHooks(failures), ...(synced === 'changed' && { isSettled }) } };
     },
   };
 }
+
+const isSettled = (pod: Pod): boolean =>
+  isPodReady(pod) && !pod.metadata.deletionTimestamp && pod.spec.activeDeadlineSeconds === undefined;
 
 /** It has no metrics, because autoscalers would act on invented numbers. */
 const working: ImageBehaviour = { ignoreCommand: true, unmeasured: true, exec: async () => 0 };

@@ -23,7 +23,7 @@ import {
 } from '@trireme/what-if';
 import { type CopyObserver, observeCopy, startDrain } from '@trireme/what-if/host';
 import { applyObject } from '../../apply-manifest.ts';
-import { createCluster, type SimulatedCluster } from '../create-cluster.ts';
+import { createCopy, type SimulatedCluster } from '../create-cluster.ts';
 import { calmStore } from './copy-options.ts';
 
 /** Makes the change in a copy of the cluster, on a virtual clock, and returns its effects. The same input gives the same outcome. */
@@ -32,11 +32,11 @@ export async function whatIf(real: ClusterSnapshot, change: Change = {}): Promis
   const { namespace = 'default' } = change;
   const applied = (change.apply ?? []).flatMap(readManifest).map(withoutCurrentVersion(real));
   const placed = applied.map((object) => ({ ...object, metadata: { namespace, ...object.metadata } }));
-  const copy = await createCluster({ from: prepareChange(real, placed), time: 'virtual', store: calmStore });
+  const copy = await createCopy({ from: prepareChange(real, placed), time: 'virtual', store: calmStore }, 'changed');
   try {
     const { transport, time, random } = copy;
     const observer = await copy.run(
-      observeCopy({ client: createApiClient(transport, { time }), time, random, logger: silentLogger }),
+      observeCopy({ client: createApiClient(transport, { time }), time, random, logger: silentLogger }, real),
     );
     await copy.run(observer.untilRest());
     const before = observer.snapshot();
@@ -46,7 +46,7 @@ export async function whatIf(real: ClusterSnapshot, change: Change = {}): Promis
     return {
       ...obstacles,
       ...differenceOf(before, after),
-      unknowns: unknownsOf({ real, change, applied, before, after, isAtRest }),
+      unknowns: unknownsOf({ real, change, applied: placed, before, after, isAtRest }),
     };
   } finally {
     await copy.stop();

@@ -1,0 +1,47 @@
+import { controllerOf, matchesNodeSelector } from '@trireme/api-machinery';
+import { isPodReady, isPodTerminal } from '@trireme/pod-rules';
+import { nodes, persistentvolumes, pods } from '@trireme/schema/resources';
+import type { Pod } from '@trireme/schema/types/core/v1';
+import { indexCluster, labelOf } from './difference/cluster-index.ts';
+import type { Difference, NodeLoss, Obstacle } from './outcome.ts';
+import { type ClusterSnapshot, objectsOf } from './snapshot.ts';
+
+/** Pods of DaemonSets and static pods serve their node, and need no other place. */
+const belongsToNode = (pod: Pod): boolean => ['DaemonSet', 'Node'].includes(controllerOf(pod)?.kind ?? '');
+
+/** The pods that must find another node if theirs is lost. */
+export function podsToMove(snapshot: ClusterSnapshot): readonly Pod[] {
+  return objectsOf(snapshot, pods).filter((pod) => pod.spec.nodeName && !isPodTerminal(pod) && !belongsToNode(pod));
+}
+
+/** Sums up the loss of a node. `difference`: that of a trial in which it was killed. */
+export function nodeLossOf(real: ClusterSnapshot, node: string, difference: Pick<Difference, 'pods'>): NodeLoss {
+  const { workloadOf } = indexCluster(real);
+  const byWorkload = Map.groupBy(podsToMove(real), workloadOf);
+  const failing = difference.pods.filter(
+    ({ workload, before, after }) => byWorkload.has(workload) && before?.state === 'ready' && after?.state !== 'ready',
+  );
+  const stranded = [...Map.groupBy(failing, ({ workload }) => workload)].map(([object, all]) => ({
+    object,
+    pods: all.length,
+    reason: all[0]?.reason ?? 'it is not replaced',
+  }));
+  const interrupted = [...byWorkload].flatMap(([workload, all]) => {
+    const ready = all.filter(isPodReady);
+    const isOnlyHere = ready.length > 0 && ready.every(({ spec }) => spec.nodeName === node);
+    return isOnlyHere && !stranded.some(({ object }) => object === workload) ? workload : [];
+  });
+  return { node, stranded, data: dataOn(real, node), interrupted: interrupted.sort() };
+}
+
+/** The claims whose volume no other node can use. */
+function dataOn(snapshot: ClusterSnapshot, node: string): readonly Obstacle[] {
+  return objectsOf(snapshot, persistentvolumes).flatMap(({ metadata, spec: { nodeAffinity, claimRef }, status }) => {
+    const required = nodeAffinity?.required;
+    if (!required || !claimRef?.name || status?.phase !== 'Bound') return [];
+    const [only, ...others] = objectsOf(snapshot, nodes).filter((each) => matchesNodeSelector(required, each));
+    if (only?.metadata.name !== node || others.length > 0) return [];
+    const claim = { kind: 'PersistentVolumeClaim', metadata: { name: claimRef.name, namespace: claimRef.namespace } };
+    return { object: labelOf(claim), reason: `only this node can use the volume ${metadata.name}` };
+  });
+}
