@@ -14,5 +14,11 @@ export {
   withFencing,
 } from './fencing.ts';
 export { forbiddenLabelChanges } from './node-labels.ts';
-export { awaitsNetworkPlugin, isNodeReady, networkPoliciesAnnotation } from './node-state.ts';
+export {
+  awaitsNetworkPlugin,
+  isNodeReady,
+  isNodeSimulated,
+  networkPoliciesAnnotation,
+  simulatedUsageNote,
+} from './node-state.ts';
 export { portsOfNodes } from './ports-of-nodes.ts';

@@ -14,3 +14,11 @@ export function awaitsNetworkPlugin(node: Node | undefined): boolean {
 
 /** On a Node: 'off' if it leaves NetworkPolicies to a network plugin. */
 export const networkPoliciesAnnotation = 'trireme.dev/network-policies';
+
+/** True if the node's containers are simulated: no program runs in them. */
+export function isNodeSimulated({ status }: Pick<Node, 'status'>): boolean {
+  return status?.nodeInfo?.containerRuntimeVersion?.startsWith('simulated://') ?? false;
+}
+
+export const simulatedUsageNote =
+  'the usage of simulated nodes and their pods is made up, because no program runs there';

@@ -71,7 +71,11 @@ export async function createTestNode(
   const random = createSeededRandom(7);
   const api = createFakeApi({ time, random: random.fork() });
   const written = createMemoryNodeFiles();
-  const runtime = createSimulatedRuntime({ time, random: random.fork(), options: { logs: written } });
+  const runtime = createSimulatedRuntime({
+    time,
+    random: random.fork(),
+    options: { logs: written, images: { 'example/app:1': {} } },
+  });
   if (features) Object.assign(runtime, { features });
   const machine = { totalMemoryBytes: testFacts.memoryBytes, usage: runtime.machineStats };
   const files = withProcFiles(written, machine);

@@ -1,5 +1,5 @@
 import { type ContainerConfig, type ContainerStatus, type ContainerSummary, RuntimeError } from '@trireme/ports';
-import { exitAfter, type LogStream, type Program } from './behaviour.ts';
+import { exitAfter, type LogStream, type Program, type Step } from './behaviour.ts';
 import { createFileTree } from './files/file-tree.ts';
 import { behaviourOfContainer, imageInfo } from './images.ts';
 import { commandProgram } from './process/command-program.ts';
@@ -71,6 +71,12 @@ export function startContainer(world: World, container: Container): void {
   notify(world, container);
 }
 
+const simulationNotice: Step = {
+  do: 'log',
+  stream: 'stderr',
+  line: 'trireme: this node is simulated. The image was not pulled, and its program does not run.',
+};
+
 function programOf(world: World, container: Container): Program {
   const behaviour = behaviourOfContainer(world, container);
   const view = viewOf(world, container);
@@ -83,9 +89,11 @@ function programOf(world: World, container: Container): Program {
         // A registered program replaces unknown commands.
         unknownPrograms: ends && !behaviour?.program ? 'succeed' : 'run-on',
       });
-  if (told && view.command.length > 0) return told;
-  const program = behaviour?.program ?? (ends ? exitAfter(0, 0) : []);
-  return typeof program === 'function' ? program(view) : program;
+  const ofCommand = view.command.length > 0 && told ? told : undefined;
+  const program = ofCommand ?? behaviour?.program ?? (ends ? exitAfter(0, 0) : []);
+  const steps = typeof program === 'function' ? program(view) : program;
+  // An empty log would look as if the real program ran and said nothing. A test that describes the image knows better.
+  return ofCommand || behaviour ? steps : [simulationNotice, ...steps];
 }
 
 function logPathOf(container: Container): string {

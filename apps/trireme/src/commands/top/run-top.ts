@@ -1,5 +1,8 @@
 import { CodedError, escapeControls } from '@trireme/base';
+import { createApiClient } from '@trireme/client';
+import { isNodeSimulated, simulatedUsageNote } from '@trireme/node-rules';
 import type { Usage, UsageQuery } from '@trireme/records';
+import { nodes } from '@trireme/schema/resources';
 import { type ReaderDeps, readUsage, type Suggestion, suggestRequests } from '@trireme/workload-records';
 import { withPods } from '../logs/with-pods.ts';
 import type { TopOptions } from './command-options.ts';
@@ -20,6 +23,7 @@ export async function runTop(object: string, options: TopOptions): Promise<void>
     const usage = await readUsage(deps, query);
     const isWorkload = !isOfNodes && (subject ?? options.selector) !== undefined;
     const suggestions = isWorkload ? await suggest(deps, query, usage) : [];
+    if (await hasSimulatedNodes(deps)) deps.note(simulatedUsageNote);
     if (isJson) return console.log(escapeControls(JSON.stringify({ ...usage, suggestions })));
     for (const { node: name, message } of usage.unread) deps.note(`node ${name} is unread: ${message}`);
     if (usage.series.length === 0)
@@ -29,6 +33,15 @@ export async function runTop(object: string, options: TopOptions): Promise<void>
     console.log(formatUsage(usage, options));
     if (suggestions.length > 0) console.log(`\n${formatSuggestions(suggestions)}`);
   });
+}
+
+/** False also if the user may not list nodes. */
+async function hasSimulatedNodes({ transport, time }: ReaderDeps): Promise<boolean> {
+  const listed = createApiClient(transport, { time }).resource(nodes).list({ limit: 20 });
+  return await listed.then(
+    ({ items }) => items.some(isNodeSimulated),
+    () => false,
+  );
 }
 
 /** Reads the containers again, in short steps and only for the time that has data. */

@@ -1,8 +1,9 @@
 import { joinObjectKey, statusErrors } from '@trireme/api-machinery';
 import type { Kind } from '@trireme/kinds';
+import { isNodeSimulated, simulatedUsageNote } from '@trireme/node-rules';
 import type { ApiObject, ResourceRef } from '@trireme/schema';
 import { nodes, pods } from '@trireme/schema/resources';
-import type { Pod } from '@trireme/schema/types/core/v1';
+import type { Node, Pod } from '@trireme/schema/types/core/v1';
 import type { Endpoint } from '../handlers/endpoint.ts';
 import { selectionOf } from '../handlers/selection.ts';
 import { rendererOf, respondStored } from '../handlers/served.ts';
@@ -40,6 +41,11 @@ async function metricsOfPod(read: ReadSummary, pod: ApiObject): Promise<ApiObjec
   return podMetricsOf(pod, await read(spec.nodeName));
 }
 
+function hasSimulatedNodes(core: ServerCore): boolean {
+  const cache = core.feed.cache(nodes);
+  return cache.list(cache.prefix).some(({ object }) => isNodeSimulated(object as Node));
+}
+
 interface Measurement {
   readonly kind: Kind;
   /** The resource whose objects are measured. Metrics have their names and labels. */
@@ -68,6 +74,7 @@ function metricsEndpoint(core: ServerCore, { kind, measures, metricsOf }: Measur
     async handle(context) {
       const { verb, name, namespace } = context.info;
       if (verb !== 'get' && verb !== 'list') throw statusErrors.methodNotSupported(ref, verb);
+      if (hasSimulatedNodes(core)) context.warnings.push(simulatedUsageNote);
       if (verb === 'get') {
         const object = core.store.cached(measures, namespaced ? namespace : undefined, name)?.object;
         const [found] = object ? await measured(object) : [];

@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { isRunning, readProcessTable } from '@trireme/adapter-supervisor';
 import { readNodeIdentity } from '@trireme/agent';
 import { getJson } from '@trireme/membership/node';
-import { networkPoliciesAnnotation } from '@trireme/node-rules';
+import { isNodeSimulated, networkPoliciesAnnotation } from '@trireme/node-rules';
 import type { HttpTransport } from '@trireme/ports';
 import type { Node } from '@trireme/schema/types/core/v1';
 import { listenersOf } from './listeners.ts';
@@ -41,8 +41,8 @@ export async function readNode(
   return {
     name,
     isRemote: probes.ca === undefined,
-    isSimulated: status?.nodeInfo?.containerRuntimeVersion?.startsWith('simulated://') ?? false,
     leavesPolicies: metadata.annotations?.[networkPoliciesAnnotation] === 'off',
+    isSimulated: isNodeSimulated({ status }),
     configuration: shown?.kubeletconfig,
     kubeletPort,
     port,

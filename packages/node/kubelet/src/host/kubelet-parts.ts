@@ -1,5 +1,5 @@
 import { createMetrics } from '@trireme/base/metrics';
-import { type InformerFactory, createEventRecorder } from '@trireme/client';
+import { createEventRecorder, type InformerFactory } from '@trireme/client';
 import { pods, services } from '@trireme/schema/resources';
 import { recordsDirectory } from '../pod-paths.ts';
 import { createDeviceAssignments } from './devices/device-assignments.ts';

@@ -12,6 +12,9 @@ export type Runner = (time: Time, container: Container, session: ExecSession) =>
 
 export const killedCode = 137;
 
+const unknownProgramNote =
+  'trireme: this node is simulated. Its containers have no programs, only simple commands such as echo, ls and cat.\n';
+
 export const nothing: AsyncIterable<Bytes> = {
   [Symbol.asyncIterator]: () => ({ next: () => Promise.resolve({ done: true, value: undefined }) }),
 };
@@ -47,6 +50,7 @@ function runCommand(
       'stderr',
       utf8(`OCI runtime exec failed: exec failed: unable to start container process: ${what}\n`),
     );
+    void session.write('stderr', utf8(unknownProgramNote));
     return Promise.resolve(127);
   }
   return new Promise((resolve) => {
