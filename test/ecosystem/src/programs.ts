@@ -1,8 +1,9 @@
 import { argoCd } from './programs/argo-cd.ts';
 import { certManager } from './programs/cert-manager.ts';
 import { cloudNativePg } from './programs/cloudnative-pg.ts';
-import { existingContainerd } from './programs/cri-runtimes.ts';
+import { crio, existingContainerd } from './programs/cri-runtimes.ts';
 import { crun } from './programs/crun.ts';
+import { flannel } from './programs/flannel.ts';
 import { gatewayConformance } from './programs/gateway-conformance.ts';
 import { gatewayDefinitionsProgram } from './programs/gateway-definitions.ts';
 import { h2spec } from './programs/h2spec.ts';
@@ -16,8 +17,10 @@ export const programs: readonly Program[] = [
   argoCd,
   certManager,
   cloudNativePg,
+  crio,
   crun,
   existingContainerd,
+  flannel,
   gatewayConformance,
   gatewayDefinitionsProgram,
   h2spec,

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { existsSync, writeFileSync } from 'node:fs';
+import { existsSync, globSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Machine } from '@trireme/machines';
 import { bundledProgram, eventually } from '@trireme/programs';
@@ -9,7 +9,8 @@ import { writeImage } from '../image.ts';
 import { startMachines } from '../machine-cluster.ts';
 import { outputOf } from '../output-of.ts';
 import { debianPackages } from '../sources/debian.ts';
-import type { Program, Trial } from '../trial.ts';
+import { goModule, goProgram } from '../sources/go.ts';
+import { needPrograms, type Program, type Trial } from '../trial.ts';
 import { serverOf } from '../web-server.ts';
 
 const image = 'example.test/shell:1';
@@ -49,6 +50,42 @@ cni.bin_dirs = ["/opt/cni/bin"]
       /^containerd:\/\/2\./,
       'ctr --namespace k8s.io containers list --quiet',
     );
+  },
+};
+
+const crioVersion = '1.34.0';
+
+export const crio: Program = {
+  name: 'cri-o',
+  version: crioVersion,
+  async run(trial) {
+    needPrograms('cc', 'conmon', 'podman');
+    const module = `github.com/cri-o/cri-o@v${crioVersion}`;
+    const tags = ['containers_image_openpgp', 'exclude_graphdriver_btrfs', 'containers_image_ostree_stub'];
+    const program = await goProgram({ module, package: './cmd/crio', tags });
+    const pinns = join(trial.directory, 'pinns');
+    await outputOf('cc', ['-o', pinns, ...globSync(join(await goModule(module), 'pinns/src/*.c'))]);
+    const { machines, startAgents } = await startMachines(trial, 1);
+    const [machine] = machines as [Machine];
+    // CRI-O has the same store of images as Podman.
+    await machine.type(['podman', 'load', '--input', await imageArchive(trial)]);
+    mkdirSync(machine.path('/etc/crio/crio.conf.d'), { recursive: true });
+    const config = `[crio.image]
+pause_image = "${image}"
+pause_command = ""
+signature_policy = "/etc/containers/policy.json"
+[crio.runtime]
+cgroup_manager = "cgroupfs"
+conmon_cgroup = "pod"
+default_runtime = "runc"
+pinns_path = "${pinns}"
+[crio.runtime.runtimes.runc]
+runtime_root = "/run/runc"
+`;
+    writeFileSync(machine.path('/etc/crio/crio.conf.d/10-trial.conf'), config);
+    machine.start([program]);
+    const cluster = await startAgents('--container-runtime-endpoint=unix:///run/crio/crio.sock');
+    await checkRuntime(trial, cluster, machine, /^cri-o:\/\//, 'runc --root /run/runc list --quiet');
   },
 };
 

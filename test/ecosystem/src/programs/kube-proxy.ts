@@ -11,10 +11,10 @@ const version = '1.34.3';
 const image = `registry.k8s.io/kube-proxy:v${version}`;
 
 /** The parts of an image with a shell, iptables and nft. */
-async function iptablesImage(...more: readonly string[]): Promise<Omit<Image, 'name'>> {
+export async function iptablesImage(): Promise<Omit<Image, 'name'>> {
   const base = await debianPackages({
     suite: 'trixie',
-    packages: ['iptables', 'nftables', ...more],
+    packages: ['iptables', 'nftables'],
     dependencies: true,
   });
   const names = ['iptables', 'ip6tables'].flatMap((name) => [name, `${name}-save`, `${name}-restore`]);

@@ -14,6 +14,8 @@ interface GoProgram {
   readonly test?: boolean;
   /** Go source to build instead of the package, with the dependencies of the module. */
   readonly main?: string;
+  /** It has parts in C, and is then linked with this machine's C library. */
+  readonly cgo?: boolean;
   readonly tags?: readonly string[];
   /** Values for the linker to set, such as the program's version, by the full name of the variable. */
   readonly variables?: Readonly<Record<string, string>>;
@@ -21,14 +23,14 @@ interface GoProgram {
   readonly edits?: readonly string[];
 }
 
-const env = { CGO_ENABLED: '0', GOWORK: 'off' };
+const goEnv = { CGO_ENABLED: '0', GOWORK: 'off' };
 /** Without optimization a build takes half the time. */
 const buildFlags = ['-trimpath', '-buildvcs=false', '-gcflags=all=-N -l -dwarf=false'];
 const buildMs = 3_600_000;
 
 /** The read-only directory of a module at a version. Many modules hold their project's manifests. */
 export async function goModule(module: string): Promise<string> {
-  const answer = await download(module, 'go', ['mod', 'download', '-json', module], { cwd: tmpdir(), env });
+  const answer = await download(module, 'go', ['mod', 'download', '-json', module], { cwd: tmpdir(), env: goEnv });
   return (JSON.parse(answer) as { Dir: string }).Dir;
 }
 
@@ -41,6 +43,7 @@ export async function goProgram(program: GoProgram): Promise<string> {
     const isOld = !existsSync(join(root, 'go.mod'));
     if (isOld) writeFileSync(join(target, 'go.mod'), `module build\nrequire ${module.replace('@', ' ')}\n`);
     const cwd = isOld ? target : root;
+    const env = { ...goEnv, ...(program.cgo && { CGO_ENABLED: '1' }) };
     const modFile = await writableModFile(cwd, target, edits);
     const flags = ['-mod=mod', `-modfile=${modFile}`, `-tags=${tags.join(',')}`];
     const path = isOld ? join(module.replace(/@.*/, ''), program.package) : program.package;

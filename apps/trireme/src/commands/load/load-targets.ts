@@ -3,7 +3,7 @@ import { importArchive } from '@trireme/adapter-containerd';
 import { imagesRoot } from '@trireme/agent';
 import { CodedError, fromUtf8, messageOf } from '@trireme/base';
 import { type Cluster, homeOf, pathsOfNode, presentNodes, transportTo } from '@trireme/local-cluster';
-import { isNodeReady } from '@trireme/node-rules';
+import { awaitsNetworkPlugin, isNodeReady } from '@trireme/node-rules';
 import { readBody } from '@trireme/ports';
 import { listNodes } from '@trireme/status';
 
@@ -32,7 +32,8 @@ export async function loadTargets(cluster: Cluster): Promise<readonly LoadTarget
     return {
       name,
       isSimulated: node.status?.nodeInfo?.containerRuntimeVersion?.startsWith('simulated://') ?? false,
-      isReachable: isNodeReady(node),
+      // The image may be that of the plugin.
+      isReachable: isNodeReady(node) || awaitsNetworkPlugin(node),
       load: (archive, images) => upload(cluster, name, archive, images),
     };
   });
