@@ -10,6 +10,7 @@ import { h2spec } from './programs/h2spec.ts';
 import { ingressAnnotations } from './programs/ingress-annotations.ts';
 import { kubeProxy } from './programs/kube-proxy.ts';
 import { traefik } from './programs/traefik.ts';
+import { velero } from './programs/velero.ts';
 import type { Program } from './trial.ts';
 
 // biome-ignore format: one line for each program
@@ -27,4 +28,5 @@ export const programs: readonly Program[] = [
   ingressAnnotations,
   kubeProxy,
   traefik,
+  velero,
 ];

@@ -49,7 +49,8 @@ export async function goProgram(program: GoProgram): Promise<string> {
     const path = isOld ? join(module.replace(/@.*/, ''), program.package) : program.package;
     const source = program.main ? join(target, 'main.go') : path;
     if (program.main) writeFileSync(source, program.main);
-    const list = ['list', ...flags, '-deps', ...(test ? ['-test'] : []), source];
+    // This downloads, and prints only errors.
+    const list = ['list', ...flags, '-f={{""}}', '-deps', ...(test ? ['-test'] : []), source];
     await download(`the dependencies of ${module}`, 'go', list, { cwd, env });
     const linker = ['-s', '-w', ...Object.entries(variables).map(([name, value]) => `-X ${name}=${value}`)].join(' ');
     const build = [...(test ? ['test', '-c', '-vet=off'] : ['build']), ...flags, ...buildFlags, `-ldflags=${linker}`];
