@@ -3,12 +3,15 @@ import { certManager } from './programs/cert-manager.ts';
 import { cloudNativePg } from './programs/cloudnative-pg.ts';
 import { crio, existingContainerd } from './programs/cri-runtimes.ts';
 import { crun } from './programs/crun.ts';
+import { csiHostPath } from './programs/csi-host-path.ts';
+import { csiNfs } from './programs/csi-nfs.ts';
 import { flannel } from './programs/flannel.ts';
 import { gatewayConformance } from './programs/gateway-conformance.ts';
 import { gatewayDefinitionsProgram } from './programs/gateway-definitions.ts';
 import { h2spec } from './programs/h2spec.ts';
 import { ingressAnnotations } from './programs/ingress-annotations.ts';
 import { kubeProxy } from './programs/kube-proxy.ts';
+import { storageTests } from './programs/storage-tests.ts';
 import { traefik } from './programs/traefik.ts';
 import { velero } from './programs/velero.ts';
 import type { Program } from './trial.ts';
@@ -20,6 +23,8 @@ export const programs: readonly Program[] = [
   cloudNativePg,
   crio,
   crun,
+  csiHostPath,
+  csiNfs,
   existingContainerd,
   flannel,
   gatewayConformance,
@@ -27,6 +32,7 @@ export const programs: readonly Program[] = [
   h2spec,
   ingressAnnotations,
   kubeProxy,
+  storageTests,
   traefik,
   velero,
 ];

@@ -74,3 +74,18 @@ async function writableModFile(source: string, target: string, edits: readonly s
 }
 
 type Replacement = Readonly<Record<'Old' | 'New', { readonly Path: string; readonly Version?: string }>>;
+
+/**
+ * Builds packages like `example.com/module/cmd/NAME@v1.0.0` with one set of dependencies, so that they compile those only once.
+ * Returns the directory with a program NAME for each.
+ */
+export async function goPrograms(name: string, packages: readonly string[]): Promise<string> {
+  const directory = await cached(name, packages, async (cwd) => {
+    await download(name, 'go', ['mod', 'init', 'programs'], { cwd, env });
+    await download(name, 'go', ['get', ...packages], { cwd, env });
+    const paths = packages.map((each) => each.slice(0, each.indexOf('@')));
+    const build = ['build', ...buildFlags, '-ldflags=-s -w', '-o', 'bin/', ...paths];
+    await outputOf('go', build, { cwd, env, timeoutMs: buildMs });
+  });
+  return join(directory, 'bin');
+}
