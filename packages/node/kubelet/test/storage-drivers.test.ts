@@ -248,3 +248,17 @@ it('gives a raw volume to the container as a device', async () => {
   const hostPath = `/var/lib/kubelet/pods/${web.metadata.uid}/volumes/kubernetes.io~csi/pvc-1/mount`;
   expect(created).toEqual([[{ hostPath, containerPath: '/dev/data', permissions: 'mrw' }]]);
 });
+
+it('releases a volume that its driver has deleted already', async () => {
+  const node = await createTestNode();
+  await settings(node, { attachRequired: false });
+  const disks = node.drivers.start(driver, { capabilities: ['STAGE_UNSTAGE_VOLUME'] });
+  await bind(node);
+  await node.run('db', { volumes, containers });
+  await node.until('db', ({ status }) => status?.phase === 'Running', 60_000, 'db runs');
+  disks.fail({ unpublish: 'NotFound', unstage: 'NotFound' });
+  await remove(node, 'db');
+  await node.time.advance(30_000);
+  expect(await node.files.mountsBelow('/var/lib/kubelet')).toEqual([]);
+  expect(await node.files.list(`/var/lib/kubelet/plugins/kubernetes.io/csi/${driver}`)).toEqual([]);
+});

@@ -16,7 +16,7 @@ export interface SimulatedDriver {
   readonly calls: readonly string[];
   /** The last request of each kind. */
   readonly last: { stage?: StageRequest; publish?: PublishRequest };
-  /** Makes these calls fail with a message: `{ stage: 'disk is broken' }`. */
+  /** Makes these calls fail with a message: `{ stage: 'disk is broken' }`. 'NotFound' is that status. */
   fail(messages: Readonly<Record<string, string>>): void;
 }
 
@@ -69,6 +69,7 @@ function createDriver(files: MemoryNodeFiles, name: string, { capabilities = [],
   const enter = (call: string, volumeId: string): void => {
     const message = failures[call];
     calls.push(message === undefined ? `${call} ${volumeId}` : `${call} ${volumeId} failed`);
+    if (message === 'NotFound') throw new StorageDriverError('infeasible', 'rpc error: code = NotFound desc = gone');
     if (message !== undefined) throw refused(`Internal desc = ${message}`);
   };
   const driver: StorageDriver = {

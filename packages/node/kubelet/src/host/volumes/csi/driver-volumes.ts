@@ -1,5 +1,5 @@
 import { KeyedMutex } from '@trireme/async';
-import { messageOf } from '@trireme/base';
+import { hasCode, messageOf } from '@trireme/base';
 import type { DiskSpace, Logger, NodeFiles } from '@trireme/ports';
 import type { Pod } from '@trireme/schema/types/core/v1';
 import { attachmentName } from '@trireme/volume-rules';
@@ -76,7 +76,7 @@ export function createDriverVolumes(deps: DriverVolumesDeps, nodeName: string, p
       .run(keyOf(staged), async () => {
         if ((await records.ofPods()).some((user) => keyOf(user) === keyOf(staged))) return;
         const request = { volumeId: volumeHandle, stagingTargetPath: `${directory}/globalmount` };
-        await registry.find(driverName).unstage(request);
+        await released(files, directory, registry.find(driverName).unstage(request));
         await files.remove(directory);
       })
       .catch((error: unknown) => {
@@ -105,7 +105,7 @@ export function createDriverVolumes(deps: DriverVolumesDeps, nodeName: string, p
       await mutex.run(keyOf(record), async () => {
         if (published) {
           const request = { volumeId: volumeHandle, targetPath: `${directory}/mount` };
-          await registry.find(driverName).unpublish(request);
+          await released(files, directory, registry.find(driverName).unpublish(request));
         }
         // Fails while something is mounted below, so it cannot remove data.
         await files.remove(directory);
@@ -120,6 +120,19 @@ export function createDriverVolumes(deps: DriverVolumesDeps, nodeName: string, p
       await attached.reportInUse();
     },
   };
+}
+
+/**
+ * A volume can be deleted before its node has released it. Its driver then refuses for good, and the volume would stay mounted
+ * and attached. So the kubelet unmounts it.
+ */
+async function released(files: NodeFiles, directory: string, call: Promise<void>): Promise<void> {
+  try {
+    await call;
+  } catch (error) {
+    if (!hasCode(error, 'infeasible') || !messageOf(error).includes('code = NotFound')) throw error;
+    for (const mounted of await files.mountsBelow(directory)) await files.unmount(mounted);
+  }
 }
 
 async function taskFor(
