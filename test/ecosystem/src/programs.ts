@@ -5,6 +5,7 @@ import { crio, existingContainerd } from './programs/cri-runtimes.ts';
 import { crun } from './programs/crun.ts';
 import { csiHostPath } from './programs/csi-host-path.ts';
 import { csiNfs } from './programs/csi-nfs.ts';
+import { cdiPrograms, genericDevicePlugin } from './programs/device-plugins.ts';
 import { flannel } from './programs/flannel.ts';
 import { gatewayConformance } from './programs/gateway-conformance.ts';
 import { gatewayDefinitionsProgram } from './programs/gateway-definitions.ts';
@@ -35,4 +36,6 @@ export const programs: readonly Program[] = [
   storageTests,
   traefik,
   velero,
+  genericDevicePlugin,
+  ...cdiPrograms,
 ];
