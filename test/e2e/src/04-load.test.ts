@@ -1,9 +1,12 @@
 import { execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
+import { once } from 'node:events';
 import { copyFileSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, describe, expect, it } from 'vitest';
+import { afterAll, describe, expect, it, onTestFinished } from 'vitest';
 import { clusterName, mustKubectl, trireme } from './run.ts';
 
 describe.skipIf(process.env.E2E_SKIP)('images from local archives', () => {
@@ -34,7 +37,41 @@ describe.skipIf(process.env.E2E_SKIP)('images from local archives', () => {
     await mustKubectl(['wait', '--for=condition=Ready', 'pod', '-l', 'test=loaded', '--timeout=5m']);
     await mustKubectl(['delete', 'pod', '-l', 'test=loaded']);
   });
+
+  it("run from a mirror on the machine's loopback, with the cluster's password", async () => {
+    const layout = mkdtempSync(join(directory, 'mirror-'));
+    archivesIn(layout, 'unused:1', 'unused:2');
+    const host = `localhost:${await serveLayout(join(layout, 'image'), 'ann:secret')}`;
+    const input = `mirrors: {mirrored.example: {endpoint: ["${host}"]}}
+configs: {"${host}": {auth: {username: ann, password: secret}}}`;
+    const set = await trireme(['registries', 'set', '-', '--name', clusterName], { input });
+    expect(set).toMatchObject({ code: 0, stdout: expect.stringMatching(/node-1 +applied\nnode-2 +applied/) });
+    await mustKubectl(['run', 'mirrored', '--image=mirrored.example/app:1']);
+    await mustKubectl(['wait', '--for=condition=Ready', 'pod/mirrored', '--timeout=5m']);
+    await mustKubectl(['delete', 'pod/mirrored', '--grace-period=1']);
+    expect(await trireme(['registries', 'remove', '--name', clusterName])).toMatchObject({ code: 0 });
+  });
 });
+
+/** Serves the only image of an OCI layout as a registry, under any name. Returns the port. */
+async function serveLayout(layout: string, login: string): Promise<number> {
+  const [manifest] = JSON.parse(readFileSync(join(layout, 'index.json'), 'utf8')).manifests;
+  const server = createServer(({ url = '', headers }, response) => {
+    if (headers.authorization !== `Basic ${btoa(login)}`)
+      return void response.writeHead(401, { 'www-authenticate': 'Basic realm="test"' }).end();
+    const digest = /sha256:\w+/.exec(url)?.[0] ?? manifest.digest;
+    const blob = readFileSync(join(layout, 'blobs', digest.replace(':', '/')));
+    const described = {
+      'content-type': manifest.mediaType,
+      'content-length': blob.length,
+      'docker-content-digest': digest,
+    };
+    response.writeHead(200, described).end(blob);
+  });
+  onTestFinished(() => void server.close());
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  return (server.address() as AddressInfo).port;
+}
 
 /** One busybox image as two archives: an OCI layout, and the output of `docker save | gzip`. */
 function archivesIn(directory: string, ociName: string, dockerName: string): readonly [oci: string, docker: string] {

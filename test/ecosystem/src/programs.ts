@@ -12,6 +12,7 @@ import { gatewayDefinitionsProgram } from './programs/gateway-definitions.ts';
 import { h2spec } from './programs/h2spec.ts';
 import { ingressAnnotations } from './programs/ingress-annotations.ts';
 import { kubeProxy } from './programs/kube-proxy.ts';
+import { registryPrograms } from './programs/registries.ts';
 import { storageTests } from './programs/storage-tests.ts';
 import { traefik } from './programs/traefik.ts';
 import { velero } from './programs/velero.ts';
@@ -38,4 +39,5 @@ export const programs: readonly Program[] = [
   velero,
   genericDevicePlugin,
   ...cdiPrograms,
+  ...registryPrograms,
 ];

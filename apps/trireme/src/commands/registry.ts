@@ -26,6 +26,7 @@ import { registerDiff, registerGet, registerHistory, registerUndelete } from './
 import { registerProbe } from './probe/command.ts';
 import { registerProxy } from './proxy/command.ts';
 import { registerRecover } from './recover/command.ts';
+import { registerRegistries } from './registries/command.ts';
 import { registerServer } from './server/command.ts';
 import { registerService } from './service/command.ts';
 import { registerSetup } from './setup/command.ts';
@@ -69,6 +70,7 @@ export const commands: readonly ((program: Command) => void)[] = [
   registerKubectlPlugins,
   registerKubeconfig,
   registerLoad,
+  registerRegistries,
   registerUser,
   registerToken,
   registerCertificate,

@@ -22,3 +22,4 @@ export {
   simulatedUsageNote,
 } from './node-state.ts';
 export { portsOfNodes } from './ports-of-nodes.ts';
+export { registriesSecret } from './registries-secret.ts';

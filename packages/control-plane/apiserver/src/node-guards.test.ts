@@ -64,6 +64,14 @@ describe('a node reads', () => {
   it.each<Row>([
     ['a secret of its pod', 'GET', `${core}/secrets/mine`, undefined, 200],
     ['no secret of another pod', 'GET', `${core}/secrets/other`, undefined, unrelated],
+    [
+      'the settings for registries',
+      'GET',
+      '/api/v1/namespaces/kube-system/secrets?fieldSelector=metadata.name%3Dtrireme-registries',
+      undefined,
+      200,
+    ],
+    ['no secret of that name elsewhere', 'GET', `${core}/secrets/trireme-registries`, undefined, unrelated],
     ['no list of secrets', 'GET', `${core}/secrets`, undefined, 'No Object name found'],
     ['a list of one secret', 'GET', `${core}/secrets?fieldSelector=metadata.name%3Dmine`, undefined, 200],
     ['a config map of its pod', 'GET', `${core}/configmaps/mine`, undefined, 200],

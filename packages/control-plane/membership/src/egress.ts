@@ -5,5 +5,7 @@ export type Egress = 'on' | 'off';
 export const egressVariable = 'TRIREME_EGRESS';
 /** The HTTP proxy through which a node's containerd pulls images. */
 export const pullProxyVariable = 'TRIREME_PULL_PROXY';
+/** Set for a node whose pull proxy also leads to the loopback of its machine. */
+export const machineLoopbackVariable = 'TRIREME_MACHINE_LOOPBACK';
 /** 'host:port' of the DNS server that a node's DNS asks first. */
 export const dnsUpstreamVariable = 'TRIREME_DNS_UPSTREAM';

@@ -16,7 +16,13 @@ export {
   nodeKeyAnnotation,
   removedText,
 } from './admission/node-claim.ts';
-export { dnsUpstreamVariable, type Egress, egressVariable, pullProxyVariable } from './egress.ts';
+export {
+  dnsUpstreamVariable,
+  type Egress,
+  egressVariable,
+  machineLoopbackVariable,
+  pullProxyVariable,
+} from './egress.ts';
 export {
   type AgentJoinAnswer,
   type AgentJoinRequest,

@@ -347,6 +347,10 @@ export interface TunnelTarget {
 export interface ImageAuth {
   readonly username: string;
   readonly password: string;
+  /** A refresh token of OAuth 2, in place of `username` and `password`, which are empty then. */
+  readonly identityToken?: string | undefined;
+  /** A URL. Only its host gets the credentials. Default: the registry and all its mirrors. */
+  readonly serverAddress?: string | undefined;
 }
 
 export interface ImageInfo {

@@ -52,6 +52,7 @@ import { podRangeOf } from './pod-range.ts';
 import { rootCgroupOf } from './process-watchdog.ts';
 import { pullEnvironment } from './pull-environment.ts';
 import { labelsOf, maxPodsOf, taintsOf } from './registration.ts';
+import { withClusterRegistries } from './registries/with-cluster-registries.ts';
 import { isMachineStopping, shutdownGrace } from './shutdown-grace.ts';
 import { enterMountNamespace, type KubeletPaths, ownPaths, takePaths } from './take-paths.ts';
 import { createVolumeBackups, type VolumeBackups } from './volume-backups/volume-backups.ts';
@@ -151,9 +152,10 @@ export async function runAgent(flags: AgentOptions): Promise<void> {
     routes,
     health,
   };
+  const pulling = host ? withClusterRegistries({ ...world, client, tasks }, runtime, paths, options) : runtime;
   const kubelet = await startKubelet(
     world,
-    { client, metrics, runtime, backups },
+    { client, metrics, runtime: pulling, backups },
     { ...place, ...registration, ...kubeletSettings(options) },
   );
   logger.log('info', 'kubelet started', { node: nodeName, address, podCidr });

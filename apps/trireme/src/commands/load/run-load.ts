@@ -1,24 +1,46 @@
+import { statSync } from 'node:fs';
+import { mkdtemp, rm } from 'node:fs/promises';
+import { join } from 'node:path';
 import { createProgress } from '@trireme/adapter-terminal';
-import { CodedError } from '@trireme/base';
+import { CodedError, withDefaultTag } from '@trireme/base';
 import { findClusterToChange } from '@trireme/local-cluster';
 import type { LoadOptions } from './command-options.ts';
 import { imageNames, openArchive } from './image-archive.ts';
 import { type LoadTarget, loadTargets } from './load-targets.ts';
+import { saveLocalImage } from './local-image.ts';
 
-/** Loads the images of all archives on the nodes, and prints the names that pods can use. */
-export async function runLoad(files: readonly string[], options: LoadOptions): Promise<void> {
+/** Loads the images of all archives, and those of Docker or Podman, on the nodes, and prints the names that pods can use. */
+export async function runLoad(sources: readonly string[], options: LoadOptions): Promise<void> {
   const cluster = findClusterToChange(options);
   const { clusterName } = cluster;
   const nodes = chooseNodes(clusterName, await loadTargets(cluster), options.node).filter((node) => !node.isSimulated);
   const progress = createProgress();
-  // Reads all archives before it loads the first, so that a wrong file is refused before anything changes.
-  const archives = await Promise.all(files.map(async (file) => ({ file, names: await imageNames(file) })));
+  const saved: string[] = [];
+  const archiveOf = async (source: string): Promise<string> => {
+    if (statSync(source, { throwIfNoEntry: false })?.isDirectory() === false) return source;
+    // Not /tmp, which is often in memory.
+    const directory = await mkdtemp(join(process.env.TMPDIR || '/var/tmp', 'trireme-load-'));
+    saved.push(directory);
+    const file = join(directory, 'image.tar');
+    await progress.stage(`save ${source}`, () => saveLocalImage(withDefaultTag(source) ?? source, file));
+    return file;
+  };
+  const archives: { readonly source: string; readonly file: string; readonly names: readonly string[] }[] = [];
+  try {
+    // Reads all archives before it loads the first, so that a wrong file is refused before anything changes.
+    for (const source of sources) {
+      const file = await archiveOf(source);
+      archives.push({ source, file, names: await imageNames(file) });
+    }
+    if (nodes.length === 0)
+      progress.line(`The nodes of ${clusterName} are simulated and start any image, so there is nothing to load.`);
+    for (const { source, file, names } of archives)
+      for (const node of nodes)
+        await progress.stage(`load ${source} on ${node.name}`, async () => node.load(await openArchive(file), names));
+  } finally {
+    for (const directory of saved) await rm(directory, { recursive: true, force: true });
+  }
   const loaded = archives.flatMap(({ names }) => names);
-  if (nodes.length === 0)
-    progress.line(`The nodes of ${clusterName} are simulated and start any image, so there is nothing to load.`);
-  for (const { file, names } of archives)
-    for (const node of nodes)
-      await progress.stage(`load ${file} on ${node.name}`, async () => node.load(await openArchive(file), names));
   process.stdout.write(`${loaded.join('\n')}\n`);
   if (loaded.some((name) => name.endsWith(':latest')))
     progress.line('Pods pull images with the tag latest all the same, unless they say imagePullPolicy: IfNotPresent.');

@@ -1,5 +1,5 @@
 import { parseFieldSelector } from '@trireme/api-machinery';
-import { nodeLeaseNamespace } from '@trireme/node-rules';
+import { nodeLeaseNamespace, registriesSecret } from '@trireme/node-rules';
 import { isMirrorPod, podReferences } from '@trireme/pod-rules';
 import type { PersistentVolume, Pod } from '@trireme/schema/types/core/v1';
 import type { UserInfo } from '../auth/user-info.ts';
@@ -27,8 +27,9 @@ export function nodeNameOf(user: UserInfo): string | undefined {
 }
 
 /**
- * Allows a kubelet to use its own Node, the pods on the node, and the objects that these pods refer to. The admission
- * plugin NodeRestriction checks the content of its writes. Allows the proxy of a node to read the certificates of Ingresses and Gateways.
+ * Allows a kubelet to use its own Node, the pods on the node, the objects that these pods refer to, and the
+ * settings for registries. The admission plugin NodeRestriction checks the content of its writes.
+ * Allows the proxy of a node to read the certificates of Ingresses and Gateways.
  */
 export function createNodeAuthorizer(feed: ObjectFeed): LocalAuthorizer {
   const nodePods = createNodePods(feed);
@@ -59,7 +60,7 @@ const refuse = (reason: string): Verdict => ({ allowed: false, reason });
 
 /** Rules for resources where the answer depends on the object. The rules of system:node decide about all others. */
 const narrowed: Readonly<Record<string, (question: Question) => Verdict>> = {
-  '/secrets': (question) => readReferenced(question),
+  '/secrets': (question) => (readsRegistries(question) ? allow : readReferenced(question)),
   '/configmaps': (question) => readReferenced(question),
   '/persistentvolumeclaims': (question) =>
     question.resource.subresource === 'status' ? updateStatus(question) : getReferenced(question),
@@ -80,6 +81,11 @@ const narrowed: Readonly<Record<string, (question: Question) => Verdict>> = {
   },
   'resource.k8s.io/resourceslices': ownSlices,
 };
+
+function readsRegistries({ verb, resource: { namespace, name, subresource } }: Question): boolean {
+  const isRegistries = namespace === registriesSecret.namespace && name === registriesSecret.name;
+  return isRegistries && subresource === '' && ['get', 'list', 'watch'].includes(verb);
+}
 
 function readReferenced(question: Question): Verdict {
   const { verb, resource } = question;

@@ -7,7 +7,7 @@ import { collect, get, list, type Reading } from '../reads.ts';
 import { kubectl, listed, present } from '../wording.ts';
 import { containerEvent, type PodContainer } from './pod-container.ts';
 
-const hostsFile = 'registries/HOST/hosts.toml in the directory of each node';
+const setRegistries = 'in a file for trireme registries set';
 
 /** Runtimes report errors as text. The first row that matches decides. HOST stands for the registry. */
 const pullErrors: readonly (readonly [pattern: RegExp, reason: string, next: string])[] = [
@@ -32,24 +32,34 @@ const pullErrors: readonly (readonly [pattern: RegExp, reason: string, next: str
   [
     /unauthorized|access denied|authorization failed|403 Forbidden/i,
     'ImagePullDenied',
-    'Check the name of the image. If it is private, give valid credentials in imagePullSecrets.',
+    'Check the name of the image. If it is private, give valid credentials in imagePullSecrets, or for all pods with trireme registries set.',
   ],
   [/not found|manifest unknown/, 'ImageNotFound', 'Correct the name or the tag of the image, or push it.'],
   [
     /HTTP response to HTTPS/,
     'RegistryUntrusted',
-    `The registry speaks plain HTTP. Allow that with [host."http://HOST"] in ${hostsFile}.`,
+    `The registry speaks plain HTTP. Allow that with mirrors: {"HOST": {endpoint: ["http://HOST"]}} ${setRegistries}.`,
   ],
   [
     /x509: .*unknown authority/,
     'RegistryUntrusted',
-    `Name the CA of the registry with ca = "FILE" below [host."https://HOST"] in ${hostsFile}.`,
+    `Name the CA of the registry with configs: {"HOST": {tls: {ca_file: FILE}}} ${setRegistries}.`,
+  ],
+  [
+    /tls: (bad certificate|certificate required)/,
+    'ImagePullDenied',
+    `The registry wants a client certificate. Name it with configs: {"HOST": {tls: {cert_file: FILE, key_file: FILE}}} ${setRegistries}.`,
   ],
   [/x509:/, 'RegistryUntrusted', 'Give the registry a certificate that is valid now and for the name HOST.'],
   [
     /egress of this cluster is off/,
     'RegistryUnreachable',
     'Load the image with trireme load, or start the cluster again with --egress on.',
+  ],
+  [
+    /(127\.0\.0\.1|\[::1\]):(?!9:)\d+: (connect: connection refused|read: connection reset)/,
+    'RegistryUnreachable',
+    `Check that the registry runs on the node's machine. Nodes of trireme up reach it only with mirrors: {"HOST": {}} ${setRegistries}.`,
   ],
   [
     /failed to do request|dial tcp/,

@@ -3,7 +3,7 @@ import type { ProcessSpec } from '@trireme/adapter-supervisor';
 import { type ProgramCommand, serverArgs } from '@trireme/adapter-supervisor';
 import { containerFlags, mountNamespaceVariable } from '@trireme/agent';
 import { hostPort } from '@trireme/base';
-import { dnsUpstreamVariable, egressVariable, pullProxyVariable } from '@trireme/membership';
+import { dnsUpstreamVariable, egressVariable, machineLoopbackVariable, pullProxyVariable } from '@trireme/membership';
 import { readNextStart } from '@trireme/membership/node';
 import {
   accessFlags,
@@ -172,6 +172,7 @@ function pullProxyOf(spec: ClusterSpec, password: string): Readonly<Record<strin
   if (!spec.pullProxyPort) return {};
   return {
     [pullProxyVariable]: pullProxyUrl(spec.controlPlaneHost, spec.pullProxyPort, password),
+    [machineLoopbackVariable]: 'on',
     NO_PROXY: ['localhost', '127.0.0.0/8', ...clusterRanges(spec)].join(','),
   };
 }

@@ -1,6 +1,6 @@
 import { mkdirSync } from 'node:fs';
 import type { Server } from 'node:http';
-import { createProcessTasks, createSystemWorld } from '@trireme/adapter-machine';
+import { createProcessTasks, createSystemWorld, type World } from '@trireme/adapter-machine';
 import {
   createSupervisor,
   firstLife,
@@ -11,7 +11,8 @@ import {
   thisProgram,
 } from '@trireme/adapter-supervisor';
 import { CodedError } from '@trireme/base';
-import { type Logger, sleep } from '@trireme/ports';
+import { sleep } from '@trireme/ports';
+import { adminTransport } from '../admin-client.ts';
 import { type ClusterSpec, clusterRanges } from '../cluster-spec.ts';
 import { homeOf, requireSpec } from '../home.ts';
 import { keeperLockDescriptor, lockKeeper } from '../keeper-lock.ts';
@@ -21,6 +22,7 @@ import { startDnsRelay } from './dns-relay.ts';
 import { dropRemoved } from './drop-removed.ts';
 import { keepAccess } from './keep-access.ts';
 import { keepNetwork } from './keep-network.ts';
+import { readLoopbackRegistries, withLoopbackRegistries } from './loopback-registries.ts';
 import { writeMachineTokens } from './machine-tokens.ts';
 import { processSpecs } from './process-specs.ts';
 import { pullProxyPassword, startPullProxy } from './pull-proxy.ts';
@@ -64,7 +66,7 @@ export async function runDaemon({ name, successor, lockDescriptor }: DaemonOptio
     await sleep(time, restartDelayMs(life));
   }
   const password = pullProxyPassword(secrets);
-  const pullProxy = await openPullProxy(spec, password, logger);
+  const pullProxy = await openPullProxy({ time, logger }, spec, password);
   const dnsRelay = await startDnsRelay(spec, logger);
   const network = keepNetwork({ time, logger }, home, spec);
   tasks.start("renew the administrator's access", (signal) => keepAccess({ time, logger }, home, spec, signal));
@@ -94,9 +96,16 @@ const refuseRegistries: RegistryDialer = async (host) => {
 };
 
 /** Opens the proxy for image pulls. Only real nodes need it. */
-async function openPullProxy(spec: ClusterSpec, password: string, logger: Logger): Promise<Server | undefined> {
+async function openPullProxy(
+  { time, logger }: Pick<World, 'time' | 'logger'>,
+  spec: ClusterSpec,
+  password: string,
+): Promise<Server | undefined> {
   if (!spec.pullProxyPort) return undefined;
   const refused = [...reservedRanges, ...clusterRanges(spec)];
-  const dial = spec.egress === 'off' ? refuseRegistries : createRegistryDialer({ environment: process.env, refused });
+  const outside =
+    spec.egress === 'off' ? refuseRegistries : createRegistryDialer({ environment: process.env, refused });
+  const named = () => readLoopbackRegistries(time, adminTransport(homeOf(spec.name), spec.port));
+  const dial = withLoopbackRegistries(outside, named);
   return startPullProxy({ host: spec.controlPlaneHost, port: spec.pullProxyPort, password, dial, logger });
 }

@@ -10,12 +10,12 @@ export const containerCases: Readonly<Record<string, Case>> = {
   'plain registry': {
     objects: [pod({ image: 'registry.example:5000/plain' })],
     chain: 'RegistryUntrusted',
-    says: '[host."http://registry.example:5000"] in registries/registry.example:5000/hosts.toml',
+    says: '{endpoint: ["http://registry.example:5000"]}} in a file for trireme registries set',
   },
   'unknown ca': {
     objects: [pod({ image: 'registry.example/own-ca' })],
     chain: 'RegistryUntrusted',
-    says: 'ca = "FILE" below [host."https://registry.example"] in registries/registry.example/hosts.toml',
+    says: 'configs: {"registry.example": {tls: {ca_file: FILE}}}',
   },
   'no egress': { objects: [pod({ image: 'outside' })], chain: 'RegistryUnreachable', says: '--egress on' },
   'invalid image name': { objects: [pod({ image: 'Web' })], chain: 'InvalidImageName', says: 'lower case' },
