@@ -37,6 +37,7 @@ export const longFiles: readonly string[] = [
   'test/machines/src/healing.test.ts',
   'test/machines/src/setup.test.ts',
   'test/machines/src/status.test.ts',
+  'test/machines/src/wireguard.test.ts',
 ];
 
 /** The files of a directory run one after another. This one takes as long as all others of its directory, so it runs beside them. */

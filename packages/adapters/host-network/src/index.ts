@@ -28,3 +28,4 @@ export { createRoutes } from './routes.ts';
 export { tuneConntrack } from './tune-conntrack.ts';
 export { createTunnels } from './tunnels.ts';
 export { createLoopbackAddresses, createVirtualAddresses } from './virtual-addresses.ts';
+export { createWireGuard, ensureWireGuardDevice, newWireGuardKey, wireGuardPublicKey } from './wireguard.ts';

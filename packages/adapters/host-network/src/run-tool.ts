@@ -2,7 +2,7 @@ import { type CommandResult, runCommand } from '@trireme/adapter-system';
 import { CodedError } from '@trireme/base';
 import type { Logger } from '@trireme/ports';
 
-export type ToolErrorCode = 'nft-failed' | 'conntrack-failed' | 'ip-failed';
+export type ToolErrorCode = 'nft-failed' | 'conntrack-failed' | 'ip-failed' | 'wg-failed';
 
 export interface ToolDeps {
   readonly logger: Logger;

@@ -2,6 +2,7 @@
 export const portsOfNodes: ReadonlyMap<string, string> = new Map([
   ['22/TCP', 'SSH'],
   ['4789/UDP', 'the tunnel between nodes'],
+  ['51830/UDP', 'WireGuard between nodes'],
   ['6380/TCP', "the cluster's store"],
   ['6443/TCP', 'the API server'],
   ['10053/TCP', 'the cluster DNS'],

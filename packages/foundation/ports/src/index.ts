@@ -131,6 +131,8 @@ export {
   type TunnelPeer,
   type Tunnels,
   type UdpFlow,
+  type WireGuard,
+  type WireGuardLink,
 } from './node-network.ts';
 export type { NodePrograms, ProgramResult } from './node-programs.ts';
 export { createPace } from './pace.ts';

@@ -91,3 +91,29 @@ export interface Tunnels {
   /** Removes the device and its routes. Does nothing if it does not exist. */
   remove(device: string): Promise<void>;
 }
+
+/** A WireGuard device with fixed peers, for both IP families. */
+export interface WireGuardLink {
+  readonly device: string;
+  /** The UDP port of this node. */
+  readonly port: number;
+  readonly mtu: number;
+  /** The sources of the node's own packets within the tunnel. */
+  readonly addresses: readonly string[];
+  readonly peers: readonly {
+    /** In base64. */
+    readonly publicKey: string;
+    /** 'host:port' */
+    readonly endpoint: string;
+    /** The peer gets the packets to these ranges, and may send only from them. */
+    readonly ranges: readonly string[];
+  }[];
+}
+
+/** The WireGuard devices of a node. The implementation holds the private key. */
+export interface WireGuard {
+  /** Creates or changes the device. Sessions with unchanged peers go on. */
+  replace(link: WireGuardLink): Promise<void>;
+  /** Removes the device and its routes. Does nothing if it does not exist. */
+  remove(device: string): Promise<void>;
+}

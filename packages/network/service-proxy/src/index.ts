@@ -18,6 +18,7 @@ export { type NodeLink, nodeLinkAnnotation, type RouteMode } from './between-nod
 export { nodeRoutes, nodeTunnel } from './between-nodes/node-routes.ts';
 export { podMtu, tunnelDevices } from './between-nodes/tunnel.ts';
 export { tunnelTable } from './between-nodes/tunnel-rules.ts';
+export { wireGuard, wireGuardRules } from './between-nodes/wireguard.ts';
 export { changeNft } from './change-nft.ts';
 export { type Place, type Targets, targetsOf } from './endpoints.ts';
 export { healthChecks } from './health-checks.ts';

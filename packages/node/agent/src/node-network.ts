@@ -17,12 +17,14 @@ export async function readNodeNetwork(
   { nodeRoutes = 'auto', networkMtu, podNetwork, networkPolicies = 'on' }: NetworkOptions & NetworkParts,
   addresses: readonly string[],
   podCidr: string,
+  publicKey: string | undefined,
 ): Promise<NodeNetwork> {
   const [machine, running] = await Promise.all([readMachineLink({ logger }, addresses), readPodMtu({ logger })]);
   const link: NodeLink = {
     routes: podNetwork === 'off' ? 'off' : nodeRoutes,
     networks: machine.networks,
     mtu: networkMtu ?? machine.mtu,
+    publicKey,
   };
   const wanted = podMtu(link, splitRanges(podCidr).map(ipFamilyOf).map(nftFamily));
   // The bridge drops large packets between pods with different MTUs, and tells neither of them.

@@ -48,6 +48,7 @@ import {
   startRealRuntime,
   startSimulatedRuntime,
 } from './node-runtime.ts';
+import { checkWireGuardOptions, prepareWireGuard } from './node-wireguard.ts';
 import { podRangeOf } from './pod-range.ts';
 import { rootCgroupOf } from './process-watchdog.ts';
 import { pullEnvironment } from './pull-environment.ts';
@@ -67,6 +68,7 @@ export async function runAgent(flags: AgentOptions): Promise<void> {
   // Check these options first, so that a mistake ends the command before it changes anything.
   const health = { eviction: evictionPolicy(options), imageDiskLimits: imageDiskLimits(options) };
   const grace = shutdownGrace(options);
+  checkWireGuardOptions(options);
   const additions = await readAdditions(options);
   const { containerRuntimeEndpoint: endpoint } = options;
   const world = createSystemWorld(options.logLevel);
@@ -113,7 +115,9 @@ export async function runAgent(flags: AgentOptions): Promise<void> {
     hasPodNetwork: options.podNetwork !== 'off',
     streamIdleTimeoutMs: options.streamingConnectionIdleTimeout,
   };
-  const network = host && (await readNodeNetwork(logger, options, addresses, podCidr));
+  const encrypts = host && options.nodeRoutes === 'wireguard';
+  const publicKey = encrypts ? await prepareWireGuard(logger, root, identity.network.podCidr, podCidr) : undefined;
+  const network = host && (await readNodeNetwork(logger, options, addresses, podCidr, publicKey));
   const runtime = host
     ? await startRealRuntime(
         world,
@@ -130,6 +134,7 @@ export async function runAgent(flags: AgentOptions): Promise<void> {
     '--egress',
     egress,
     ...networkPartFlags(options),
+    ...(encrypts ? ['--wireguard'] : []),
   ];
   if (host) keepProxy(supervisor, root, [...proxyFlags, '--http-access-log', options.httpAccessLog ?? 'off']);
   // PersistentVolumes name this path, so it is the same with either choice of paths.

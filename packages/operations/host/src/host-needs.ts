@@ -1,4 +1,5 @@
 import type { FirewallPort } from '@trireme/adapter-host-network';
+import { wireGuard } from '@trireme/service-proxy';
 
 export interface NeededPort extends FirewallPort {
   /** For users: 'the Kubernetes API'. */
@@ -15,6 +16,8 @@ export interface HostNeeds {
   readonly node: boolean;
   /** The node uses an existing container runtime. */
   readonly hasRuntime?: boolean;
+  /** The node encrypts the traffic of pods. */
+  readonly wireguard?: boolean | undefined;
   readonly ports: readonly NeededPort[];
   /** It need not exist yet. */
   readonly dataDir: string;
@@ -25,7 +28,7 @@ export interface HostNeeds {
 
 /** The ports of a server and of a node. The numbers default to those of `server` and `agent`. */
 export function portsOfRoles(
-  roles: { readonly server: boolean; readonly node: boolean },
+  roles: { readonly server: boolean; readonly node: boolean; readonly wireguard?: boolean | undefined },
   { api = 6443, peer = 6380, kubelet = 10250 }: { api?: number; peer?: number; kubelet?: number } = {},
 ): readonly NeededPort[] {
   const tcp = { protocol: 'tcp', exclusive: true, public: true } as const;
@@ -35,7 +38,9 @@ export function portsOfRoles(
   ];
   const node: readonly NeededPort[] = [
     { ...tcp, port: kubelet, use: 'the kubelet' },
-    { ...tcp, port: 4789, protocol: 'udp', exclusive: false, use: 'the tunnel between nodes' },
+    roles.wireguard
+      ? { ...tcp, port: wireGuard.port, protocol: 'udp', use: 'WireGuard between nodes' }
+      : { ...tcp, port: 4789, protocol: 'udp', exclusive: false, use: 'the tunnel between nodes' },
     { ...tcp, port: 10080, exclusive: false, use: 'the Ingress' },
     { ...tcp, port: 10443, exclusive: false, use: 'the Ingress' },
     { ...tcp, port: 10053, public: false, use: 'the cluster DNS' },

@@ -49,6 +49,10 @@ const on = (change: Partial<HostFacts>) => ({ host: { ...host, ...change } });
 const listener = (name: string, commandLine: string) => ({
   listeners: [{ port: 6443, protocol: 'tcp' as const, process: { name, pid: 7, commandLine } }],
 });
+const withWireGuard = (wireguard: boolean, ...wireGuardPrograms: string[]) => ({
+  kernel: { ...good.kernel, wireguard },
+  wireGuardPrograms,
+});
 const free = (freeBytes: number, totalBytes: number) => ({ disk: { directory: '/', freeBytes, totalBytes } });
 
 test.each<[string, Partial<Measurements>, ...RegExp[]]>([
@@ -57,6 +61,10 @@ test.each<[string, Partial<Measurements>, ...RegExp[]]>([
   ['a user', on({ root: false }), /^root obstacle .* sudo/, /^kernel unknown/],
   ['no memory controller', on({ cgroupControllers: ['cpu'] }), /^cgroups obstacle .*cgroup_enable=memory/],
   ['no veth', { kernel: { ...good.kernel, veth: false } }, /^kernel obstacle veth does not work/],
+  ['WireGuard', withWireGuard(true, 'wg')],
+  ['WireGuard without wg', withWireGuard(true), /^kernel obstacle .*wireguard-tools/],
+  ['only wireguard-go', withWireGuard(false, 'wg', 'wireguard-go'), /^kernel warning .*slower wireguard-go/],
+  ['no WireGuard', withWireGuard(false, 'wg'), /^kernel obstacle wireguard does not work/],
   ['no overlay', on({ overlayfs: false }), /^kernel warning overlay/],
   [
     'no nft',

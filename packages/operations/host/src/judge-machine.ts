@@ -2,6 +2,7 @@ import { cgroupObstacle, judgeHost, selinuxWarning } from '@trireme/adapter-cont
 import { closedPorts, openingCommand, portText } from '@trireme/adapter-host-network';
 import { formatBytes } from '@trireme/adapter-terminal';
 import { cidrsOverlap, parseCidr, splitRanges } from '@trireme/base';
+import { wireGuard } from '@trireme/service-proxy';
 import type { CheckName, Finding } from './finding.ts';
 import type { HostNeeds } from './host-needs.ts';
 import type { KernelFeature, Listener, Measurements } from './measure-machine.ts';
@@ -18,6 +19,7 @@ const judges: readonly (readonly [CheckName, 'node' | 'all', Judge])[] = [
   ['root', 'node', judgeRoot],
   ['cgroups', 'node', judgeCgroups],
   ['kernel', 'node', judgeKernel],
+  ['kernel', 'node', judgeWireGuard],
   ['packages', 'node', judgePackages],
   ['ports', 'all', judgePorts],
   ['firewall', 'all', judgeFirewall],
@@ -85,6 +87,17 @@ function judgeKernel({ host, kernel, kernelRelease }: Measurements): readonly Re
   ];
 }
 
+function judgeWireGuard({ kernel, wireGuardPrograms: programs }: Measurements): Result | readonly Result[] {
+  if (!programs) return [];
+  if (!programs.includes('wg'))
+    return obstacle('wg, which configures WireGuard, is missing', 'Install the package wireguard-tools');
+  if (kernel.wireguard === undefined) return unknown('wireguard: trying it needs root and iproute2');
+  if (kernel.wireguard) return ok('wireguard works');
+  if (programs.includes('wireguard-go'))
+    return warning('wireguard does not work, so the node uses the slower wireguard-go', modulesRemedy);
+  return obstacle('wireguard does not work', `${modulesRemedy}. Or install wireguard-go`);
+}
+
 function judgePackages({ host }: Measurements, { hasRuntime }: HostNeeds): readonly Result[] {
   const needed = judgeHost(host, { busybox: 'optional', hasRuntime });
   const runtime = hasRuntime ? '' : `containerd ${host.containerdVersion}, runc ${host.runcVersion}, `;
@@ -120,6 +133,7 @@ function judgePorts({ listeners }: Measurements, { ports }: HostNeeds): Result |
 
 function kindOf({ process }: Listener): 'own' | 'up' | 'other' {
   const line = process?.commandLine ?? '';
+  if (line.includes(`wireguard-go ${wireGuard.device}`)) return 'own';
   if (!/trireme\S* (server|agent|proxy)\b/.test(line)) return 'other';
   return line.includes(' --shared-listen ') ? 'up' : 'own';
 }

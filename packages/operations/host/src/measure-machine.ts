@@ -9,7 +9,7 @@ import { messageOf } from '@trireme/base';
 import { podBridge } from '@trireme/ports';
 import type { HostNeeds } from './host-needs.ts';
 
-export type KernelFeature = 'bridge' | 'veth' | 'vxlan' | 'nf_tables' | 'br_netfilter';
+export type KernelFeature = 'bridge' | 'veth' | 'vxlan' | 'wireguard' | 'nf_tables' | 'br_netfilter';
 
 export interface Listener extends FirewallPort {
   /** Absent if this user may not see the process. */
@@ -23,6 +23,8 @@ export interface Measurements {
   readonly kernelRelease: string;
   /** Whether each feature worked. A feature is absent if the program that tries it is missing. */
   readonly kernel: Partial<Record<KernelFeature, boolean>>;
+  /** Which of wg and wireguard-go are installed. Measured only for a node that needs WireGuard. */
+  readonly wireGuardPrograms?: readonly string[];
   readonly listeners: readonly Listener[] | undefined;
   readonly firewall: Firewall | { readonly name: 'none' } | { readonly name: 'unknown'; readonly why: string };
   /** The devices and files in use. */
@@ -36,10 +38,10 @@ export interface Measurements {
   readonly routes: readonly { readonly range: string; readonly device: string }[] | undefined;
 }
 
-export async function measureMachine({ dataDir }: HostNeeds): Promise<Measurements> {
+export async function measureMachine({ dataDir, wireguard = false }: HostNeeds): Promise<Measurements> {
   const host = await detectHost();
   const [kernel, listeners, firewall, swaps, forward, clock, disk, routes] = await Promise.all([
-    tryKernel(host),
+    tryKernel(host, wireguard),
     readListeners(),
     readFirewall().then(
       (found) => found ?? { name: 'none' as const },
@@ -55,6 +57,7 @@ export async function measureMachine({ dataDir }: HostNeeds): Promise<Measuremen
     host,
     kernelRelease: release(),
     kernel,
+    ...(wireguard && { wireGuardPrograms: await installed('wg', 'wireguard-go') }),
     listeners,
     firewall,
     swap: swaps?.match(/^\/\S+/gm) ?? (swaps === undefined ? undefined : []),
@@ -71,8 +74,13 @@ async function outputOf(command: string, ...args: readonly string[]): Promise<st
   return code === 0 ? stdout : undefined;
 }
 
+async function installed(...programs: readonly string[]): Promise<readonly string[]> {
+  const versions = await Promise.all(programs.map((program) => outputOf(program, '--version')));
+  return programs.filter((_, i) => versions[i] !== undefined);
+}
+
 /** Uses each feature in a network namespace that ends with the attempt. */
-async function tryKernel(host: HostFacts): Promise<Measurements['kernel']> {
+async function tryKernel(host: HostFacts, triesWireGuard: boolean): Promise<Measurements['kernel']> {
   const works = async (...command: readonly string[]) =>
     (await runCommand('unshare', ['--net', ...command])).code === 0;
   if (!(await works('true'))) return {};
@@ -84,6 +92,8 @@ async function tryKernel(host: HostFacts): Promise<Measurements['kernel']> {
     ...(host.ip && {
       bridge: await link('bridge'),
       veth: await link('veth'),
+      // The attempt loads the module.
+      ...(triesWireGuard && { wireguard: await link('wireguard') }),
       vxlan: await link('vxlan', 'id', '1', 'dstport', '4789'),
     }),
     ...(host.nft && { nf_tables: await works('nft', nat) }),

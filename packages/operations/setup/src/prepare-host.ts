@@ -31,6 +31,8 @@ export async function prepareHost(
     await progress.stage('install system packages', (note) => installPackages(host.missingPackages, note));
   if (server?.backupRepository && (await runCommand('restic', ['version'])).code !== 0)
     await progress.stage('install restic', (note) => installPackages(['restic'], note));
+  if (needs.wireguard && (await runCommand('wg', ['--version'])).code !== 0)
+    await progress.stage('install wireguard-tools', (note) => installPackages(['wireguard-tools'], note));
   const warnings = await progress.stage('check this machine', async () => {
     const found = (await checkHost(needs)).filter(({ status }) => status === 'obstacle' || status === 'warning');
     const obstacles = found.filter(({ status, check }) => status === 'obstacle' && check !== 'firewall');
@@ -47,10 +49,12 @@ function needsOf(server: ServerOptions | undefined, agent: AgentOptions): HostNe
   const node = agent.runtime === 'containerd';
   const own = server && { api: memberAddresses(server).advertise.port, peer: parseAddress(server.peerListen).port };
   const founds = server?.join.length === 0 && !partIn(server.dataDir);
+  const wireguard = node && agent.nodeRoutes === 'wireguard';
   return {
     node,
     hasRuntime: agent.containerRuntimeEndpoint !== undefined,
-    ports: portsOfRoles({ server: server !== undefined, node }, { ...own, kubelet: agent.kubeletPort }),
+    wireguard,
+    ports: portsOfRoles({ server: server !== undefined, node, wireguard }, { ...own, kubelet: agent.kubeletPort }),
     dataDir: (server ?? agent).dataDir,
     ...(founds && { podCidr: server.podCidr, serviceCidr: server.serviceCidr }),
   };

@@ -43,17 +43,14 @@ function registries(name: string, suite: string): Program {
       });
       const tls = { ca_file: 'tls.crt', cert_file: 'tls.crt', key_file: 'tls.key' };
       const auth = { username: 'ann', password };
-      await trial.check(
-        'a registry with its own CA, client certificates and a password serves pods',
-        async () => {
-          await set({ mirrors: { [guarded]: { endpoint: [`https://${guarded}`] } } });
-          await fails(`${guarded}/team/private:1`, /ca_file/);
-          await set({ configs: { [guarded]: { tls } } });
-          await fails(`${guarded}/team/private:1`, /credentials/);
-          assert.doesNotMatch(await set({ configs: { [guarded]: { tls, auth } } }), /p@ss/);
-          await runs(`${guarded}/team/private:1`);
-        },
-      );
+      await trial.check('a registry with its own CA, client certificates and a password serves pods', async () => {
+        await set({ mirrors: { [guarded]: { endpoint: [`https://${guarded}`] } } });
+        await fails(`${guarded}/team/private:1`, /ca_file/);
+        await set({ configs: { [guarded]: { tls } } });
+        await fails(`${guarded}/team/private:1`, /credentials/);
+        assert.doesNotMatch(await set({ configs: { [guarded]: { tls, auth } } }), /p@ss/);
+        await runs(`${guarded}/team/private:1`);
+      });
       await trial.check('mirrors serve Docker Hub below a prefix, and all other registries', async () => {
         const mirrors = {
           'docker.io': { endpoint: [`https://${guarded}`], rewrite: { '(.*)': 'hub/$1' }, fallback: false },

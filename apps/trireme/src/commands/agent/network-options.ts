@@ -16,8 +16,8 @@ export function withNetwork(command: Command): Command {
     .addOption(
       new Option(
         '--node-routes <mode>',
-        'how to reach the pods of other nodes (default: auto, directly within a network and by VXLAN between networks)',
-      ).choices(['auto', 'direct', 'vxlan', 'off'] satisfies RouteMode[]),
+        'how to reach the pods of other nodes (default: auto, directly within a network and by VXLAN between networks); wireguard encrypts',
+      ).choices(['auto', 'direct', 'vxlan', 'wireguard', 'off'] satisfies RouteMode[]),
     )
     .option(
       '--network-mtu <bytes>',

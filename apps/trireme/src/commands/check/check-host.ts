@@ -4,7 +4,7 @@ import type { CheckHostOptions } from './command-options.ts';
 
 /** Prints the result of every check. Exits with 1 if there is an obstacle. */
 export async function runCheckHost({ role, json, ...needs }: CheckHostOptions): Promise<void> {
-  const roles = { server: role !== 'node', node: role !== 'server' };
+  const roles = { server: role !== 'node', node: role !== 'server', wireguard: needs.wireguard };
   const checks = await checkHost({ ...needs, node: roles.node, ports: portsOfRoles(roles) });
   const [obstacles, warnings, unknown] = (['obstacle', 'warning', 'unknown'] as const).map(
     (status) => checks.filter((each) => each.status === status).length,

@@ -9,5 +9,6 @@ export interface CheckHostOptions {
   readonly dataDir: string;
   readonly podCidr: string;
   readonly serviceCidr: string;
+  readonly wireguard?: boolean;
   readonly json?: boolean;
 }

@@ -13,6 +13,7 @@ export function registerCheck(program: Command): void {
     .option('--data-dir <path>', 'the directory whose disk is checked', directory, '/var/lib/trireme')
     .option('--pod-cidr <cidr>', 'the address range of all pods', clusterPodRange, '10.244.0.0/16')
     .option('--service-cidr <cidr>', 'the address range of services', serviceRange, '10.96.0.0/16')
+    .option('--wireguard', 'also check what a node with --node-routes wireguard needs')
     .option('--json', 'print the result as JSON')
     .addHelpText(
       'after',

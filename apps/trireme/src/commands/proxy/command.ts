@@ -12,6 +12,7 @@ export function registerProxy(program: Command): void {
     .requiredOption('--directory <path>', "the node's directory")
     .requiredOption('--node-ip <addresses>', 'the addresses of the node', (text) => text.split(','))
     .requiredOption('--pod-cidr <cidr>', "the range of the node's pods")
+    .option('--wireguard', 'encrypt the traffic of pods between nodes')
     .addOption(egressOption())
     .addOption(httpAccessLogOption())
     .addOption(

@@ -2,7 +2,7 @@ import { isCidr, isJsonObject, type JsonValue } from '@trireme/base';
 import type { MachineLink } from '@trireme/ports';
 import type { Node } from '@trireme/schema/types/core/v1';
 
-const routeModes = ['auto', 'direct', 'vxlan', 'off'] as const;
+const routeModes = ['auto', 'direct', 'vxlan', 'wireguard', 'off'] as const;
 
 /** How a node wants to reach the pods of other nodes. 'off': other programs or the routers of a cloud have the routes. */
 export type RouteMode = (typeof routeModes)[number];
@@ -10,6 +10,8 @@ export type RouteMode = (typeof routeModes)[number];
 /** What each node publishes about its link, so that both nodes of a pair choose their path from the same facts. */
 export interface NodeLink extends MachineLink {
   readonly routes: RouteMode;
+  /** For WireGuard, in base64. */
+  readonly publicKey?: string | undefined;
 }
 
 /** The annotation of a Node with its `NodeLink` as JSON. */
@@ -22,11 +24,17 @@ const leastMtu = 576;
 export function nodeLinkOf({ metadata }: Node): NodeLink | undefined {
   const link = parseJson(metadata.annotations?.[nodeLinkAnnotation] ?? 'null');
   if (!isJsonObject(link)) return undefined;
-  const { networks, mtu } = link;
+  const { networks, mtu, publicKey } = link;
   const routes = routeModes.find((mode) => mode === link.routes);
   if (!routes || !Array.isArray(networks)) return undefined;
   if (typeof mtu !== 'number' || !Number.isInteger(mtu) || mtu < leastMtu) return undefined;
-  return { routes, mtu, networks: networks.filter((each): each is string => typeof each === 'string' && isCidr(each)) };
+  const hasKey = routes === 'wireguard' && typeof publicKey === 'string' && /^[A-Za-z0-9+/]{43}=$/.test(publicKey);
+  return {
+    ...(hasKey && { publicKey }),
+    routes,
+    mtu,
+    networks: networks.filter((each): each is string => typeof each === 'string' && isCidr(each)),
+  };
 }
 
 function parseJson(text: string): JsonValue {

@@ -14,7 +14,7 @@ export interface RoutedNode {
 }
 
 /** How packets travel between the pods of two nodes. 'off': neither node has a route for them. */
-export type NodePath = 'direct' | 'vxlan' | 'off';
+export type NodePath = 'direct' | 'vxlan' | 'wireguard' | 'off';
 
 /** The nodes that take part in this family, by name. */
 export function routedNodes(nodes: Iterable<Node>, family: Family): readonly RoutedNode[] {
@@ -46,6 +46,10 @@ export function peersOf(self: RoutedNode | undefined, all: readonly RoutedNode[]
 export function pathBetween(a: RoutedNode, b: RoutedNode): NodePath {
   // Nodes of older versions know only direct routes.
   const modes = [a.link?.routes ?? 'direct', b.link?.routes ?? 'direct'];
+  if (modes.includes('wireguard')) {
+    const [one, other] = [a.link?.publicKey, b.link?.publicKey];
+    return one && other && one !== other ? 'wireguard' : 'off';
+  }
   const demanded = (['off', 'direct', 'vxlan'] as const).find((mode) => modes.includes(mode));
   return demanded ?? (isNeighbour(a, b) && isNeighbour(b, a) ? 'direct' : 'vxlan');
 }

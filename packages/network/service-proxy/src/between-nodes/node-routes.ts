@@ -5,6 +5,7 @@ import { type Family, nftFamily, type RuleSet } from '../rule-set.ts';
 import { type NodePath, pathBetween, peersOf, type RoutedNode, routedNodes } from './node-paths.ts';
 import { tunnelDevices, tunnelPeer, tunnelTo } from './tunnel.ts';
 import { tunnelRules } from './tunnel-rules.ts';
+import { wireGuard } from './wireguard.ts';
 
 export type Route = NodeRoute;
 
@@ -16,7 +17,7 @@ export interface NodeRoutesInput {
   readonly family?: Family | undefined;
 }
 
-/** Routes to the pods of all other nodes, sorted by range. Those with a device need the tunnel of `nodeTunnel`. */
+/** Routes to the pods of all other nodes, sorted by range. Those with a device need `nodeTunnel` or `wireGuardLink`. */
 export function nodeRoutes({ nodes, self, family = 'ip' }: NodeRoutesInput): readonly Route[] {
   const all = routedNodes(nodes, family);
   const me = all.find(({ name }) => name === self);
@@ -24,6 +25,7 @@ export function nodeRoutes({ nodes, self, family = 'ip' }: NodeRoutesInput): rea
     const path = me ? pathBetween(me, peer) : pathBeforeRegistration(peer);
     const cidr = formatCidr(peer.podCidr);
     if (path === 'vxlan') return [{ cidr, via: tunnelPeer(peer).gateway, device: tunnelDevices[family] }];
+    if (path === 'wireguard') return [{ cidr, via: tunnelPeer(peer).gateway, device: wireGuard.device }];
     return path === 'direct' ? [{ cidr, via: formatIp(peer.address) }] : [];
   });
   return routes.sort((a, b) => (a.cidr < b.cidr ? -1 : 1));

@@ -9,23 +9,23 @@ export const tunnelDevices: Readonly<Record<Family, string>> = { ip: 'trireme-vx
 /** The port of RFC 7348. The network identifier spells "TRI", and is far from those of other programs on that port. */
 const vxlan = { port: 4789, id: 0x54_52_49 } as const;
 
-/** The outer IP header, UDP (8), VXLAN (8) and the inner Ethernet header (14). */
-const overheadBytes = { ip: 50, ip6: 70 } as const;
+/** The outer IP header and UDP (8). Then VXLAN (8) and the inner Ethernet header (14), or WireGuard's header and tag (32). */
+const overheadBytes = { vxlan: { ip: 50, ip6: 70 }, wireguard: { ip: 60, ip6: 80 } } as const;
 
 /** The kernel removes IPv6 from a device with a smaller MTU. */
 const leastIpv6Mtu = 1280;
 /** The largest IP packet. The loopback device reports more. */
 const greatestMtu = 65_535;
 
-function tunnelMtu(linkMtu: number, family: Family): number {
-  const mtu = Math.min(linkMtu, greatestMtu) - overheadBytes[family];
+export function tunnelMtu(kind: keyof typeof overheadBytes, linkMtu: number, family: Family): number {
+  const mtu = Math.min(linkMtu, greatestMtu) - overheadBytes[kind][family];
   return family === 'ip6' ? Math.max(mtu, leastIpv6Mtu) : mtu;
 }
 
 /** The MTU for a node's pods. It leaves room for a tunnel that a later node may need, since a pod keeps its MTU for life. */
 export function podMtu({ routes, mtu }: NodeLink, families: readonly Family[]): number {
   if (routes === 'direct' || routes === 'off') return Math.min(mtu, greatestMtu);
-  return tunnelMtu(mtu, families.includes('ip6') ? 'ip6' : 'ip');
+  return tunnelMtu(routes === 'wireguard' ? routes : 'vxlan', mtu, families.includes('ip6') ? 'ip6' : 'ip');
 }
 
 /** The tunnel from `self` to the peers. Addresses in it follow from the pod ranges, so nodes need not exchange them. */
@@ -34,7 +34,7 @@ export function tunnelTo(peers: readonly RoutedNode[], self: RoutedNode, family:
   return {
     ...vxlan,
     device: tunnelDevices[family],
-    mtu: tunnelMtu(linkMtu, family),
+    mtu: tunnelMtu('vxlan', linkMtu, family),
     outerAddress: formatIp(self.address),
     innerAddress: bridgeAddress(self.podCidr),
     mac: macOf(self.podCidr),
@@ -52,7 +52,7 @@ export function tunnelPeer({ address, podCidr }: RoutedNode): TunnelPeer {
 }
 
 /** The node's own address among its pods. */
-function bridgeAddress({ base, bits }: Cidr): string {
+export function bridgeAddress({ base, bits }: Cidr): string {
   return formatIp({ value: base + 1n, bits });
 }
 

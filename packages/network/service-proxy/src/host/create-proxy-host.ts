@@ -14,6 +14,7 @@ import { createRuleKeeper } from './rule-keeper.ts';
 import { followServiceTables } from './service-tables.ts';
 import { createSyncLoop } from './sync-loop.ts';
 import type { TunnelPorts } from './tunnel-keeper.ts';
+import type { WireGuardSetup } from './wireguard-keeper.ts';
 import { zoneOf } from './zone-of.ts';
 
 export interface ProxyHostDeps {
@@ -24,6 +25,8 @@ export interface ProxyHostDeps {
   readonly routes?: RouteTable | undefined;
   /** Needed if nodes are in different networks. */
   readonly tunnels?: TunnelPorts | undefined;
+  /** Needed to encrypt the traffic of pods between nodes. */
+  readonly wireGuard?: WireGuardSetup | undefined;
   /** Opens the ports on which load balancers check this proxy and Services. Default: there are none. */
   readonly openHealthPort?: OpenHealthPort | undefined;
   readonly time: Time;
@@ -65,7 +68,7 @@ const rate = { burst: 20, everyMs: 500 };
 
 export function createProxyHost(deps: ProxyHostDeps, options: ProxyHostOptions): ProxyHost {
   const { minSyncMs = 50, resyncMs = 300_000, nodeName, clusterCidr } = options;
-  const { informers, nft, conntrack, tunnels, openHealthPort: open, time, logger } = deps;
+  const { informers, nft, conntrack, openHealthPort: open, time, logger } = deps;
   const serviceInformer = informers.informer(services);
   const sliceInformer = informers.informer(endpointslices);
   const nodeInformer = informers.informer(nodes);
@@ -76,9 +79,7 @@ export function createProxyHost(deps: ProxyHostDeps, options: ProxyHostOptions):
     const table = createServiceTable({ ...options.rules, family: nftFamily(family) });
     return { family, table, measured, rules: createRuleKeeper({ nft, conntrack, logger, refused: measured.refused }) };
   });
-  const routes =
-    deps.routes &&
-    createRouteHost({ informers, routes: deps.routes, tunnels, time, logger }, { nodeName, clusterCidr, resyncMs });
+  const routes = deps.routes && createRouteHost({ ...deps, routes: deps.routes }, { nodeName, clusterCidr, resyncMs });
   const node = (): Node | undefined => nodeInformer.lister.get(nodeName);
   const health =
     open && createHealthService({ open, node, families, time, logger }, options.nodeAddresses[0] ?? '0.0.0.0');

@@ -1,4 +1,4 @@
-import type { Tunnels } from '@trireme/ports';
+import type { Tunnels, WireGuard } from '@trireme/ports';
 import { nodes } from '@trireme/schema/resources';
 import { expect, it, onTestFinished } from 'vitest';
 import { nodeLinkAnnotation, type RouteMode } from '../between-nodes/node-link.ts';
@@ -60,4 +60,24 @@ it('restores rules that another program changed', async () => {
   kernel.meddle();
   await time.advance(300_000);
   expect(steps()).toEqual(['add rules', 'add device']);
+});
+
+it('guards the links from its start, whatever the Node says, and cleans up when it no longer encrypts', async () => {
+  const world = createWorld();
+  const { kernel, time } = world;
+  await world.addNode('n1', '10.244.1.0/24', '10.0.0.1');
+  const devices: WireGuard = {
+    replace: async () => undefined,
+    remove: async () => void kernel.scripts.push('remove device'),
+  };
+  const run = async (encryptedCidr?: string): Promise<readonly string[]> => {
+    const deps = { ...world, routes: kernel.routes, wireGuard: { devices, nft: kernel.nft, encryptedCidr } };
+    const host = createRouteHost(deps, { nodeName: 'n1', clusterCidr: '10.244.0.0/16', resyncMs: 300_000 });
+    await Promise.all([host.start(), time.advance(100)]);
+    await host.stop();
+    return kernel.scripts.splice(0);
+  };
+  expect(await run()).toEqual([]);
+  expect(await run('10.244.1.0/24')).toEqual([expect.stringContaining('ip daddr 10.244.0.0/16 drop')]);
+  expect(await run()).toEqual(['remove device', expect.stringContaining('delete table ip trireme-wireguard')]);
 });

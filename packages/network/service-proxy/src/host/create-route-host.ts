@@ -9,12 +9,15 @@ import { nftFamily } from '../rule-set.ts';
 import { replaceRoutes } from './replace-routes.ts';
 import { createSyncLoop } from './sync-loop.ts';
 import { createTunnelKeeper, type TunnelPorts } from './tunnel-keeper.ts';
+import { createWireGuardKeeper, type WireGuardSetup } from './wireguard-keeper.ts';
 
 export interface RouteHostDeps {
   readonly informers: InformerFactory;
   readonly routes: RouteTable;
   /** Needed if nodes are in different networks. */
   readonly tunnels?: TunnelPorts | undefined;
+  /** Needed to encrypt, and to clean up afterwards. */
+  readonly wireGuard?: WireGuardSetup | undefined;
   readonly time: Time;
   readonly logger: Logger;
 }
@@ -35,8 +38,14 @@ export interface RouteHost {
   stop(): Promise<void>;
 }
 
-export function createRouteHost(deps: RouteHostDeps, { nodeName, clusterCidr, resyncMs }: RouteHostOptions): RouteHost {
-  const { logger, tunnels } = deps;
+/** If wireguard-go ends, its device and routes vanish. They return after this time. */
+const wireGuardResyncMs = 15_000;
+
+export function createRouteHost(deps: RouteHostDeps, options: RouteHostOptions): RouteHost {
+  const { logger, tunnels, wireGuard } = deps;
+  const { nodeName, clusterCidr } = options;
+  const resyncMs = wireGuard?.encryptedCidr ? wireGuardResyncMs : options.resyncMs;
+  const keepWireGuard = wireGuard && createWireGuardKeeper(wireGuard, logger, options);
   const informer = deps.informers.informer(nodes);
   const networks = splitRanges(clusterCidr).map((range) => {
     const family = nftFamily(ipFamilyOf(range));
@@ -50,6 +59,7 @@ export function createRouteHost(deps: RouteHostDeps, { nodeName, clusterCidr, re
     // A failed tunnel must not cut off the nodes that have direct routes.
     const errors: unknown[] = [];
     const collect = (error: unknown): void => void errors.push(error);
+    await keepWireGuard?.(all, isResync).catch(collect);
     for (const { range, tunnel } of networks)
       await tunnel?.keep(nodeTunnel(all, nodeName, range), isResync).catch(collect);
     const routes = networks.flatMap(({ family }) => nodeRoutes({ nodes: all, self: nodeName, family }));

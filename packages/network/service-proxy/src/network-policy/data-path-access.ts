@@ -29,7 +29,7 @@ export function dataPathSources(nodes: Iterable<Node>, self: string, family: Fam
   const all = routedNodes(nodes, family);
   const me = all.find(({ name }) => name === self);
   if (!me) return undefined;
-  const hasTunnel = peersOf(me, all).some((peer) => pathBetween(me, peer) === 'vxlan');
+  const hasTunnel = peersOf(me, all).some((peer) => ['vxlan', 'wireguard'].includes(pathBetween(me, peer)));
   return { ofNode: [formatIp(me.address), ...(hasTunnel ? [cidrAddressAt(me.podCidr, 1)] : [])], own: ownAddress(me) };
 }
 

@@ -5,11 +5,13 @@ import {
   createNftables,
   createRoutes,
   createTunnels,
+  createWireGuard,
   tuneConntrack,
 } from '@trireme/adapter-host-network';
 import { ipFamilyOf, splitRanges } from '@trireme/base';
-import { networkPolicyTable, nftFamily, tunnelTable } from '@trireme/service-proxy';
+import { networkPolicyTable, nftFamily, tunnelTable, wireGuard } from '@trireme/service-proxy';
 import { createPolicyHost, createProxyHost, createSyncLoop } from '@trireme/service-proxy/host';
+import { readWireGuardKey } from '../node-wireguard.ts';
 import type { NodeContext, NodePart } from './node-part.ts';
 import { openHealthPort } from './open-health-port.ts';
 
@@ -29,6 +31,11 @@ export function createNodeServices(context: NodeContext): NodePart {
       conntrack: createConntrack({ logger }),
       routes: createRoutes({ logger }, { families: ranges.map((range) => nftFamily(ipFamilyOf(range))) }),
       tunnels: { devices: createTunnels({ logger }), nft: createNftables({ logger }, { table: tunnelTable }) },
+      wireGuard: {
+        devices: createWireGuard({ logger }, () => readWireGuardKey(options.directory)),
+        nft: createNftables({ logger }, { table: wireGuard.table }),
+        encryptedCidr: options.wireguard ? options.podCidr : undefined,
+      },
       // The program that replaces the proxy needs its ports.
       openHealthPort: servesServices ? openHealthPort : undefined,
     },

@@ -11,6 +11,8 @@ export interface ProxyOptions extends NetworkParts {
   readonly egress?: Egress;
   /** Absent: off. */
   readonly httpAccessLog?: 'on' | 'off';
+  /** The traffic of pods leaves the node only through WireGuard. */
+  readonly wireguard?: boolean;
   /** The addresses of the node that serve node ports. */
   readonly nodePortsOn: 'primary' | 'all';
   /** 'host:port' of a DNS server that is asked before the machine's own. */

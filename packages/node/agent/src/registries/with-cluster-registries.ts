@@ -17,7 +17,7 @@ export function withClusterRegistries(
     { ...deps, files: node.files },
     {
       nodeName: paths.node,
-      directory: paths.registryConfig,
+      directory: options.containerRuntimeEndpoint ? undefined : paths.registryConfig,
       loopbackProxy: process.env[machineLoopbackVariable] ? options.pullProxy : undefined,
     },
   );

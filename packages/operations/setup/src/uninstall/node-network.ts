@@ -2,11 +2,11 @@ import { createNftables, createRoutes, forgetTraffic } from '@trireme/adapter-ho
 import { mustRun, runCommand } from '@trireme/adapter-system';
 import { cidrsOverlap, ipFamilyOf, parseCidr, splitRanges } from '@trireme/base';
 import { podBridge, silentLogger } from '@trireme/ports';
-import { networkPolicyTable, nftFamily, tunnelDevices, tunnelTable } from '@trireme/service-proxy';
+import { networkPolicyTable, nftFamily, tunnelDevices, tunnelTable, wireGuard } from '@trireme/service-proxy';
 import type { InstalledNode } from './find-installation.ts';
 
 const deps = { logger: silentLogger };
-const ownTables = ['trireme', networkPolicyTable, tunnelTable];
+const ownTables = ['trireme', networkPolicyTable, tunnelTable, wireGuard.table];
 
 /** Something that a node has added to the machine's network. */
 export interface NetworkItem {
@@ -25,7 +25,7 @@ export async function networkItems({ podCidr }: InstalledNode): Promise<readonly
   const links = (await mustRun('ip', ['-brief', 'address'])).split('\n').map((line) => line.split(/\s+/));
   // Other container networks also call their bridge cni0, so it must have an address of this cluster.
   const isOwn = ([name = '', ...rest]: readonly string[]): boolean =>
-    Object.values(tunnelDevices).includes(name) ||
+    [...Object.values(tunnelDevices), wireGuard.device].includes(name) ||
     (name === podBridge && rest.filter((word) => word.includes('/')).some(isOfPods));
   return [
     ...tables.map((table) => ({
