@@ -1,6 +1,7 @@
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ProcessTable } from '@trireme/adapter-supervisor';
+import { hostPort } from '@trireme/base';
 import { canRunContainers, eventually, hasPrograms } from '@trireme/programs';
 import { describe, expect, it } from 'vitest';
 import { createMachines, type Machine } from './machines.ts';
@@ -8,6 +9,7 @@ import { createMachines, type Machine } from './machines.ts';
 const clusterName = 'e2e-wireguard';
 const what = 'WireGuard between machines';
 const secret = 'the-secret-page';
+const hasIpv6 = existsSync('/proc/net/if_inet6');
 
 /** The packets on the machine's link while `work` runs, as text. */
 async function captured(machine: Machine, work: () => Promise<unknown>): Promise<string> {
@@ -27,9 +29,14 @@ async function captured(machine: Machine, work: () => Promise<unknown>): Promise
 describe.skipIf(!canRunContainers(what) || !hasPrograms(what, 'wg', 'wireguard-go', 'tcpdump'))(what, () => {
   it('encrypts the traffic of pods, and sends nothing in plain text while a tunnel is missing', async () => {
     const [first, second] = (await createMachines(clusterName, 'one', 'two')) as [Machine, Machine];
-    first.start(`./trireme server --cluster-name ${clusterName}`);
+    for (const [i, machine] of hasIpv6 ? [first, second].entries() : []) {
+      await machine.type(`ip address add fd00:1::${i + 1}/64 dev eth0 nodad`);
+    }
+    const ranges = hasIpv6 ? ' --pod-cidr 10.244.0.0/16,fd00:244::/56 --service-cidr 10.96.0.0/16,fd00:96::/112' : '';
+    first.start(`./trireme server --cluster-name ${clusterName}${ranges}`);
     const lines = await eventually('the member has its tokens', 120_000, () => first.type('./trireme token'));
-    const agentLine = lines.split('\n').find((line) => line.includes(' agent ')) ?? '';
+    // The disk of this machine may be nearly full.
+    const agentLine = `${lines.split('\n').find((line) => line.includes(' agent '))} --eviction-hard 'nodefs.available<1Mi'`;
     const kubectl = (words: string): Promise<string> => first.type(`./trireme kubectl ${words}`);
     // Packets without a better route would leave by these.
     await first.type(`ip route add default via ${second.address}`);
@@ -50,6 +57,7 @@ describe.skipIf(!canRunContainers(what) || !hasPrograms(what, 'wg', 'wireguard-g
     await kubectl('expose pod one --port 80 --type NodePort');
     await kubectl('wait pod one two --for=condition=Ready --timeout=180s');
     const podIp = await kubectl('get pod one -o jsonpath={.status.podIP}');
+    const lastIp = await kubectl('get pod one -o jsonpath={.status.podIPs[-1].ip}');
     const nodePort = await kubectl('get service one -o jsonpath={.spec.ports[0].nodePort}');
     const fetchInPod = (url: string) => kubectl(`exec two -- timeout 5 wget -q -O - ${url}`);
     const untilServed = () => eventually('the pods reach each other', 120_000, () => fetchInPod(podIp));
@@ -57,14 +65,14 @@ describe.skipIf(!canRunContainers(what) || !hasPrograms(what, 'wg', 'wireguard-g
     await untilServed();
     const traffic = await captured(second, async () => {
       expect(await fetchInPod('http://one/')).toContain(secret);
-      expect(await fetchInPod(`http://${podIp}/long`)).toMatch(/\n20000\n$/);
+      expect(await fetchInPod(`http://${hostPort(lastIp, 80)}/long`)).toMatch(/\n20000\n$/);
       for (const host of [podIp, `${second.address}:${nodePort}`])
         expect(await second.type(`busybox wget -q -O - http://${host}/`)).toContain(secret);
     });
     expect(traffic).toContain(`${first.address}.51830 > ${second.address}.51830`);
-    for (const plain of [secret, '10.244.', 'frag']) expect(traffic).not.toContain(plain);
-    expect(await kubectl('exec two -- cat /sys/class/net/eth0/mtu')).toBe('1440\n');
-    expect(await first.type('./trireme status')).toContain('1 wireguard');
+    for (const plain of [secret, '10.244.', 'fd00:244:', 'frag']) expect(traffic).not.toContain(plain);
+    expect(await kubectl('exec two -- cat /sys/class/net/eth0/mtu')).toBe(hasIpv6 ? '1420\n' : '1440\n');
+    expect(await first.type('./trireme status')).toContain(`${hasIpv6 ? 2 : 1} wireguard`);
     expect((await second.run('./trireme check host --role node --wireguard')).stdout).toMatch(
       /no other program.* 51830\/udp/,
     );

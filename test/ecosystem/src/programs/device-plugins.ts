@@ -23,7 +23,7 @@ export const genericDevicePlugin: Program = {
     await cluster.load({ name: 'squat/generic-device-plugin:latest', programs, entrypoint: ['/plugin'] });
     await kubectl(['apply', '-f', join(await goModule(module), 'manifests/generic-device-plugin.yaml')]);
     // The manifest has the tag `latest`, which means a pull at each start.
-    const patch = [{ op: 'replace', path: '/spec/template/spec/containers/0/imagePullPolicy', value: 'Never' }];
+    const patch = [{ op: 'replace', path: '/spec/template/spec/containers/0/imagePullPolicy', value: 'IfNotPresent' }];
     await kubectl(`patch -n kube-system ds/generic-device-plugin --type=json -p ${JSON.stringify(patch)}`);
     await trial.check('the node offers its devices', () => untilOffered(cluster, fuse, 10));
     await trial.check('only a pod that asks for /dev/fuse can open it', async () => {

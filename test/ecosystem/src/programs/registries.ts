@@ -62,7 +62,7 @@ function registries(name: string, suite: string): Program {
       });
       await trial.check('the registry is out of reach after the settings are removed', async () => {
         await cluster.trireme('registries remove');
-        await fails(`${local}/shop:1`, /registries set/);
+        await fails(`${local}/shop:1`, /connection refused/);
       });
       await trial.check('trireme load takes an image from Podman, under the name that the user gives', async () => {
         await outputOf('podman', ['tag', 'shop:1', 'built:2'], { env: podmanEnv });
