@@ -81,11 +81,11 @@ type Replacement = Readonly<Record<'Old' | 'New', { readonly Path: string; reado
  */
 export async function goPrograms(name: string, packages: readonly string[]): Promise<string> {
   const directory = await cached(name, packages, async (cwd) => {
-    await download(name, 'go', ['mod', 'init', 'programs'], { cwd, env });
-    await download(name, 'go', ['get', ...packages], { cwd, env });
+    await download(name, 'go', ['mod', 'init', 'programs'], { cwd, env: goEnv });
+    await download(name, 'go', ['get', ...packages], { cwd, env: goEnv });
     const paths = packages.map((each) => each.slice(0, each.indexOf('@')));
     const build = ['build', ...buildFlags, '-ldflags=-s -w', '-o', 'bin/', ...paths];
-    await outputOf('go', build, { cwd, env, timeoutMs: buildMs });
+    await outputOf('go', build, { cwd, env: goEnv, timeoutMs: buildMs });
   });
   return join(directory, 'bin');
 }
