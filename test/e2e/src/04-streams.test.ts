@@ -117,7 +117,9 @@ describe.skipIf(process.env.E2E_SKIP)('usage and logs of a workload', () => {
     }
     const all = await lines('ds/web', '--since', '1h');
     expect(new Set(all.map(({ node }) => node)).size).toBeGreaterThan(1);
-    expect(all.map(({ time }) => time)).toEqual(all.map(({ time }) => time).sort());
+    // The runtime stamps the two streams of a container separately, so its file can have them out of order.
+    const times = all.filter(({ stream }) => stream === 'stdout').map(({ time }) => time);
+    expect(times).toEqual(times.toSorted());
     const ofDeleted = all.filter((line) => line.pod === pod && line.text !== 'tick');
     expect(ofDeleted.map(({ stream, text }) => `${stream} ${text.length}`).sort()).toEqual([
       'stderr 18',
