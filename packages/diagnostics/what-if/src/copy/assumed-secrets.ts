@@ -12,15 +12,23 @@ import { type ClusterSnapshot, isSameResource, objectsOf, withObjects } from '..
  * for Secrets without managedFields. If Secrets could not be listed, it adds the Secrets themselves by the same rule.
  */
 export function withAssumedSecrets(snapshot: ClusterSnapshot, coming: readonly ApiObject[]): ClusterSnapshot {
-  const found = new Map(
-    objectsOf(snapshot, secrets).map((secret) => [objectKey(secret), withKeys(secret, managedKeys(secret))]),
-  );
   const isComing = new Set(coming);
   const isUnread = snapshot.unread.some((ref) => isSameResource(ref, secrets));
   const complaints = new Set(
     objectsOf(snapshot, pods).flatMap((pod) =>
       containerStatusesOf(pod).map(({ state }) => `${pod.metadata.namespace}: ${state?.waiting?.message}`),
     ),
+  );
+  // managedFields keep a key of `stringData` after its removal, so the report of a pod counts more.
+  const withKeys = (secret: Secret, keys: readonly string[] = []): Secret => {
+    const id = objectKey(secret);
+    const isMissed = (key: string): boolean =>
+      complaints.has(`${secret.metadata.namespace}: couldn't find key ${key} in Secret ${id}`);
+    const assumed = keys.filter((key) => !isMissed(key)).map((key) => [key, '']);
+    return { ...secret, data: { ...Object.fromEntries(assumed), ...secret.data } };
+  };
+  const found = new Map(
+    objectsOf(snapshot, secrets).map((each) => [objectKey(each), withKeys(each, managedKeys(each))]),
   );
   for (const user of [...snapshot.resources.flatMap(({ objects }) => objects), ...coming]) {
     const { namespace } = user.metadata;
@@ -34,8 +42,7 @@ export function withAssumedSecrets(snapshot: ClusterSnapshot, coming: readonly A
         metadata: { name, namespace, uid: id },
       };
       if (isComing.has(user) && managedKeys(secret)) continue;
-      const present = keys.filter((key) => !complaints.has(`${namespace}: couldn't find key ${key} in Secret ${id}`));
-      found.set(id, withKeys(secret, present));
+      found.set(id, withKeys(secret, keys));
     }
   }
   // The type is unknown too, and an update may not change it.
@@ -45,8 +52,4 @@ export function withAssumedSecrets(snapshot: ClusterSnapshot, coming: readonly A
     secrets,
     [...found].map(([id, secret]) => ({ ...secret, type: secret.type ?? types.get(id) ?? 'Opaque' })),
   );
-}
-
-function withKeys(secret: Secret, keys: readonly string[] = []): Secret {
-  return { ...secret, data: { ...Object.fromEntries(keys.map((key) => [key, ''])), ...secret.data } };
 }
