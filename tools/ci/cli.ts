@@ -26,7 +26,7 @@ if (values.help) {
 Usage: ./trireme test [--quick | --long] [--no-e2e] [--no-install]
 
   --quick       only the tests that need neither root nor system packages, in about three minutes
-  --long        also the longer tests on machines, and more seeds of the simulations
+  --long        also the longer tests on machines and of simulate, and more seeds of the simulations
   --no-e2e      leave out the end-to-end tests on a real cluster
   --no-install  do not install missing system packages; tests that need them are skipped
 
@@ -110,6 +110,6 @@ if (values.quick) {
 --quick left out the tests of adapters, the command and the tools, those in each package's test/ directory,
 the simulations and the end-to-end tests. ./trireme test runs them.`);
 } else if (!values.long)
-  console.log(`\n./trireme test --long also runs ${longFiles.length} longer tests on machines, and more seeds.`);
+  console.log(`\n./trireme test --long also runs ${longFiles.length} longer test files, and more seeds.`);
 console.log(`\n${closingLine({ ...verdict, failed })}`);
 process.exit(failed === 0 ? 0 : 1);

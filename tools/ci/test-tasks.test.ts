@@ -32,6 +32,8 @@ it.each([true, false])(
       .flatMap(({ directory, command, files = all }) =>
         files.filter((file) => !command.includes(`--exclude=${relative(directory, file)}`)),
       );
-    expect([...run, ...(long ? [] : longFiles)].sort()).toEqual(all);
+    expect([...run, ...(long ? [] : longFiles.filter((file) => file.startsWith('test/machines/')))].sort()).toEqual(
+      all,
+    );
   },
 );

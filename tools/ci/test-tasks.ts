@@ -28,8 +28,9 @@ export function quickTaskOf(root: string): TestTask {
   return { ...unitTask, files: [...files.sort(), 'packages/sdk/cluster/test/example.test.ts'] };
 }
 
-/** Only `--long` runs these files, so that the usual run ends within 20 minutes on two cores. Each takes a minute or more. */
+/** Only `--long` runs these files, to keep the usual run short. Each takes a minute or more. */
 export const longFiles: readonly string[] = [
+  'test/clients/src/simulate.test.ts',
   'test/machines/src/backup.test.ts',
   'test/machines/src/egress-by-hand.test.ts',
   'test/machines/src/failover.test.ts',
