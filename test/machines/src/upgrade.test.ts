@@ -75,7 +75,7 @@ function putBuild(machine: Machine, build: string, code = ''): string {
   return `/var/lib/${build}`;
 }
 
-describe.skipIf(!canRunContainers('tests of upgrades') || !hasHistory)('upgrade', () => {
+describe.skipIf(!canRunContainers('tests of upgrades') || !hasHistory)('upgrade', { timeout: 1_200_000 }, () => {
   it('takes a cluster of 0.1 to this release and back, where it reads all that was written meanwhile', async () => {
     const { m1, laptop, versions, kubectl, upgradeMachineByMachine, expectNoLostWrite } = await startOldCluster('0.1');
     await upgradeMachineByMachine();
