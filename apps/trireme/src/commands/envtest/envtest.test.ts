@@ -1,4 +1,4 @@
-import { generateKeyPairSync, verify } from 'node:crypto';
+import { generateKeyPairSync, type KeyObject, verify } from 'node:crypto';
 import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -24,10 +24,12 @@ async function startApiServer({
   flags = [],
   env = {},
   parent = [],
+  key = generateKeyPairSync('ec', { namedCurve: 'P-256' }).privateKey,
 }: {
   flags?: string[];
   env?: object;
   parent?: string[];
+  key?: KeyObject;
 }) {
   const directory = mkdtempSync(join(root, 'certs-'));
   const put = (name: string, text: string | Buffer): string => {
@@ -52,7 +54,7 @@ async function startApiServer({
     `--client-ca-file=${put('ca.crt', clientCa.certificatePem)}`,
     ...['--disable-admission-plugins=ServiceAccount', '--etcd-servers=http://127.0.0.1:1', `--secure-port=${port}`],
     `--service-account-issuer=${url}/`,
-    `--service-account-signing-key-file=${put('sa.key', tokenKey.privateKey.export({ type: 'pkcs8', format: 'pem' }))}`,
+    `--service-account-signing-key-file=${put('sa.key', key.export({ type: 'pkcs8', format: 'pem' }))}`,
     '--service-cluster-ip-range=10.0.0.0/24',
     ...flags,
   ];
@@ -95,7 +97,7 @@ describe('the assets of envtest', () => {
 
   it('serve the API with the given certificates and key, and without controllers', async () => {
     const flags = ['--feature-gates=Future=true', '--disable-admission-plugins=LimitRanger'];
-    const { server, url, directory, kubectl, kubectlOf } = await startApiServer({ flags });
+    const { server, url, directory, kubectl, kubectlOf } = await startApiServer({ flags, key: tokenKey.privateKey });
     expect(await kubectl('get nodes,storageclasses,serviceaccounts,leases -o name')).toBe('');
     expect(await kubectl('get service kubernetes -o jsonpath={.spec.clusterIP}')).toBe('10.0.0.1');
     // This needs the first of the two lists of disabled plugins.

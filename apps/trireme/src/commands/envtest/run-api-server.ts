@@ -1,3 +1,4 @@
+import { createPublicKey } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createSystemWorld, untilEndSignal, type World } from '@trireme/adapter-machine';
@@ -41,7 +42,7 @@ function clusterOptions(world: World, flags: ApiServerFlags, nodes: number | und
   const audiences = flags.apiAudiences.flatMap((names) => names.split(','));
   return {
     ...(nodes === undefined ? { controllers: 'off' } : { nodes }),
-    ...(keyFile && { tokenSigner: rsaTokenSignerOf(readFileSync(keyFile, 'utf8')) }),
+    ...(keyFile && signerOption(world, readFileSync(keyFile, 'utf8'))),
     ...(serviceCidr && { serviceCidr, podCidr: podRangesFor(serviceCidr) }),
     ...(runtimeConfig && { runtimeConfig }),
     https: httpsOptions(flags),
@@ -53,6 +54,16 @@ function clusterOptions(world: World, flags: ApiServerFlags, nodes: number | und
     },
     logger: world.logger,
   };
+}
+
+/** Tokens are always RS256, and newer versions of envtest make an elliptic-curve key. */
+function signerOption({ logger }: World, keyPem: string): Pick<CreateClusterOptions, 'tokenSigner'> {
+  if (createPublicKey(keyPem).asymmetricKeyType === 'rsa') return { tokenSigner: rsaTokenSignerOf(keyPem) };
+  logger.log(
+    'warn',
+    'the key for service account tokens is not an RSA key, so only this cluster can verify its tokens',
+  );
+  return {};
 }
 
 /** A range for each IP family of the Services. */
