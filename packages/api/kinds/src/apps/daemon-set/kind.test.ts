@@ -53,3 +53,15 @@ test('warns of its template only if the template changed', () => {
   const count = (set: typeof old): unknown => daemonSetKind.warnings?.(set, old).length;
   expect([count(slower), count(changed)]).toEqual([0, 1]);
 });
+
+test('an annotation counts the changes of the template, whatever a client sends', () => {
+  const generationOf = (set) => set.metadata.annotations?.['deprecated.daemonset.template.generation'];
+  const first = created(daemonSetKind, daemonSet);
+  const update = (old, ...changes) => daemonSetKind.prepareForUpdate(withChanges(old, changes), old);
+  const newImage = ['spec/template/spec/containers/0/image', 'nginx:2'];
+  expect(generationOf(first)).toBe('1');
+  expect(generationOf(update(first, ['metadata/annotations', {}], ['spec/minReadySeconds', 5]))).toBe('1');
+  expect(generationOf(update(first, newImage))).toBe('2');
+  expect(update(daemonSet)).toEqual(daemonSet);
+  expect(generationOf(update(daemonSet, newImage))).toBe('1');
+});

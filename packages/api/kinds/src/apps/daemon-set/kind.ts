@@ -67,6 +67,29 @@ function* validateStatus({ status }: DaemonSet, old: DaemonSet): Findings {
   yield* validateCollisionCount(status ?? {}, old.status ?? {});
 }
 
+/** Counts the changes of the template, for clients of the removed group `extensions`. */
+const templateGeneration = 'deprecated.daemonset.template.generation';
+
+function withTemplateGeneration(set: DaemonSet, generation: number): DaemonSet {
+  const annotations = { ...set.metadata.annotations, [templateGeneration]: String(generation) };
+  return { ...set, metadata: { ...set.metadata, annotations } };
+}
+
+function templateGenerationOf({ metadata }: DaemonSet): number {
+  const generation = Number(metadata.annotations?.[templateGeneration]);
+  return Number.isSafeInteger(generation) && generation > 0 ? generation : 0;
+}
+
+function prepareForUpdate(set: DaemonSet, old: DaemonSet): DaemonSet {
+  const generation = templateGenerationOf(old) + (hasSameTemplate(set, old) ? 0 : 1);
+  // Older releases stored no count. A write that changes nothing must not add one.
+  return generation === 0 ? set : withTemplateGeneration(set, generation);
+}
+
+function hasSameTemplate(set: DaemonSet, old: DaemonSet | undefined): boolean {
+  return equalAsType(builtinTypes, 'api.core.v1.PodTemplateSpec', set.spec.template, old?.spec.template);
+}
+
 export const daemonSetKind = defineKind({
   ref: daemonsets,
   shortNames: ['ds'],
@@ -75,15 +98,13 @@ export const daemonSetKind = defineKind({
   hasGeneration: true,
   defaults: defaultDaemonSet,
   prepareForCreate: (set) => ({
-    ...set,
+    ...withTemplateGeneration(set, templateGenerationOf(set) || 1),
     status: { currentNumberScheduled: 0, desiredNumberScheduled: 0, numberMisscheduled: 0, numberReady: 0 },
   }),
+  prepareForUpdate,
   validate,
   immutable: ['spec.selector'],
-  warnings: (set, old) =>
-    equalAsType(builtinTypes, 'api.core.v1.PodTemplateSpec', set.spec.template, old?.spec.template)
-      ? []
-      : templateWarnings(set, old),
+  warnings: (set, old) => (hasSameTemplate(set, old) ? [] : templateWarnings(set, old)),
   validateStatusUpdate: validateStatus,
   columns: daemonSetColumns,
 });
