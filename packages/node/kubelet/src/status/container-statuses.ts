@@ -6,6 +6,8 @@ import type {
   Pod,
   ResourceRequirements,
   ResourceStatus,
+  VolumeMount,
+  VolumeMountStatus,
 } from '@trireme/schema/types/core/v1';
 import { type ContainerKind, containerIdText, type PodContainer, podContainers } from '../identity.ts';
 import type { PodMemory } from '../sync/memory.ts';
@@ -32,9 +34,20 @@ export function containerStatuses(input: StatusInput, kinds: readonly ContainerK
   const entries = podContainers(input.pod).filter((entry) => kinds.includes(entry.kind));
   const statuses = entries.map((entry) => {
     const allocatedResourcesStatus = input.deviceHealth?.get(entry.container.name);
-    return { ...containerStatus(input, entry), ...(allocatedResourcesStatus && { allocatedResourcesStatus }) };
+    const volumeMounts = entry.container.volumeMounts?.map(mountStatus);
+    return {
+      ...containerStatus(input, entry),
+      ...(volumeMounts?.length ? { volumeMounts } : {}),
+      ...(allocatedResourcesStatus && { allocatedResourcesStatus }),
+    };
   });
   return kinds.includes('init') ? statuses : statuses.sort((a, b) => (a.name < b.name ? -1 : a.name > b.name ? 1 : 0));
+}
+
+/** The runtime does not report what became of `IfPossible`, so the status leaves that open. */
+function mountStatus({ name, mountPath, readOnly, recursiveReadOnly = 'Disabled' }: VolumeMount): VolumeMountStatus {
+  if (!readOnly) return { name, mountPath };
+  return { name, mountPath, readOnly, ...(recursiveReadOnly !== 'IfPossible' && { recursiveReadOnly }) };
 }
 
 function containerStatus(input: StatusInput, entry: PodContainer): ContainerStatus {

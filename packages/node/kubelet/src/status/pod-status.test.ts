@@ -40,6 +40,23 @@ describe('podStatus', () => {
     expect(status).toMatchObject({ podIP: '10.244.0.5', hostIP: '192.0.2.10', qosClass: 'BestEffort' });
   });
 
+  it('lists the mounts of a container, and which are read-only', () => {
+    const volumeMounts = [
+      { name: 'data', mountPath: '/data', subPath: 'a' },
+      { name: 'token', mountPath: '/token', readOnly: true },
+      { name: 'host', mountPath: '/host', readOnly: true, recursiveReadOnly: 'Enabled' },
+      { name: 'host', mountPath: '/maybe', readOnly: true, recursiveReadOnly: 'IfPossible' },
+    ];
+    const pod = makePod({ containers: [makeContainer('app', { volumeMounts })] });
+    const { status } = syncPod(makeInput(pod, observation([observedContainer('app')])));
+    expect(status.containerStatuses?.[0]?.volumeMounts).toEqual([
+      { name: 'data', mountPath: '/data' },
+      { name: 'token', mountPath: '/token', readOnly: true, recursiveReadOnly: 'Disabled' },
+      { name: 'host', mountPath: '/host', readOnly: true, recursiveReadOnly: 'Enabled' },
+      { name: 'host', mountPath: '/maybe', readOnly: true },
+    ]);
+  });
+
   it('is not ready before its startup and readiness probes succeed', () => {
     const pod = makePod({ containers: [makeContainer('app', { startupProbe: {}, readinessProbe: {} })] });
     const observed = observation([observedContainer('app')]);
