@@ -20,7 +20,7 @@ export interface PoolDevice extends DeviceName {
   readonly reach: Reach;
   /** Its own taints, and those of rules. */
   readonly taints: readonly DeviceTaint[];
-  /** What it takes from the counters of its pool while it is allocated, by 'set/counter'. */
+  /** The amounts of its pool's shared counters that an allocation consumes. A key is 'set/counter'. */
   readonly counters: Amounts;
 }
 

@@ -112,9 +112,8 @@ function withPlannedPods(claim: ResourceClaim, pod: Pod, plans: readonly Resourc
 }
 
 /**
- * A write of a former leader, or one that timed out, can arrive after its devices were chosen again. The snapshot shows the
- * allocation of this claim, and so every earlier one. Of two claims with one device, the later therefore always sees the
- * other here, before any pod is bound with it.
+ * Finds a device that another claim also has. This can happen if a write was delayed: it timed out, or a former leader sent
+ * it. The snapshot has this claim's allocation and all earlier ones, so the later claim finds the conflict before its pod is bound.
  */
 function contestedDevice(claim: ResourceClaim, { objects, pods: placed }: Snapshot): string | undefined {
   const isBound = (uid: string): boolean => isConditionTrue(placed.get(uid)?.status?.conditions, 'PodScheduled');

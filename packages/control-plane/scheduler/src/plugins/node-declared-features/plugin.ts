@@ -3,7 +3,7 @@ import type { Node, Pod } from '@trireme/schema/types/core/v1';
 import { nodeHint } from '../../framework/cluster-change.ts';
 import { definePlugin } from '../../framework/plugin.ts';
 
-/** Refuses nodes whose kubelets declare their features, and lack one that the pod needs. */
+/** Filters out nodes that lack a feature which the pod needs. A node that declares no features passes. */
 export const nodeDeclaredFeatures = definePlugin({
   name: 'NodeDeclaredFeatures',
   retryOn: { node: nodeHint(suits) },

@@ -88,7 +88,7 @@ function mayFit(pod: Pod, node: NodeInfo | undefined): boolean {
   return canEvict || insufficient(counted, node).length === 0;
 }
 
-/** Hints see no classes, so they take every extended resource that the node lacks for one that a class may provide. */
+/** Queueing hints cannot read DeviceClasses. They assume that a class may provide any extended resource that the node lacks. */
 function mayBeOfClass(name: string, allocatable: Amounts): boolean {
   return name.includes('/') && !allocatable.get(name);
 }

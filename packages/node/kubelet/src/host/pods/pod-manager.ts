@@ -24,7 +24,7 @@ import type { PodWorker, PodWorkerOptions } from './pod-worker.ts';
 export interface PodManager {
   /** Follows the pods from now on. The API's pods must be listed, the runtime listed and the node registered. */
   start(): void;
-  /** Without a uid, the pod that has the name now comes before a deleted one that is still ending. */
+  /** Without a uid, prefers the current pod to a deleted pod of the same name that is still terminating. */
   find(namespace: string, name: string, uid?: string): PodWorker | undefined;
   list(): readonly PodWorker[];
   /** Lists the runtime, and wakes the workers of pods that changed in it. Retries the resizes that wait. */
