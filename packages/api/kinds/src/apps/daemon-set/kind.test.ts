@@ -55,10 +55,12 @@ test('warns of its template only if the template changed', () => {
 });
 
 test('an annotation counts the changes of the template, whatever a client sends', () => {
-  const generationOf = (set) => set.metadata.annotations?.['deprecated.daemonset.template.generation'];
+  const generationOf = (set: DaemonSet | undefined) =>
+    set?.metadata.annotations?.['deprecated.daemonset.template.generation'];
   const first = created(daemonSetKind, daemonSet);
-  const update = (old, ...changes) => daemonSetKind.prepareForUpdate(withChanges(old, changes), old);
-  const newImage = ['spec/template/spec/containers/0/image', 'nginx:2'];
+  const update = (old: DaemonSet, ...changes: Change[]) =>
+    daemonSetKind.prepareForUpdate?.(withChanges(old, changes), old);
+  const newImage: Change = ['spec/template/spec/containers/0/image', 'nginx:2'];
   expect(generationOf(first)).toBe('1');
   expect(generationOf(update(first, ['metadata/annotations', {}], ['spec/minReadySeconds', 5]))).toBe('1');
   expect(generationOf(update(first, newImage))).toBe('2');
