@@ -149,26 +149,9 @@ class LeaseLock {
 
   async tryAcquireOrRenew(signal: CancelSignal): Promise<boolean> {
     const { time, logger } = this.#deps;
-    const { name, namespace, identity } = this.#options;
     const sentMs = time.monotonic();
     try {
-      const current = await this.#leases.get({ name, namespace }, { signal }).catch((error: unknown) => {
-        if (!isStatus(error, 'NotFound')) throw error;
-      });
-      const spec = recordFor(identity, this.#durationMs, time.now(), current ?? undefined);
-      if (current) {
-        this.#observe(current);
-        if (this.isHeldByOther()) return false;
-        await this.#update(current, spec, signal);
-      } else {
-        const lease: Lease = {
-          apiVersion: 'coordination.k8s.io/v1',
-          kind: 'Lease',
-          metadata: { name, namespace },
-          spec,
-        };
-        this.#observe(await this.#leases.create(lease, { signal }));
-      }
+      if (!(await this.#renew(signal)) && !(await this.#acquire(signal))) return false;
       // Other processes see this write after it was sent, so their wait ends later than counted here.
       this.#observedAtMs = sentMs;
       this.renewedAtMs = sentMs;
@@ -179,6 +162,40 @@ class LeaseLock {
       }
       return false;
     }
+  }
+
+  /** The holder writes without a read, since it knows the Lease. False if this process is not the holder, or the Lease has changed. */
+  async #renew(signal: CancelSignal): Promise<boolean> {
+    const { identity } = this.#options;
+    if (!this.#observed || this.holder !== identity) return false;
+    try {
+      await this.#update(
+        this.#observed,
+        recordFor(identity, this.#durationMs, this.#deps.time.now(), this.#observed),
+        signal,
+      );
+      return true;
+    } catch (error) {
+      if (isStatus(error, 'Conflict') || isStatus(error, 'NotFound')) return false;
+      throw error;
+    }
+  }
+
+  async #acquire(signal: CancelSignal): Promise<boolean> {
+    const { name, namespace, identity } = this.#options;
+    const current = await this.#leases.get({ name, namespace }, { signal }).catch((error: unknown) => {
+      if (!isStatus(error, 'NotFound')) throw error;
+    });
+    const spec = recordFor(identity, this.#durationMs, this.#deps.time.now(), current ?? undefined);
+    if (!current) {
+      const lease: Lease = { apiVersion: 'coordination.k8s.io/v1', kind: 'Lease', metadata: { name, namespace }, spec };
+      this.#observe(await this.#leases.create(lease, { signal }));
+      return true;
+    }
+    this.#observe(current);
+    if (this.isHeldByOther()) return false;
+    await this.#update(current, spec, signal);
+    return true;
   }
 
   async release(): Promise<void> {
