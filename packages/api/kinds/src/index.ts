@@ -15,6 +15,7 @@ export {
   type CompiledExpression,
   createExpressionScope,
   type ExpressionScope,
+  type ExpressionSource,
 } from './admissionregistration/expressions/expression-scope.ts';
 export { type CustomKinds, kindsOf } from './apiextensions/custom-resource/kinds-of.ts';
 export { scaleColumns } from './apps/scale-columns.ts';

@@ -14,6 +14,7 @@ import type { Describe, TypeTable } from '@trireme/schema';
 import type { AdmissionPlugin } from './admission/admission.ts';
 import type { AdmissionControl } from './admission/admission-control.ts';
 import type { WarningSource } from './admission/plugins/serving-warnings.ts';
+import type { EvaluateElsewhere } from './admission/policies/evaluator.ts';
 import type { FrontProxy } from './aggregation/front-proxy.ts';
 import type { Audit } from './audit/auditor.ts';
 import type { RecordRequest } from './audit/record-request.ts';
@@ -121,6 +122,8 @@ export interface ApiServerOptions {
   readonly flowControl?: Partial<FlowControlOptions> | undefined;
   /** Checks objects in another thread if that takes long. Absent: every check runs on the event loop. */
   readonly checkElsewhere?: CheckElsewhere | undefined;
+  /** The same for the expressions of policies and webhooks. */
+  readonly evaluateElsewhere?: EvaluateElsewhere | undefined;
   /** Absent: objects have no subresource `why`. */
   readonly explain?: ExplainObject | undefined;
   /** Absent: the server keeps no history of objects. */

@@ -5,6 +5,7 @@ import { createAdmission } from './admission/admission.ts';
 import { builtinAdmission } from './admission/builtin-admission.ts';
 import type { ServiceRanges } from './admission/plugins/service-addresses/service-addresses.ts';
 import { servingWarnings } from './admission/plugins/serving-warnings.ts';
+import { createEvaluator } from './admission/policies/evaluator.ts';
 import { createPolicyMetrics } from './admission/policies/policy-metrics.ts';
 import { createWebhookMetrics } from './admission/webhooks/webhook-metrics.ts';
 import type { ApiServerDeps } from './api-server.ts';
@@ -18,6 +19,7 @@ import { createAuthorizationMetrics } from './authz/webhook/authorization-metric
 import { createApiCatalogue } from './catalogue/api-catalogue.ts';
 import { configuredKinds } from './catalogue/runtime-config.ts';
 import { encryptStore } from './encryption/encrypt-store.ts';
+import { createPause } from './handlers/pause.ts';
 import { openHistory } from './history/open-history.ts';
 import { measureSteps } from './metrics/admission-metrics.ts';
 import { measureStore } from './metrics/measure-store.ts';
@@ -75,7 +77,8 @@ export function composeCore(deps: ApiServerDeps): ServerCore {
     options.authorization ?? (() => defaultAuthorization),
   );
   const hookMetrics = createWebhookMetrics(metrics.all, time.monotonic);
-  const hooks = { authorizer, client: webhooks, metrics: hookMetrics, catalogue, types, store, time, random, logger };
+  const evaluate = createEvaluator({ authorizer, pause: createPause(time), elsewhere: options.evaluateElsewhere });
+  const hooks = { evaluate, client: webhooks, metrics: hookMetrics, catalogue, types, store, time, random, logger };
   const builtin = builtinAdmission(
     {
       store,

@@ -15,6 +15,7 @@
 
 export { type AdmissionControl, admissionPluginNames } from './admission/admission-control.ts';
 export { parsePluginConfigurations } from './admission/plugin-configurations.ts';
+export { answerEvaluation, type EvaluateElsewhere } from './admission/policies/evaluator.ts';
 export type { WebhookUsers } from './admission/webhooks/webhook-credentials.ts';
 export { type FrontProxy, frontProxyName } from './aggregation/front-proxy.ts';
 export type { ApiServer, ApiServerDeps } from './api-server.ts';

@@ -8,6 +8,7 @@ import {
   createApiServer,
   createDirectTransport,
   type EncryptionOptions,
+  type EvaluateElsewhere,
   type FlowControlOptions,
   type FrontProxy,
   type HistoryOptions,
@@ -65,6 +66,8 @@ export interface MemberPorts {
   readonly encryption?: Omit<EncryptionOptions, 'memberIds'> | undefined;
   /** Absent: long checks of objects run on the event loop. */
   readonly checkElsewhere?: CheckElsewhere | undefined;
+  /** The same for the expressions of policies and webhooks. */
+  readonly evaluateElsewhere?: EvaluateElsewhere | undefined;
   /** Descriptions for `kubectl explain`. */
   readonly describe?: Describe;
   /** Metrics of this process. /metrics shows them together with the apiserver's own. */
@@ -179,6 +182,7 @@ export async function startMember(ports: MemberPorts, settings: MemberSettings):
       },
       isFinalized: async () => settings.isFinalized?.(store.kv) ?? true,
       checkElsewhere: ports.checkElsewhere,
+      evaluateElsewhere: ports.evaluateElsewhere,
       describe: ports.describe,
       metrics: ports.metrics,
       audit: ports.audit,

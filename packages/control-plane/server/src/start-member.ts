@@ -101,11 +101,8 @@ export async function startMember(
         ring: () => held.current().encryptionKey,
         dropOldKey: (kv) => dropOldEncryptionKey(identity.sharedIn(kv)),
       },
-      checkElsewhere: askWorker({
-        program: thisProgram().args.at(-1) ?? '',
-        argv: [checkObjectsCommand],
-        purpose: 'check an object',
-      }),
+      checkElsewhere: askThread([], 'check an object'),
+      evaluateElsewhere: askThread(['--expressions'], 'evaluate expressions'),
       describe: describeFromBuild(),
       metrics,
       audit,
@@ -163,4 +160,12 @@ function kubeletCertificate(
     },
     { subject, usages: ['client'] },
   );
+}
+
+/** Checks and expressions have a thread each, which starts when it is first needed. */
+function askThread<Question, Answer>(
+  flags: readonly string[],
+  purpose: string,
+): (question: Question) => Promise<Answer> {
+  return askWorker({ program: thisProgram().args.at(-1) ?? '', argv: [checkObjectsCommand, ...flags], purpose });
 }

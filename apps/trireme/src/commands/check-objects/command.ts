@@ -6,8 +6,10 @@ export function registerCheckObjects(program: Command): void {
   program
     .command(checkObjectsCommand, { hidden: true })
     .description('check objects for another thread of this process')
-    .action(async () => {
-      const { answerCheck } = await import('@trireme/apiserver');
-      answerQuestions(answerCheck);
+    .option('--expressions', 'evaluate the expressions of policies instead')
+    .action(async ({ expressions }: { readonly expressions?: true }) => {
+      const { answerCheck, answerEvaluation } = await import('@trireme/apiserver');
+      if (expressions) answerQuestions(answerEvaluation);
+      else answerQuestions(answerCheck);
     });
 }

@@ -1,4 +1,5 @@
 import { countSteps } from '@trireme/base';
+import { fixedCosts } from '../cost/cost-factors.ts';
 import type { Value } from '../values/value.ts';
 import { CostLimitExceeded } from '../values/work-limit.ts';
 
@@ -17,7 +18,8 @@ export class Frame {
   }
 
   spend(cost: number): void {
-    countSteps(cost);
+    // The cost of an authorization check stands for a wait, and not for work.
+    countSteps(cost === fixedCosts.check ? 1 : cost);
     this.cost += cost;
     if (this.cost > this.costLimit) throw new CostLimitExceeded();
   }

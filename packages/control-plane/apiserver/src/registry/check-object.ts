@@ -31,8 +31,8 @@ export type CheckElsewhere = (message: CheckMessage) => Promise<readonly FieldEr
 
 export type CheckObject = (check: ObjectCheck) => Promise<readonly FieldError[]>;
 
-/** The steps that a check may take on the event loop: about 20 ms. */
-const mostSteps = 40_000;
+/** The steps that a check or a policy may take on the event loop: about 20 ms. */
+export const mostStepsOnLoop = 40_000;
 
 /**
  * Expressions and definitions of custom resources can take seconds, in which the thread would not answer Raft's messages. So a
@@ -44,7 +44,7 @@ export function createObjectChecks(
 ): CheckObject {
   return async (check) => {
     if (!checkElsewhere) return errorsOf(check);
-    return withinSteps(mostSteps, () => errorsOf(check)) ?? (await checkElsewhere(messageOf(store, check)));
+    return withinSteps(mostStepsOnLoop, () => errorsOf(check)) ?? (await checkElsewhere(messageOf(store, check)));
   };
 }
 

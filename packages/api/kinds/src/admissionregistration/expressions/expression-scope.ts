@@ -29,9 +29,14 @@ export interface ExpressionUse {
 }
 
 /** `error` is upstream's text: 'compilation failed: ERROR: <input>:1:8: ...'. */
-export type CompiledExpression =
-  | { readonly source: string; readonly program: CelProgram }
-  | { readonly source: string; readonly error: string };
+export type CompiledExpression = ExpressionSource & ({ readonly program: CelProgram } | { readonly error: string });
+
+/** What it takes to compile an expression again, as plain data. */
+export interface ExpressionSource {
+  readonly source: string;
+  readonly use: ExpressionUse;
+  readonly scope: Pick<ScopeOptions, 'hasParams' | 'hasVariables'>;
+}
 
 /** Compiles the expressions of one policy, or the match conditions of a webhook. */
 export interface ExpressionScope {
@@ -49,15 +54,17 @@ export function createExpressionScope(options: ScopeOptions = {}): ExpressionSco
     environments.set(key, environment);
     return environment;
   };
+  const { hasParams = false, hasVariables = false } = options;
   const compile: ExpressionScope['compile'] = (source, use = {}) => {
     const { returns, hasAuthorizer = true, hasPatchTypes = false } = use;
     const program = environmentFor(hasAuthorizer, hasPatchTypes).compile(source);
-    if ('error' in program) return { source, error: `compilation failed: ${program.error}` };
+    const origin = { source, use, scope: { hasParams, hasVariables } };
+    if ('error' in program) return { ...origin, error: `compilation failed: ${program.error}` };
     const { typeName } = program;
-    if (!returns || returns.some((expected) => expected === typeName)) return { source, program };
+    if (!returns || returns.some((expected) => expected === typeName)) return { ...origin, program };
     const names = returns.map(goTypeName);
     const expected = names.length === 1 ? names.join() : `one of [${names.join(' ')}]`;
-    return { source, error: `must evaluate to ${expected} but got ${goTypeName(typeName)}` };
+    return { ...origin, error: `must evaluate to ${expected} but got ${goTypeName(typeName)}` };
   };
   return {
     compile,

@@ -1,12 +1,13 @@
 import { applyJsonPatch, mergeConfiguration, StatusError } from '@trireme/api-machinery';
 import { type JsonObject, type JsonValue, messageOf } from '@trireme/base';
-import { Failure, misplacedPatchType, runtimeCostBudget, toJson, type Value } from '@trireme/cel';
+import { runtimeCostBudget } from '@trireme/cel';
 import type { Kind } from '@trireme/kinds';
 import type { ApiObject, TypeTable } from '@trireme/schema';
 import { trackingOf } from '../../registry/field-tracker.ts';
 import { decodeChanged } from '../webhooks/patch-object.ts';
-import { evaluateExpressions, type RequestData } from './evaluate-expressions.ts';
+import type { Evaluate } from './evaluator.ts';
 import type { CompiledMutation, MutatingExpressions } from './mutating-expressions.ts';
+import type { RequestData } from './request-data.ts';
 
 /** A mutation failed. The failurePolicy decides about the request. */
 export class MutationError extends Error {
@@ -14,33 +15,23 @@ export class MutationError extends Error {
 }
 
 /** Applies one mutation to `data.object`, which has the form of `kind`. Throws MutationError. */
-export function applyMutation(
-  types: TypeTable,
+export async function applyMutation(
+  { types, evaluate }: { readonly types: TypeTable; readonly evaluate: Evaluate },
   kind: Kind,
   { variables }: MutatingExpressions,
   { type, compiled }: CompiledMutation,
   data: RequestData,
-): ApiObject {
-  const object = data.object as ApiObject;
-  const value = resultOf(compiled, variables, data);
-  const misplaced = misplacedPatchType(value);
-  if (misplaced !== undefined && type === 'ApplyConfiguration') throw new MutationError(`type mismatch: ${misplaced}`);
-  const json = toJson(value);
-  if (json instanceof Failure) throw new MutationError(json.message);
-  const before = object as unknown as JsonObject;
-  const after = type === 'JSONPatch' ? patched(before, json) : merged(types, kind, before, json as JsonObject);
-  return decodeChanged(types, kind, after);
-}
-
-function resultOf(
-  compiled: CompiledMutation['compiled'],
-  variables: MutatingExpressions['variables'],
-  data: RequestData,
-): Value {
+): Promise<ApiObject> {
   if ('error' in compiled) throw new MutationError(compiled.error);
-  const [outcome] = evaluateExpressions([compiled], data, variables, runtimeCostBudget).outcomes;
-  if (!outcome || 'error' in outcome) throw new MutationError(outcome?.error ?? 'no result');
-  return outcome.value;
+  const { outcomes } = await evaluate({ expressions: [compiled], variables, budget: runtimeCostBudget }, data);
+  const [outcome = { error: 'no result' }] = outcomes;
+  if (outcome.misplaced !== undefined && type === 'ApplyConfiguration')
+    throw new MutationError(`type mismatch: ${outcome.misplaced}`);
+  if ('error' in outcome) throw new MutationError(outcome.error);
+  const before = data.object as JsonObject;
+  const { value } = outcome;
+  const after = type === 'JSONPatch' ? patched(before, value) : merged(types, kind, before, value as JsonObject);
+  return decodeChanged(types, kind, after);
 }
 
 /** As upstream, a patch whose `test` fails changes nothing. */

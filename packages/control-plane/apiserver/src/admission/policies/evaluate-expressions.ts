@@ -1,7 +1,7 @@
 import { goQuote } from '@trireme/api-machinery';
-import { type Evaluation, lazyFields, type Value } from '@trireme/cel';
+import type { JsonValue } from '@trireme/base';
+import { type Evaluation, Failure, lazyFields, misplacedPatchType, toJson, type Value } from '@trireme/cel';
 import type { CompiledExpression } from '@trireme/kinds';
-import type { AccessAnswers, accessAnswers } from './access-answers.ts';
 
 /** A variable of a policy. */
 export interface NamedExpression {
@@ -9,62 +9,62 @@ export interface NamedExpression {
   readonly compiled: CompiledExpression;
 }
 
-/** The data of a request that expressions can use, by the name of the variable. */
-export interface RequestData extends Readonly<Record<string, unknown>> {
-  readonly [accessAnswers]?: AccessAnswers;
+/** Expressions that share a budget. Variables are evaluated on their first use, once for the group. */
+export interface ExpressionGroup {
+  readonly expressions: readonly (CompiledExpression | undefined)[];
+  readonly variables: readonly NamedExpression[];
+  readonly budget: number;
 }
 
-/** `error` is in upstream's words. */
-export type Outcome = { readonly value: Value } | { readonly error: string };
-
-/** All expressions of a group together cost too much. */
-export class BudgetExceeded extends Error {
-  override readonly name = 'BudgetExceeded';
-
-  constructor() {
-    super('validation failed due to running out of cost budget, no further validation rules will be run');
-  }
-}
+/** Plain data. `error` is in upstream's words. */
+export type Outcome = ({ readonly value: JsonValue } | { readonly error: string }) & {
+  /** Describes an object of a mutation whose type does not fit its place. */
+  readonly misplaced?: string | undefined;
+};
 
 export interface Outcomes {
   /** One for each expression. Undefined for an absent expression. */
   readonly outcomes: readonly (Outcome | undefined)[];
+  /** Negative if the group costs too much. The later expressions then have no outcome. */
   readonly remainingBudget: number;
 }
 
-/**
- * Evaluates a group of expressions that share a budget. Variables are evaluated on their first use, once for the group.
- * Throws BudgetExceeded.
- */
-export function evaluateExpressions(
-  expressions: readonly (CompiledExpression | undefined)[],
-  data: RequestData,
-  variables: readonly NamedExpression[],
-  budget: number,
-): Outcomes {
+type Inputs = Readonly<Record<string, unknown>>;
+
+/** `inputs`: the values that expressions can use, by name. */
+export function evaluateExpressions({ expressions, variables, budget }: ExpressionGroup, inputs: Inputs): Outcomes {
   let remainingBudget = budget;
   const spend = (cost: number): void => {
     remainingBudget -= cost;
   };
-  const all: Record<string, unknown> = { ...data };
+  const all: Record<string, unknown> = { ...inputs };
   all.variables = lazyFields(
     Object.fromEntries(variables.map((variable) => [variable.name, () => evaluateVariable(variable, all, spend)])),
   );
   const outcomes = expressions.map((expression): Outcome | undefined => {
-    if (!expression) return undefined;
+    if (!expression || remainingBudget < 0) return undefined;
     if ('error' in expression) return { error: `compilation error: ${expression.error}` };
     const result = expression.program.evaluate(all);
     spend(result.cost);
-    if (remainingBudget < 0) throw new BudgetExceeded();
-    if ('value' in result) return { value: result.value };
-    return { error: `expression '${expression.source}' resulted in error: ${result.error.message}` };
+    if ('error' in result)
+      return { error: `expression '${expression.source}' resulted in error: ${result.error.message}` };
+    if (remainingBudget < 0) return undefined;
+    if (expression.use.hasPatchTypes) return mutationOf(result.value);
+    // Other expressions are of use only if they give a boolean or a string.
+    return { value: typeof result.value === 'boolean' || typeof result.value === 'string' ? result.value : null };
   });
   return { outcomes, remainingBudget };
 }
 
+function mutationOf(value: Value): Outcome {
+  const misplaced = misplacedPatchType(value);
+  const json = toJson(value);
+  return json instanceof Failure ? { error: json.message, misplaced } : { value: json, misplaced };
+}
+
 function evaluateVariable(
   { name, compiled }: NamedExpression,
-  data: RequestData,
+  inputs: Inputs,
   spend: (cost: number) => void,
 ): Evaluation {
   const failed = (what: string, reason: string): Evaluation => ({
@@ -72,7 +72,7 @@ function evaluateVariable(
     error: { reason: 'failed', message: `composited variable ${goQuote(name)} fails to ${what}: ${reason}` },
   });
   if ('error' in compiled) return failed('compile', compiled.error);
-  const result = compiled.program.evaluate(data);
+  const result = compiled.program.evaluate(inputs);
   spend(result.cost);
   return 'error' in result ? failed('evaluate', result.error.message) : result;
 }

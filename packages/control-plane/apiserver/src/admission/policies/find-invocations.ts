@@ -4,13 +4,13 @@ import type { ApiObject } from '@trireme/schema';
 import type { AdmissionRequest } from '../admission.ts';
 import type { MatchDeps } from '../webhooks/find-calls.ts';
 import { isNamespace } from '../webhooks/match-selectors.ts';
-import type { RequestData } from './evaluate-expressions.ts';
+import type { Evaluate } from './evaluator.ts';
 import { ConfigurationError, findParams, paramKindOf } from './find-params.ts';
 import { matchResources } from './match-resources.ts';
 import type { AnyBinding, AnyPolicy, PolicyBinding, PolicyEntry } from './policy-table.ts';
-import { type RequestDataDeps, requestData } from './request-data.ts';
+import { type RequestData, requestData } from './request-data.ts';
 
-export type PolicyDeps = MatchDeps & RequestDataDeps;
+export type PolicyDeps = MatchDeps & { readonly evaluate: Evaluate };
 
 /** One evaluation of a policy: for a binding and one of its parameter objects. */
 export interface Invocation<B extends AnyBinding> {
@@ -56,7 +56,7 @@ export async function findInvocations<B extends AnyBinding>(
     try {
       const namespace = isNamespace(request) ? request.name : request.namespace;
       for (const param of await findParams(deps, kindOfParams, binding.binding.spec.paramRef, namespace)) {
-        data ??= await requestData(deps, request, seenAs);
+        data ??= await requestData(deps.store, request, seenAs);
         invocations.push({ binding, param, seenAs, data: { ...data, params: param } });
       }
     } catch (error) {

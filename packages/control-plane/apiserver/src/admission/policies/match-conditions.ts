@@ -1,7 +1,9 @@
 import { matchConditionsBudget } from '@trireme/cel';
 import { type CompiledExpression, createExpressionScope, type ExpressionScope } from '@trireme/kinds';
 import type { MatchCondition } from '@trireme/schema/types/admissionregistration/v1';
-import { BudgetExceeded, evaluateExpressions, type NamedExpression, type RequestData } from './evaluate-expressions.ts';
+import type { NamedExpression } from './evaluate-expressions.ts';
+import { BudgetExceeded, type Evaluate } from './evaluator.ts';
+import type { RequestData } from './request-data.ts';
 
 /** Compiles the match conditions of a webhook, or those of a policy in its scope. */
 export function compileConditions(
@@ -19,14 +21,15 @@ export type ConditionResult =
 
 const matches: ConditionResult = { type: 'matches' };
 
-export function evaluateConditions(
+export async function evaluateConditions(
+  evaluate: Evaluate,
   conditions: readonly CompiledExpression[],
   data: RequestData,
   variables: readonly NamedExpression[] = [],
-): ConditionResult {
+): Promise<ConditionResult> {
   if (conditions.length === 0) return matches;
   try {
-    const { outcomes } = evaluateExpressions(conditions, data, variables, matchConditionsBudget);
+    const { outcomes } = await evaluate({ expressions: conditions, variables, budget: matchConditionsBudget }, data);
     if (outcomes.some((outcome) => outcome && 'value' in outcome && outcome.value === false))
       return { type: 'excluded' };
     const errors = outcomes.flatMap((outcome) => (outcome && 'error' in outcome ? [outcome.error] : []));

@@ -11,13 +11,13 @@ import type { AdmissionPlugin, AdmissionRequest, ObjectRequest } from '../admiss
 import { editableView } from '../webhooks/editable-view.ts';
 import { isExempt } from '../webhooks/find-calls.ts';
 import { reinvocationOf } from '../webhooks/reinvocation.ts';
-import { withAnswers } from './access-answers.ts';
 import { applyMutation, MutationError } from './apply-mutation.ts';
-import { BudgetExceeded, type RequestData } from './evaluate-expressions.ts';
+import { BudgetExceeded } from './evaluator.ts';
 import { findInvocations, type Invocation, type PolicyDeps } from './find-invocations.ts';
 import { evaluateConditions, joinErrors } from './match-conditions.ts';
 import { compileMutating, type MutatingExpressions } from './mutating-expressions.ts';
 import { createPolicyTable, type PolicyEntry } from './policy-table.ts';
+import type { RequestData } from './request-data.ts';
 
 const name = 'MutatingAdmissionPolicy';
 
@@ -65,33 +65,33 @@ export function mutatingPolicies(deps: MutatingDeps): AdmissionPlugin {
 
 /** Carries out all mutations of a policy in their order. One that fails changes nothing. */
 async function mutate(
-  { types }: MutatingDeps,
+  deps: MutatingDeps,
   { compiled }: Entry,
   { seenAs, data }: Invocation<MutatingAdmissionPolicyBinding>,
   request: ObjectRequest,
 ): Promise<{ readonly object: ApiObject; readonly errors: readonly string[] }> {
-  const { kind, object, restore } = await editableView(types, request, seenAs);
-  const result = await withAnswers(data, () => mutated(types, compiled, kind, { ...data, object }));
+  const { kind, object, restore } = await editableView(deps.types, request, seenAs);
+  const result = await mutated(deps, compiled, kind, { ...data, object });
   return {
     object: result.object === object ? request.object : await restore(result.object),
     errors: result.errors,
   };
 }
 
-function mutated(
-  types: TypeTable,
+async function mutated(
+  deps: MutatingDeps,
   compiled: MutatingExpressions,
   seenAs: Kind,
   data: RequestData & { readonly object: ApiObject },
-): { readonly object: ApiObject; readonly errors: readonly string[] } {
+): Promise<{ readonly object: ApiObject; readonly errors: readonly string[] }> {
   let { object } = data;
-  const conditions = evaluateConditions(compiled.conditions, data, compiled.variables);
+  const conditions = await evaluateConditions(deps.evaluate, compiled.conditions, data, compiled.variables);
   if (conditions.type === 'excluded') return { object, errors: [] };
   if (conditions.type === 'failed') return { object, errors: [joinErrors(conditions.errors)] };
   const errors: string[] = [];
   for (const mutation of compiled.mutations) {
     try {
-      object = applyMutation(types, seenAs, compiled, mutation, { ...data, object });
+      object = await applyMutation(deps, seenAs, compiled, mutation, { ...data, object });
     } catch (error) {
       if (!(error instanceof MutationError || error instanceof BudgetExceeded)) throw error;
       errors.push(messageOf(error));

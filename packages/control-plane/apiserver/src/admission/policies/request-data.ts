@@ -1,29 +1,33 @@
 import { type Authorize, authorizerValue, resourceAuthorizerValue } from '@trireme/cel';
 import type { Kind } from '@trireme/kinds';
+import type { ApiObject } from '@trireme/schema';
 import type { UserInfo } from '../../auth/user-info.ts';
-import type { Authorizer } from '../../authz/authorizer.ts';
+import type { Attributes, Verdict } from '../../authz/authorizer.ts';
 import type { ObjectStore } from '../../store/object-store.ts';
 import type { AdmissionRequest } from '../admission.ts';
 import { describeRequest } from '../webhooks/admission-review.ts';
 import { convertObject } from '../webhooks/convert-object.ts';
 import { isNamespace, namespaceOf } from '../webhooks/match-selectors.ts';
-import { type AccessAnswers, accessAnswers, createAccessAnswers } from './access-answers.ts';
-import type { RequestData } from './evaluate-expressions.ts';
 
-export interface RequestDataDeps {
-  readonly authorizer: Authorizer;
-  readonly store: Pick<ObjectStore, 'cached' | 'read'>;
+/** What expressions see of a request, as plain data. */
+export interface RequestData {
+  readonly object: object | null;
+  readonly oldObject: object | null;
+  readonly request: object;
+  readonly namespaceObject: object | null | undefined;
+  readonly params?: ApiObject | null | undefined;
+  /** The subject and the default target of the authorizer. */
+  readonly user: UserInfo;
+  readonly target: Readonly<Record<'group' | 'resource' | 'subresource' | 'namespace' | 'name', string>>;
 }
 
-/** Collects what expressions see of a request whose object has the form of `seenAs`. */
+/** Collects the data of a request whose object has the form of `seenAs`. */
 export async function requestData(
-  { authorizer, store }: RequestDataDeps,
+  store: Pick<ObjectStore, 'cached' | 'read'>,
   request: AdmissionRequest,
   seenAs: Kind,
 ): Promise<RequestData> {
-  const { kind, subresource, namespace, name, object, old } = request;
-  const answers = createAccessAnswers(authorizer);
-  const authorize = createAuthorize(answers, request.user);
+  const { kind, subresource, namespace, name, object, old, user } = request;
   const { group, resource } = seenAs.ref;
   const seen = async (given: AdmissionRequest['object']) =>
     given && !request.objectKind ? await convertObject(given, kind, seenAs) : (given ?? null);
@@ -33,17 +37,28 @@ export async function requestData(
     oldObject: await seen(old),
     request: describeRequest(request, seenAs),
     namespaceObject: inNamespace ? await namespaceOf(store, namespace) : null,
-    [accessAnswers]: answers,
-    authorizer: authorizerValue(authorize),
-    'authorizer.requestResource': resourceAuthorizerValue(authorize, { group, resource, subresource, namespace, name }),
+    user,
+    target: { group, resource, subresource, namespace, name },
   };
 }
 
-function createAuthorize(answers: AccessAnswers, user: UserInfo): Authorize {
+type Ask = (attributes: Attributes) => Verdict;
+
+/** The values of the names that expressions can use. */
+export function inputsOf({ user, target, ...values }: RequestData, ask: Ask): Readonly<Record<string, unknown>> {
+  const authorize = createAuthorize(ask, user);
+  return {
+    ...values,
+    authorizer: authorizerValue(authorize),
+    'authorizer.requestResource': resourceAuthorizerValue(authorize, target),
+  };
+}
+
+function createAuthorize(ask: Ask, user: UserInfo): Authorize {
   return ({ verb, ...target }, serviceAccount) => {
     const subject = serviceAccount === undefined ? user : serviceAccountUser(serviceAccount);
-    if ('path' in target) return answers.ask({ user: subject, verb, path: target.path });
-    return answers.ask({ user: subject, verb, resource: target });
+    if ('path' in target) return ask({ user: subject, verb, path: target.path });
+    return ask({ user: subject, verb, resource: target });
   };
 }
 

@@ -1,14 +1,10 @@
-import { runtimeCostBudget, type Value } from '@trireme/cel';
+import { runtimeCostBudget } from '@trireme/cel';
 import { type CompiledExpression, createExpressionScope } from '@trireme/kinds';
 import type { ValidatingAdmissionPolicy, Validation } from '@trireme/schema/types/admissionregistration/v1';
-import {
-  BudgetExceeded,
-  evaluateExpressions,
-  type NamedExpression,
-  type Outcome,
-  type RequestData,
-} from './evaluate-expressions.ts';
+import type { NamedExpression, Outcome } from './evaluate-expressions.ts';
+import { BudgetExceeded, type Evaluate } from './evaluator.ts';
 import { compileConditions, evaluateConditions, joinErrors } from './match-conditions.ts';
+import type { RequestData } from './request-data.ts';
 
 /** The expressions of a ValidatingAdmissionPolicy. */
 export interface ValidatingExpressions {
@@ -60,39 +56,41 @@ export interface ValidatingResult {
 const nothing: ValidatingResult = { objections: [], annotations: [], annotationErrors: [], ignoredErrors: [] };
 
 /** Evaluates a policy for one request and one parameter object. With `ignoresErrors`, expressions with errors have no effect. */
-export function validateWith(
+export async function validateWith(
+  evaluate: Evaluate,
   policy: ValidatingExpressions,
   data: RequestData,
   ignoresErrors: boolean,
-): ValidatingResult {
+): Promise<ValidatingResult> {
   const failed = (message: string): ValidatingResult =>
     ignoresErrors
       ? { ...nothing, ignoredErrors: [message] }
       : { ...nothing, objections: [{ index: 0, message, reason: '' }] };
-  const matched = evaluateConditions(policy.conditions, data, policy.variables);
+  const matched = await evaluateConditions(evaluate, policy.conditions, data, policy.variables);
   if (matched.type === 'excluded') return nothing;
   if (matched.type === 'failed') return failed(joinErrors(matched.errors));
   try {
-    const found = findObjections(policy, data, ignoresErrors);
-    return { ...annotate(policy, data, ignoresErrors), ...found };
+    const found = await findObjections(evaluate, policy, data, ignoresErrors);
+    return { ...(await annotate(evaluate, policy, data, ignoresErrors)), ...found };
   } catch (error) {
     if (!(error instanceof BudgetExceeded)) throw error;
     return failed(error.message);
   }
 }
 
-function findObjections(
+async function findObjections(
+  evaluate: Evaluate,
   policy: ValidatingExpressions,
   data: RequestData,
   ignoresErrors: boolean,
-): Pick<ValidatingResult, 'objections' | 'ignoredErrors'> {
+): Promise<Pick<ValidatingResult, 'objections' | 'ignoredErrors'>> {
   const { validations, messages, variables } = policy;
-  const compiled = validations.map((validation) => validation.compiled);
-  const { outcomes, remainingBudget } = evaluateExpressions(compiled, data, variables, runtimeCostBudget);
+  const expressions = validations.map((validation) => validation.compiled);
+  const { outcomes, remainingBudget } = await evaluate({ expressions, variables, budget: runtimeCostBudget }, data);
   const objecting = outcomes.map((outcome) => !outcome || 'error' in outcome || outcome.value !== true);
   if (!objecting.includes(true)) return { objections: [], ignoredErrors: [] };
   const wanted = messages.map((message, i) => (objecting[i] ? message : undefined));
-  const texts = evaluateExpressions(wanted, data, variables, remainingBudget).outcomes;
+  const { outcomes: texts } = await evaluate({ expressions: wanted, variables, budget: remainingBudget }, data);
   const objections = validations.flatMap((validation, index): readonly Objection[] => {
     const outcome = outcomes[index];
     if (!objecting[index]) return [];
@@ -116,13 +114,15 @@ function messageOf({ message = '', expression }: Validation, evaluated: Outcome 
   return message.trim() || `failed expression: ${expression.trim()}`;
 }
 
-function annotate(
+async function annotate(
+  evaluate: Evaluate,
   { annotations, variables }: ValidatingExpressions,
   data: RequestData,
   ignoresErrors: boolean,
-): Pick<ValidatingResult, 'annotations' | 'annotationErrors'> {
-  const compiled = annotations.map((annotation) => annotation.compiled);
-  const { outcomes } = evaluateExpressions(compiled, data, variables, runtimeCostBudget);
+): Promise<Pick<ValidatingResult, 'annotations' | 'annotationErrors'>> {
+  if (annotations.length === 0) return { annotations: [], annotationErrors: [] };
+  const expressions = annotations.map((annotation) => annotation.compiled);
+  const { outcomes } = await evaluate({ expressions, variables, budget: runtimeCostBudget }, data);
   return {
     annotations: annotations.flatMap(({ key }, i) => {
       const value = textOf(outcomes[i]);
@@ -133,6 +133,6 @@ function annotate(
 }
 
 function textOf(outcome: Outcome | undefined): string {
-  const value: Value | undefined = outcome && 'value' in outcome ? outcome.value : undefined;
+  const value = outcome && 'value' in outcome ? outcome.value : undefined;
   return typeof value === 'string' ? value.trim() : '';
 }

@@ -7,7 +7,6 @@ import type {
 import type { AdmissionPlugin, AdmissionRequest } from '../admission.ts';
 import { asSubresource } from '../webhooks/as-subresource.ts';
 import { isExempt } from '../webhooks/find-calls.ts';
-import { withAnswers } from './access-answers.ts';
 import { findInvocations, type PolicyDeps } from './find-invocations.ts';
 import type { PolicyMetrics } from './policy-metrics.ts';
 import { createPolicyTable } from './policy-table.ts';
@@ -57,7 +56,7 @@ export function validatingPolicies(deps: PolicyDeps, metrics: PolicyMetrics): Ad
         const ignoresErrors = entry.policy.spec.failurePolicy === 'Ignore';
         for (const { binding, data } of invocations) {
           const measured = metrics.start(binding.binding);
-          const result = await withAnswers(data, () => validateWith(entry.compiled, data, ignoresErrors));
+          const result = await validateWith(deps.evaluate, entry.compiled, data, ignoresErrors);
           measured(result);
           collect(findings, entry.name, binding.binding, result, request);
         }

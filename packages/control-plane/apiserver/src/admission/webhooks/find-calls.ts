@@ -2,9 +2,9 @@ import { statusErrors } from '@trireme/api-machinery';
 import type { ApiCatalogue } from '../../catalogue/api-catalogue.ts';
 import type { ObjectStore } from '../../store/object-store.ts';
 import type { AdmissionRequest } from '../admission.ts';
-import { withAnswers } from '../policies/access-answers.ts';
+import type { Evaluate } from '../policies/evaluator.ts';
 import { evaluateConditions, joinErrors } from '../policies/match-conditions.ts';
-import { type RequestDataDeps, requestData } from '../policies/request-data.ts';
+import { requestData } from '../policies/request-data.ts';
 import type { HookCall } from './call-hook.ts';
 import { matchRules } from './match-rules.ts';
 import { matchSelectors } from './match-selectors.ts';
@@ -16,7 +16,7 @@ export interface MatchDeps {
   readonly store: ObjectStore;
 }
 
-export type FindDeps = MatchDeps & RequestDataDeps & { readonly metrics: WebhookMetrics };
+export type FindDeps = MatchDeps & { readonly evaluate: Evaluate; readonly metrics: WebhookMetrics };
 
 /** Returns how to call the webhook for this request. Undefined if the webhook does not match. */
 export async function findCall(
@@ -30,8 +30,8 @@ export async function findCall(
   if (!seenAs || !(await matchSelectors(hook.selectors, request, deps.store))) return undefined;
   const call = { hook, seenAs, type };
   if (hook.conditions.length === 0) return call;
-  const data = await requestData(deps, request, seenAs);
-  const result = await withAnswers(data, () => evaluateConditions(hook.conditions, data));
+  const data = await requestData(deps.store, request, seenAs);
+  const result = await evaluateConditions(deps.evaluate, hook.conditions, data);
   if (result.type === 'matches') return call;
   if (result.type === 'excluded') deps.metrics.excluded(name, type, request.operation);
   else if (failurePolicy !== 'Ignore') {
