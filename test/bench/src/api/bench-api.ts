@@ -190,7 +190,8 @@ function figureOf([ours, peer]: ApiSides, name: string, unit: string, read: (clu
 function methodOf(options: ApiBenchOptions): string[] {
   return [
     '3 members on each side with default settings, TLS and client certificates; no scheduler and no controllers.',
-    `${options.pods} pods of 4 KiB; reads, patches and applies choose them at random. Creations and deletions have pods of their own.`,
+    `${options.pods} pods of 7 kB; reads, patches and applies choose them at random. Creations and deletions have pods of their own.`,
+    'As client-go does, clients ask for gzip, and send the headers and the body of a request apart.',
     `A client is a closed loop; clients share min(clients, 100) connections, dealt to the members in turn. Each watcher has its own, and sees one write in ${watchNamespaces.length}.`,
     `The sides alternate, ${options.rounds} round(s) of ${options.seconds} s after ${options.warmSeconds} s of warm-up; medians of the rounds.`,
     'CPU is user and system time of all processes of a side; RSS is the peak of the largest process. Figures of memory are sums of the processes of a member.',

@@ -1,10 +1,10 @@
 import type { Demand, Figure, Row } from '../report/report.ts';
 
-/** Targets relative to kube-apiserver 1.36 on etcd 3.7.3: throughput at least, CPU for each operation at most. */
+/** Targets relative to kube-apiserver on etcd: throughput at least, CPU for each operation at most. */
 const targets: Readonly<Record<string, { readonly throughput?: number; readonly cpu: number }>> = {
   create: { throughput: 5, cpu: 0.15 },
   get: { throughput: 10, cpu: 0.08 },
-  'merge-patch': { throughput: 5, cpu: 0.15 },
+  'merge-patch': { throughput: 7, cpu: 0.12 },
   delete: { throughput: 10, cpu: 0.08 },
   'list-json': { cpu: 0.2 },
   'list-protobuf': { cpu: 0.2 },
@@ -13,7 +13,7 @@ const targets: Readonly<Record<string, { readonly throughput?: number; readonly 
 };
 /** The number of clients at which throughput depends on CPU. */
 const busyClients = 100;
-const mostWatchLagMs = 50;
+const mostWatchLagRatio = 0.5;
 const mostMemoryMb = 300;
 
 export function judgeApi(rows: readonly Row[], figures: readonly Figure[]): Demand[] {
@@ -37,17 +37,12 @@ export function judgeApi(rows: readonly Row[], figures: readonly Figure[]): Dema
         demand(`${work}: at most ${target.cpu} times the CPU`, cpu <= target.cpu, `${cpu.toFixed(2)} times`),
       ];
     }),
-    ...rows.flatMap(({ work, ours }) =>
-      work.startsWith('watch') && ours
-        ? [
-            demand(
-              `${work}: p99 at most ${mostWatchLagMs} ms`,
-              ours.p99Ms <= mostWatchLagMs,
-              `${ours.p99Ms.toFixed(1)} ms`,
-            ),
-          ]
-        : [],
-    ),
+    ...rows.flatMap(({ work, ours, peer }) => {
+      if (!work.startsWith('watch') || !ours || !peer) return [];
+      const lag = ours.p99Ms / peer.p99Ms;
+      const text = `${work}: at most ${mostWatchLagRatio} times the p99 of the delay`;
+      return [demand(text, lag <= mostWatchLagRatio, `${lag.toFixed(2)} times`)];
+    }),
     ...figures.flatMap(({ name, ours }) =>
       name.endsWith('with 10000 pods') && ours
         ? [demand(`${name}: at most ${mostMemoryMb} MB`, ours.worst <= mostMemoryMb, `${ours.worst.toFixed(0)} MB`)]

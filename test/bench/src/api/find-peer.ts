@@ -6,7 +6,7 @@ import { findEtcd } from '../store/find-etcd.ts';
 export interface PeerPrograms {
   readonly etcd: string;
   readonly apiserver: string;
-  /** 'kube-apiserver 1.36.0 on etcd 3.7.3' */
+  /** 'kube-apiserver 1.37.3 on etcd 3.7.3' */
   readonly title: string;
 }
 

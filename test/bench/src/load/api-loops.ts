@@ -4,9 +4,11 @@ import {
   type ApiRequest,
   apiNamePrefix,
   apiRequest,
+  clientHeaders,
   listHeaders,
   originOf,
 } from './api-requests.ts';
+import { BodyEnds } from './body-ends.ts';
 import type { Call, Connection, Endpoint } from './connection.ts';
 import { writeDigits } from './etcd-requests.ts';
 import { Histogram } from './histogram.ts';
@@ -129,8 +131,6 @@ export class PodClient implements Call {
 }
 
 const pageSize = 500;
-/** The metadata of a list with its continue token is at its beginning. */
-const headBytes = 2048;
 
 /** Lists all pods again and again. An operation is a whole list, or a page if the list is paged. */
 export class ListClient implements Call {
@@ -140,8 +140,7 @@ export class ListClient implements Call {
   readonly #connection: Connection;
   readonly #endpoint: Endpoint;
   readonly #work: keyof typeof listHeaders;
-  #head = '';
-  #bytes = 0;
+  #body = new BodyEnds();
   #largest = 0;
   #sentMs = 0;
 
@@ -155,8 +154,7 @@ export class ListClient implements Call {
 
   next(): void {
     if (this.#run.stopping) return;
-    this.#head = '';
-    this.#bytes = 0;
+    this.#body = new BodyEnds();
     this.#connection.start(this);
   }
 
@@ -165,19 +163,19 @@ export class ListClient implements Call {
   }
 
   onMessage(bytes: Buffer, start: number, end: number): void {
-    if (this.#head.length < headBytes) this.#head += bytes.toString('latin1', start, Math.min(end, start + headBytes));
-    this.#bytes += end - start;
+    this.#body.add(bytes.subarray(start, end));
   }
 
   onEnd(status: number, message: string, nowMs: number): void {
     const isPaged = this.#work === 'list-paged';
+    const { head, sizeBytes } = this.#body.read();
     // Nothing changes the pods meanwhile, so each list is as long as the one before.
-    const isShort = !isPaged && this.#bytes * 1.01 < this.#largest;
-    this.#largest = Math.max(this.#largest, this.#bytes);
+    const isShort = !isPaged && sizeBytes * 1.01 < this.#largest;
+    this.#largest = Math.max(this.#largest, sizeBytes);
     const problem =
-      status !== 200 ? `status ${status}: ${message || this.#head}` : isShort ? 'a list was cut off' : undefined;
+      status !== 200 ? `status ${status}: ${message || head}` : isShort ? 'a list was cut off' : undefined;
     this.#run.answered(problem, nowMs - this.#sentMs);
-    if (isPaged) this.template = this.#page(/"continue":"([^"]+)"/.exec(this.#head)?.[1] ?? '');
+    if (isPaged) this.template = this.#page(/"continue":"([^"]+)"/.exec(head)?.[1] ?? '');
     this.next();
   }
 
@@ -188,7 +186,7 @@ export class ListClient implements Call {
       ...originOf(this.#endpoint),
       method: 'GET',
       path: `/api/v1/namespaces/${benchNamespace}/pods${query}`,
-      headers: { accept: listHeaders[this.#work], 'user-agent': 'bench' },
+      headers: { accept: listHeaders[this.#work], ...clientHeaders },
     });
   }
 }

@@ -19,6 +19,9 @@ export const apiNamePrefix = 'object-';
 const name = `${apiNamePrefix}${zeros}`;
 const json = 'application/json';
 
+/** What client-go sends with every request. */
+export const clientHeaders = { 'user-agent': 'bench', 'accept-encoding': 'gzip' } as const;
+
 export const listHeaders = {
   'list-json': json,
   'list-protobuf': 'application/vnd.kubernetes.protobuf',
@@ -57,7 +60,7 @@ export function apiRequest(operation: ApiOperation, endpoint: Endpoint, prefix =
     ...originOf(endpoint),
     method: request.method,
     path: request.path,
-    headers: { accept: json, 'user-agent': 'bench', ...(request.type && { 'content-type': request.type }) },
+    headers: { accept: json, ...clientHeaders, ...(request.type && { 'content-type': request.type }) },
     body: request.body && Buffer.from(JSON.stringify(request.body)),
   });
   return { template, numbersAt: digitsAfter(template, prefix), ticksAt: digitsAfter(template, 'tick-') };
@@ -77,17 +80,17 @@ function digitsAfter({ bytes, messageAt }: Template, mark: string): number[] {
   return found;
 }
 
-/** A pod like those of a Deployment. With defaults and managedFields it takes about 4 KiB. */
+/** A pod like those of a Deployment. With defaults and managedFields it takes about 7 kB. */
 export function podOf(podName: string): object {
-  const probe = { httpGet: { path: '/healthz', port: 8080 }, periodSeconds: 5 };
-  const container = (containerName: string): object => ({
+  const probe = (port: number): object => ({ httpGet: { path: '/healthz', port }, periodSeconds: 5 });
+  const container = (containerName: string, port: number): object => ({
     name: containerName,
     image: `registry.example/team/${containerName}:v1.4.2`,
     env: ['LOG_LEVEL', 'REGION', 'DATABASE_HOST', 'CACHE_HOST'].map((variable) => ({ name: variable, value: 'main' })),
-    ports: [{ name: 'http', containerPort: 8080 }],
+    ports: [{ name: `http-${port}`, containerPort: port }],
     resources: { requests: { cpu: '100m', memory: '128Mi' }, limits: { memory: '256Mi' } },
-    livenessProbe: probe,
-    readinessProbe: probe,
+    livenessProbe: probe(port),
+    readinessProbe: probe(port),
     volumeMounts: [{ name: 'config', mountPath: '/etc/app' }],
   });
   return {
@@ -99,7 +102,7 @@ export function podOf(podName: string): object {
       annotations: { tick, 'example.com/owner': 'team-shop' },
     },
     spec: {
-      containers: [container('shop')],
+      containers: [container('shop', 8080), container('proxy', 8081)],
       volumes: [{ name: 'config', configMap: { name: 'shop-config' } }],
       tolerations: [{ key: 'dedicated', operator: 'Equal', value: 'shop', effect: 'NoSchedule' }],
       automountServiceAccountToken: false,

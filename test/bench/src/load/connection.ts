@@ -115,14 +115,20 @@ export class Connection {
     if (count === 0) return;
     const out = Buffer.allocUnsafe(size);
     let at = 0;
+    let written = 0;
     for (const call of this.#waiting.splice(0, count)) {
       const stream = this.#nextStream;
       this.#nextStream += 2;
       call.fill(out, writeTemplate(call.template, out, at, stream), nowMs);
       this.#calls.set(stream, createMessageReader(call));
+      // As Go's client does, sends the headers of a request before its body.
+      if (call.isPlain && call.template.dataAt > 0) {
+        this.#socket.write(out.subarray(written, at + call.template.dataAt));
+        written = at + call.template.dataAt;
+      }
       at += call.template.bytes.length;
     }
-    this.#socket.write(out);
+    this.#socket.write(out.subarray(written));
   }
 
   close(): void {

@@ -1,5 +1,5 @@
 import { type ApiJob, watchNamespaces } from './api-jobs.ts';
-import { originOf, podOf } from './api-requests.ts';
+import { clientHeaders, originOf, podOf } from './api-requests.ts';
 import { ask } from './ask.ts';
 import { connectAll } from './closed-loops.ts';
 import { type Call, type Connection, connectGrpc, type Endpoint } from './connection.ts';
@@ -47,7 +47,7 @@ class Watcher implements Call {
       method: 'GET',
       // Its first event shows the pod as it is, which tells that the watch has started.
       path: `/api/v1/namespaces/${watchNamespaces[index]}/pods?watch=1&resourceVersion=0&timeoutSeconds=600`,
-      headers: { accept: 'application/json', 'user-agent': 'bench' },
+      headers: { accept: 'application/json', ...clientHeaders },
     });
   }
 
@@ -103,7 +103,7 @@ class Writer implements Call {
     const headers = {
       accept: 'application/json',
       'content-type': 'application/merge-patch+json',
-      'user-agent': 'bench',
+      ...clientHeaders,
     };
     this.#patches = watchNamespaces.map((namespace) => {
       const path = `/api/v1/namespaces/${namespace}/pods/watched`;

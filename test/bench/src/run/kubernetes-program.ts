@@ -2,14 +2,15 @@ import { execFile } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { promisify } from 'node:util';
+import { kubernetesVersion } from '@trireme/base/kubernetes-release';
 import { buildGoProgram, builtPathOf, type GoProgram } from './go-program.ts';
 
 /** The release to compare with. */
-export const wantedKubernetes = '1.36.0';
+export const wantedKubernetes = kubernetesVersion.slice(1);
 
 export interface KubernetesProgram {
   readonly path: string;
-  /** 'kube-apiserver 1.36.0' */
+  /** 'kube-apiserver 1.37.3' */
   readonly title: string;
 }
 
