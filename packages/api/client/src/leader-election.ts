@@ -183,7 +183,9 @@ class LeaseLock {
 
   async #acquire(signal: CancelSignal): Promise<boolean> {
     const { name, namespace, identity } = this.#options;
-    const current = await this.#leases.get({ name, namespace }, { signal }).catch((error: unknown) => {
+    // A process that waits can read from the server's cache: its write would fail if the Lease has changed since.
+    const resourceVersion = this.isHeldByOther() ? this.#observed?.metadata.resourceVersion : undefined;
+    const current = await this.#leases.get({ name, namespace }, { signal, resourceVersion }).catch((error: unknown) => {
       if (!isStatus(error, 'NotFound')) throw error;
     });
     const spec = recordFor(identity, this.#durationMs, this.#deps.time.now(), current ?? undefined);
