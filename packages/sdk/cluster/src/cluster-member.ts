@@ -58,7 +58,7 @@ export function createClusterMember<R extends ContainerRuntime>(
     incarnation += 1;
     const { tokens, encryption, verifySignature, linkToApi } = world;
     const random = world.random(`${name}/${incarnation}`);
-    const { disk, level, transport, history } = machine.attach(() => !own.ended);
+    const { disk, level, transport, history, calm } = machine.attach(() => !own.ended);
     const deps = {
       life: own,
       random,
@@ -66,6 +66,7 @@ export function createClusterMember<R extends ContainerRuntime>(
       disk,
       level,
       transport,
+      calm,
       tokens,
       encryption,
       history: history && { ...history, connectMember },

@@ -26,7 +26,7 @@ import {
   sleep,
   type VerifySignature,
 } from '@trireme/ports';
-import type { Member, MemberPeer, StateLevel } from '@trireme/store';
+import type { Member, MemberDeps, MemberPeer, StateLevel } from '@trireme/store';
 import type { ControlPlaneOptions } from './control-plane-options.ts';
 import { handlerWithLifetime, type Lifetime } from './lifetime.ts';
 import type { LinkToApi } from './world.ts';
@@ -38,6 +38,7 @@ export interface MemberProcessDeps {
   readonly disk: Disk;
   readonly level: () => StateLevel;
   readonly transport: PeerTransport;
+  readonly calm?: MemberDeps['calm'];
   readonly tokens: TokenSigner;
   readonly encryption: EncryptionOptions | undefined;
   readonly history: HistoryOptions | undefined;
@@ -91,7 +92,7 @@ export async function startMemberProcess(
       audit: options.audit,
       history: deps.history,
       dialNodes: () => dialNode,
-      store: { disk, level, transport },
+      store: { disk, level, transport, calm: deps.calm },
     },
     {
       id: BigInt(options.position + 1),

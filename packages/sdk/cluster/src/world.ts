@@ -15,7 +15,7 @@ import type {
   Time,
   VerifySignature,
 } from '@trireme/ports';
-import type { StateLevel } from '@trireme/store';
+import type { MemberDeps, StateLevel } from '@trireme/store';
 import type { Lifetime } from './lifetime.ts';
 
 /** The surroundings of a cluster, real or simulated. */
@@ -51,6 +51,7 @@ export interface Machine {
     readonly disk: Disk;
     readonly level: () => StateLevel;
     readonly transport: PeerTransport;
+    readonly calm?: MemberDeps['calm'];
     /** Absent: the member keeps no history of objects. */
     readonly history?: Omit<HistoryOptions, 'connectMember'> | undefined;
   };

@@ -11,6 +11,7 @@ import { createAddressPlan } from '../address-plan.ts';
 import { type Cluster, composeCluster } from '../compose-cluster.ts';
 import { type OptionNames, refuseUnknownOptions } from '../known-options.ts';
 import type { NodeCapacity } from '../world.ts';
+import { withCalm } from './calm-world.ts';
 import { copyOptions } from './copy/copy-options.ts';
 import { copyWorld, type SyncedPods } from './copy/copy-world.ts';
 import { createDrive } from './drive.ts';
@@ -211,7 +212,7 @@ function createWorld({
   const options = { seed, logger, images, delays };
   if (time === 'real') return createRealWorld(options);
   const clock = time === 'virtual' ? createVirtualTime(from?.takenAtMs) : time;
-  return createVirtualWorld(options, clock, createDrive(clock));
+  return withCalm(createVirtualWorld(options, clock, createDrive(clock)));
 }
 
 function withHttps(

@@ -46,7 +46,7 @@ export async function assembleMember(deps: MemberDeps, core: Core, start: StartS
   const state = createStateParts(deps, core, start, requests);
   const { proposals, barrier, calls, leases, membership, addresses, logRepair, missingLeader, hashCheck } = requests;
   const { health, transfer, handover, stateRepair, scrub } = state;
-  const { measures, random } = deps;
+  const { measures, random, calm } = deps;
   const heartbeats =
     measures && createHeartbeatTimes(core.time, (id, ms) => measures.heartbeatAnswered(BigInt(id), ms));
   startDriver(core, { proposals, reads: barrier, snapshots: transfer, heartbeats });
@@ -57,7 +57,7 @@ export async function assembleMember(deps: MemberDeps, core: Core, start: StartS
   health.update();
   const { tickMs } = ticksOf(core.options);
   // Members that start together must not tick in step, or they would all stand for election at once.
-  startTicker(core, { tickMs, firstMs: random.float() * tickMs }, [
+  startTicker(core, { tickMs, firstMs: random.float() * tickMs, calm }, [
     core.raft,
     proposals,
     barrier,

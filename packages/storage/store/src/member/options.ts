@@ -2,6 +2,7 @@ import { invariant } from '@trireme/base';
 import type { Disk, Logger, PeerTransport, Random, StateLevel, Time } from '@trireme/ports';
 import { defaultCacheBytes } from '../mvcc/index.ts';
 import type { Sha256 } from '../snapshot-file/index.ts';
+import type { Calm } from './runtime/index.ts';
 import type { OpenFreshLevel } from './storage/index.ts';
 
 export interface MemberPeer {
@@ -49,6 +50,7 @@ export interface MemberDeps {
    */
   readonly createSha256?: (() => Sha256) | undefined;
   readonly measures?: MemberMeasures | undefined;
+  readonly calm?: Calm | undefined;
   readonly options?: Partial<MemberOptions>;
 }
 

@@ -12,5 +12,5 @@ export { createLifecycle, type Lifecycle } from './lifecycle.ts';
 export { onCancel } from './on-cancel.ts';
 export { createRunLoop, type RunLoop } from './run-loop.ts';
 export { createSignal, type Signal } from './signal.ts';
-export { startTicker } from './ticker.ts';
+export { type Calm, startTicker } from './ticker.ts';
 export { timeoutError } from './timeout-error.ts';

@@ -2,6 +2,18 @@ import type { Timer, Timers } from '@trireme/ports';
 import type { Lifecycle } from './lifecycle.ts';
 import type { RunLoop } from './run-loop.ts';
 
+/**
+ * Lets a simulator save the ticks of a cluster in which nothing fails. All members must share it. While it is calm, they tick
+ * ten times more slowly, which is the same protocol with longer timeouts.
+ */
+export interface Calm {
+  isCalm(): boolean;
+  /** Calls the listener when a calm ends. Returns a function that removes it. */
+  onEnd(listener: () => void): () => void;
+}
+
+const calmFactor = 10;
+
 export interface TickerDeps {
   readonly time: Timers;
   readonly lifecycle: Lifecycle;
@@ -11,7 +23,7 @@ export interface TickerDeps {
 /** Ticks the parts in their order every `tickMs`, for the first time after `firstMs`, until the member stops. */
 export function startTicker(
   { time, lifecycle, loop }: TickerDeps,
-  { tickMs, firstMs }: { readonly tickMs: number; readonly firstMs: number },
+  { tickMs, firstMs, calm }: { readonly tickMs: number; readonly firstMs: number; readonly calm?: Calm | undefined },
   parts: readonly { tick(): void }[],
 ): void {
   let timer: Timer | undefined;
@@ -21,11 +33,18 @@ export function startTicker(
   const schedule = (delayMs: number): void => {
     timer = time.after(delayMs, () => {
       if (lifecycle.isStopped) return;
-      schedule(tickMs);
+      schedule(calm?.isCalm() ? calmFactor * tickMs : tickMs);
       lifecycle.guard(tickAll);
       loop.wake();
     });
   };
-  lifecycle.stopping.on(() => timer?.cancel());
+  const stopListening = calm?.onEnd(() => {
+    timer?.cancel();
+    schedule(firstMs);
+  });
+  lifecycle.stopping.on(() => {
+    timer?.cancel();
+    stopListening?.();
+  });
   schedule(firstMs);
 }
