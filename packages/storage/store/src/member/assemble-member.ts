@@ -1,4 +1,5 @@
 import { createDeferred } from '@trireme/base';
+import { membersOf } from '../raft/index.ts';
 import { createTokens } from './auth/index.ts';
 import type { Core } from './core.ts';
 import {
@@ -56,8 +57,9 @@ export async function assembleMember(deps: MemberDeps, core: Core, start: StartS
   addresses.update();
   health.update();
   const { tickMs } = ticksOf(core.options);
+  const isAlone = (): boolean => core.leadership.isLeader && membersOf(core.raft.status().config).length === 1;
   // Members that start together must not tick in step, or they would all stand for election at once.
-  startTicker(core, { tickMs, firstMs: random.float() * tickMs, calm }, [
+  startTicker(core, { tickMs, firstMs: random.float() * tickMs, calm, isAlone }, [
     core.raft,
     proposals,
     barrier,

@@ -20,10 +20,18 @@ export interface TickerDeps {
   readonly loop: RunLoop;
 }
 
+export interface TickerOptions {
+  readonly tickMs: number;
+  readonly firstMs: number;
+  readonly calm: Calm | undefined;
+  /** True for a leader without other members. It sends no heartbeats, so it ticks slowly too. */
+  readonly isAlone: () => boolean;
+}
+
 /** Ticks the parts in their order every `tickMs`, for the first time after `firstMs`, until the member stops. */
 export function startTicker(
   { time, lifecycle, loop }: TickerDeps,
-  { tickMs, firstMs, calm }: { readonly tickMs: number; readonly firstMs: number; readonly calm?: Calm | undefined },
+  { tickMs, firstMs, calm, isAlone }: TickerOptions,
   parts: readonly { tick(): void }[],
 ): void {
   let timer: Timer | undefined;
@@ -33,7 +41,7 @@ export function startTicker(
   const schedule = (delayMs: number): void => {
     timer = time.after(delayMs, () => {
       if (lifecycle.isStopped) return;
-      schedule(calm?.isCalm() ? calmFactor * tickMs : tickMs);
+      schedule(calm?.isCalm() || isAlone() ? calmFactor * tickMs : tickMs);
       lifecycle.guard(tickAll);
       loop.wake();
     });
