@@ -135,7 +135,7 @@ async function start(
   groupVersions: () => readonly GroupVersion[],
 ): Promise<void> {
   const { registry, catalogue, time, logger, kv, feed, tasks } = core;
-  const work = { registry, catalogue, time, logger, kv, feed, signal: tasks.signal };
+  const work = { registry, catalogue, time, logger, kv, feed, store: core.store, signal: tasks.signal };
   const { advertise, frontProxy, certificates } = deps.options ?? {};
   const defaults = { serviceCidr: serviceRanges(deps).serviceCidr, securePort: advertise?.port ?? 6443 };
   const useNewForms = async (): Promise<void> => {

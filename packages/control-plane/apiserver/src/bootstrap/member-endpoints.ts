@@ -2,6 +2,7 @@ import { semanticEqual } from '@trireme/api-machinery';
 import { fromUtf8, ipFamilyOf, messageOf, utf8 } from '@trireme/base';
 import { type CallOptions, type Kv, prefixEnd, sleep } from '@trireme/ports';
 import type { ApiObject } from '@trireme/schema';
+import type { ObjectStore } from '../store/object-store.ts';
 import { type BootstrapDeps, bootstrapContext, kindOf } from './bootstrap.ts';
 
 /** The address of a member's API. */
@@ -14,6 +15,8 @@ export interface MemberAddress {
   readonly ownUrl?: string | undefined;
 }
 
+type EndpointsDeps = BootstrapDeps & { readonly kv: Kv; readonly store: Pick<ObjectStore, 'cached'> };
+
 const prefix = '/registry/masterleases/';
 const ttlSeconds = 15;
 const everyMs = 5_000;
@@ -22,10 +25,7 @@ const everyMs = 5_000;
  * Keeps this member's address registered, and sets the endpoints of Service default/kubernetes to all registered
  * addresses. Runs until the signal aborts.
  */
-export async function keepMemberEndpoints(
-  deps: BootstrapDeps & { readonly kv: Kv },
-  own: MemberAddress,
-): Promise<void> {
+export async function keepMemberEndpoints(deps: EndpointsDeps, own: MemberAddress): Promise<void> {
   const { kv, signal, time, logger } = deps;
   const inService = !isLoopback(own);
   if (!inService) {
@@ -75,7 +75,7 @@ function isLoopback({ ip }: MemberAddress): boolean {
  * All endpoints of a slice share one port and one address family. If members have different ones, those of the first member
  * are used, so every member writes the same slice.
  */
-async function reconcile(deps: BootstrapDeps, living: readonly MemberAddress[]): Promise<void> {
+async function reconcile(deps: EndpointsDeps, living: readonly MemberAddress[]): Promise<void> {
   const reachable = living.filter((member) => !isLoopback(member));
   const [first] = reachable;
   if (!first) return;
@@ -103,23 +103,27 @@ async function reconcile(deps: BootstrapDeps, living: readonly MemberAddress[]):
   } as ApiObject);
 }
 
-async function put(deps: BootstrapDeps, wanted: ApiObject): Promise<void> {
+async function put(deps: EndpointsDeps, wanted: ApiObject): Promise<void> {
   const kind = kindOf(deps.catalogue, wanted);
   if (!kind) return;
+  const change = (current: ApiObject): ApiObject => {
+    const next = {
+      ...current,
+      ...wanted,
+      metadata: { ...current.metadata, labels: { ...current.metadata.labels, ...wanted.metadata.labels } },
+    };
+    return semanticEqual(next, current) ? current : next;
+  };
+  // If the cache is behind, the next round sees the change.
+  const cached = deps.store.cached(kind.ref, 'default', 'kubernetes')?.object;
+  if (cached && change(cached) === cached) return;
   await deps.registry.update({
     kind,
     namespace: 'default',
     name: 'kubernetes',
     subresource: '',
     context: bootstrapContext(),
-    change: (current) => {
-      const next = {
-        ...current,
-        ...wanted,
-        metadata: { ...current.metadata, labels: { ...current.metadata.labels, ...wanted.metadata.labels } },
-      };
-      return semanticEqual(next, current) ? current : next;
-    },
+    change,
     createMissing: () => wanted,
   });
 }
