@@ -97,7 +97,7 @@ export async function handlePatch({ core, kind, subresource }: Served, context: 
     namespace: namespaceOf(kind, namespace),
     name,
     subresource,
-    context: writeContextOf(context, options),
+    context: { ...writeContextOf(context, options), pause: pauseFor(core, context) },
     change: (current) => placed(patch.change(current)),
     createMissing: fresh && subresource === '' ? () => ifMayCreate(core, context, created(fresh())) : undefined,
     tracked: patch.isApply,
