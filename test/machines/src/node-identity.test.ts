@@ -92,8 +92,9 @@ describe.skipIf(!canRunContainers('tests on several machines'))('a node of real 
     // A removed machine cannot use its certificates any more, so its kubelet does not create the Node again.
     await server.type('./trireme node remove node-1');
     await eventually('the agent of the removed machine ends', 60_000, async () =>
-      newcomer.log().includes('this machine was removed from the cluster') ? true : undefined,
+      (await newcomer.type('ss -Hltn sport = :10250')) === '' ? true : undefined,
     );
+    expect(newcomer.log()).toContain('this agent must stop error="this machine was removed from the cluster');
     expect(await kubectl(server, 'get nodes -o name')).toBe('');
     await kubectl(server, 'delete pod keeper --force --ignore-not-found');
 
