@@ -10,6 +10,7 @@ import { fullNetworkSize, type NetworkBenchOptions, networkWorkloads, quickNetwo
 import { printReport } from './report/print.ts';
 import { isWhole, type Report } from './report/report.ts';
 import { describeProfiles } from './run/profile.ts';
+import { prepareRelease, type Release } from './run/release.ts';
 import { benchScheduler } from './scheduler/bench-scheduler.ts';
 import { schedulerWorkloads } from './scheduler/workloads.ts';
 import { benchStore } from './store/bench-store.ts';
@@ -23,7 +24,7 @@ Usage: npm run bench -- store [options]
        npm run bench -- api [options]
        npm run bench -- history [--quick] [--members 1|3] [--pods N] [--rounds R] [--profile PATH] [--dir PATH]
        npm run bench -- scheduler [--quick] [--only WORKLOAD,...] [--pods N] [--peer DIRECTORY] [--json FILE] [--profile PATH]
-       npm run bench -- controllers [--quick] [--only WORKLOAD,...] [--json FILE] [--profile PATH]
+       npm run bench -- controllers [--quick] [--only WORKLOAD,...] [--rounds R] [--against CLONE] [--json FILE] [--profile PATH]
        npm run bench -- pods [--rounds N] [--json FILE]
        npm run bench -- network [--quick] [--json FILE] [--peer DIRECTORY] [--only WORKLOAD] [--services N,...]
        npm run bench -- http1 [--quick] [--clients N,...] [--seconds S] [--rounds R] [--json FILE]
@@ -47,6 +48,7 @@ Usage: npm run bench -- store [options]
   --json FILE      write the report as JSON too
   --etcd PATH      the etcd to measure against (default: 3.7.3 built with Go; else the one on PATH, else Debian's)
   --peer DIRECTORY    has the kube-apiserver and etcd, kube-scheduler or kube-proxy (default: built with Go; else ours alone)
+  --against CLONE  for store, api and controllers: the peer is Trireme as that clone has it
   --only WORKLOAD,...
                    store: ${storeWorkloads.join(', ')}
                    api: ${apiWorkloads.join(', ')}
@@ -74,6 +76,7 @@ const { values, positionals } = parseArgs({
     quick: { type: 'boolean', default: false },
     json: { type: 'string' },
     etcd: { type: 'string' },
+    against: { type: 'string' },
     peer: { type: 'string' },
     pods: { type: 'string' },
     members: { type: 'string', default: '3' },
@@ -97,11 +100,15 @@ const say = (line: string): void => void process.stderr.write(`${line}\n`);
 const benchmarks: Readonly<Record<string, () => Promise<Report | undefined>>> = {
   network: async () => (await import('./network/bench-network.ts')).benchNetwork(networkOptions(), say),
   http1: async () => (await import('./http1/bench-http1.ts')).benchHttp1(networkOptions(), say),
-  store: () => benchStore(storeOptions(), say),
-  api: () => benchApi(apiOptions(), say),
+  store: () => benchStore({ ...storeOptions(), against: against() }, say),
+  api: () => benchApi({ ...apiOptions(), against: against() }, say),
   scheduler: () =>
     benchScheduler({ ...runOptions(schedulerWorkloads), scale, pods: number('pods'), peer: values.peer }, say),
-  controllers: () => benchControllers({ ...runOptions(controllerWorkloads), scale }, say),
+  controllers: () =>
+    benchControllers(
+      { ...runOptions(controllerWorkloads), scale, rounds: number('rounds') ?? 1, against: against() },
+      say,
+    ),
   pods: async () => (await import('./pods/bench-pods.ts')).benchPods({ rounds: number('rounds') ?? 20 }, say),
 };
 
@@ -117,6 +124,8 @@ async function main(benchmark: string | undefined): Promise<number> {
     console.log(usage);
     return values.help ? 0 : 2;
   }
+  if (values.against !== undefined && !['store', 'api', 'controllers'].includes(benchmark))
+    throw new Error(`--against: ${benchmark} cannot measure another clone`);
   if (benchmark === 'generator') {
     const { benchGenerator } = await import('./generator/bench-generator.ts');
     const lines = await benchGenerator(
@@ -221,6 +230,10 @@ function runOptions<Workload extends string>(workloads: readonly Workload[], byD
     profile: values.profile === undefined ? undefined : resolve(values.profile),
     directory: values.dir ?? tmpdir(),
   };
+}
+
+function against(): Release | undefined {
+  return values.against === undefined ? undefined : prepareRelease(values.against);
 }
 
 function clients(): number[] | undefined {

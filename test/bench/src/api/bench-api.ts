@@ -3,18 +3,20 @@ import { ask } from '../load/ask.ts';
 import { connectGrpc } from '../load/connection.ts';
 import { rssMb } from '../load/process-sample.ts';
 import { describeEnvironment } from '../report/environment.ts';
+import { judgeRegressions } from '../report/judge-regressions.ts';
 import { type Figure, type Report, type Row, spreadOf } from '../report/report.ts';
 import { alternate, endpointsOf } from '../run/alternate.ts';
 import type { Contender, Running, Sides } from '../run/contender.ts';
 import { wantedKubernetes } from '../run/kubernetes-program.ts';
-import { openWorkshop } from '../run/processes.ts';
+import { openWorkshop, type Workshop } from '../run/processes.ts';
 import { profileFlags } from '../run/profile.ts';
+import type { Release } from '../run/release.ts';
 import { createSession, type Session, settle, warnOfMachine } from '../run/session.ts';
 import type { ApiCluster } from './api-cluster.ts';
 import { judgeApi } from './demands.ts';
 import { findPeer, type PeerPrograms } from './find-peer.ts';
 import type { ApiBenchOptions } from './options.ts';
-import { startOurMembers } from './our-members.ts';
+import { apiAlone, startOurMembers } from './our-members.ts';
 import { startPeerMembers } from './peer-members.ts';
 
 type ApiSides = Sides<ApiCluster>;
@@ -25,7 +27,9 @@ const marginMs = 180_000;
 
 /** Measures three of our members, and three kube-apiservers on etcd if there are any, in one run. */
 export async function benchApi(options: ApiBenchOptions, say: (line: string) => void): Promise<Report> {
-  const peer = await findPeer(options.peer, say);
+  const { against } = options;
+  const upstream = against ? undefined : await findPeer(options.peer, say);
+  const peer = against ?? upstream;
   say(
     `peer: ${peer ? peer.title : 'none, so only ours is measured. Name a directory with kube-apiserver and etcd by --peer'}`,
   );
@@ -33,10 +37,10 @@ export async function benchApi(options: ApiBenchOptions, say: (line: string) => 
   const session = createSession(workshop, say);
   try {
     const environment = describeEnvironment(workshop.directory);
-    await warnOfSurroundings(session, peer);
+    await warnOfSurroundings(session, upstream);
     const { rows, figures } = await measureAll(
       session,
-      peer && { ...peer, start: () => startPeerMembers(workshop, peer) },
+      peer && { title: peer.title, start: () => startPeer(workshop, peer) },
       options,
     );
     return {
@@ -47,13 +51,18 @@ export async function benchApi(options: ApiBenchOptions, say: (line: string) => 
       method: methodOf(options),
       rows,
       figures,
-      demands: judgeApi(rows, figures),
+      demands: against ? judgeRegressions(rows, []) : judgeApi(rows, figures),
       warnings: session.warnings,
       failed: session.failed,
     };
   } finally {
     await workshop.close();
   }
+}
+
+function startPeer(workshop: Workshop, peer: PeerPrograms | Release): Promise<ApiCluster> {
+  if ('apiserver' in peer) return startPeerMembers(workshop, peer);
+  return startOurMembers(workshop, [], { ...apiAlone, name: 'peer', program: peer.command });
 }
 
 async function warnOfSurroundings(session: Session, peer: PeerPrograms | undefined): Promise<void> {

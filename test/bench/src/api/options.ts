@@ -1,4 +1,5 @@
 import { apiLoopWorkloads } from '../load/api-jobs.ts';
+import type { Release } from '../run/release.ts';
 
 export const apiWorkloads = [...apiLoopWorkloads, 'watch', 'start', 'memory'] as const;
 export type ApiWorkload = (typeof apiWorkloads)[number];
@@ -19,6 +20,8 @@ export interface ApiBenchOptions {
   readonly writesPerSecond: number;
   /** Directory with the programs of the peer. */
   readonly peer?: string | undefined;
+  /** The peer in place of the usual one. */
+  readonly against?: Release | undefined;
   /** Directory for CPU profiles of our members. */
   readonly profile?: string | undefined;
   /** Directory for the members' data. */

@@ -14,6 +14,8 @@ export interface MemberPlan {
   readonly env?: Command['env'];
   /** The directory of the members in the workshop. Default 'ours'. */
   readonly name?: string;
+  /** Default: the program of this clone. */
+  readonly program?: Command | undefined;
 }
 
 /** The peer has no scheduler and no controllers either, and they would change the pods that are measured. */
@@ -29,7 +31,7 @@ export async function startOurMembers(
   nodeFlags: readonly string[],
   members = apiAlone,
 ): Promise<ApiCluster> {
-  const program = bundleTrireme(nodeFlags);
+  const program = members.program ?? bundleTrireme(nodeFlags);
   const directory = join(workshop.directory, members.name ?? 'ours');
   await mkdir(directory, { recursive: true });
   const ports = await freePorts(6);

@@ -1,11 +1,22 @@
+import { join } from 'node:path';
+import { mustRun } from '@trireme/adapter-system';
 import { peakRssMb, totalCpuUs } from '../load/process-sample.ts';
 import { sleep } from '../load/window.ts';
 import { describeEnvironment } from '../report/environment.ts';
+import { judgeRegressions } from '../report/judge-regressions.ts';
 import { type Figure, type Report, spreadOf } from '../report/report.ts';
 import { countRequests, describeRequests, totalOf, untilEventsWritten } from '../run/administrator.ts';
 import { openWorkshop } from '../run/processes.ts';
+import { profileFlags } from '../run/profile.ts';
+import type { Release } from '../run/release.ts';
 import { createSession, type Session, settle, warnOfMachine } from '../run/session.ts';
-import { type SimulatedCluster, type StartCluster, startOneProcess, startProcesses } from './simulated-clusters.ts';
+import {
+  type SimulatedCluster,
+  type StartCluster,
+  type Subject,
+  startOneProcess,
+  startProcesses,
+} from './simulated-clusters.ts';
 import { deleteNamespace, startDaemonSet, startDeployment, type Task } from './tasks.ts';
 
 interface Workload {
@@ -26,10 +37,14 @@ const workloads = {
   nodes: { start: startOneProcess, nodes: 1000, task: startDaemonSet, count: 1000, idleMs: 10_000 },
 } satisfies Record<string, Workload>;
 
-export const controllerWorkloads = Object.keys(workloads) as readonly (keyof typeof workloads)[];
+export const controllerWorkloads = [...(Object.keys(workloads) as (keyof typeof workloads)[]), 'virtual-hour'] as const;
+type WorkloadName = (typeof controllerWorkloads)[number];
 
 export interface ControllersBenchOptions {
-  readonly only: typeof controllerWorkloads;
+  readonly only: readonly WorkloadName[];
+  readonly rounds: number;
+  /** The peer. */
+  readonly against?: Release | undefined;
   /** Factor of the numbers of nodes and objects. */
   readonly scale: number;
   /** Directory for CPU profiles of all processes. */
@@ -48,24 +63,21 @@ export async function benchControllers(options: ControllersBenchOptions, say: (l
     const figures: Figure[] = [];
     const method = ['Real kubelets with simulated containers. CPU is user and system time of all processes.'];
     for (const name of options.only) {
-      const scaled = (size: number): number => Math.ceil(size * options.scale);
-      const work = { ...workloads[name], nodes: scaled(workloads[name].nodes), count: scaled(workloads[name].count) };
-      const form = work.start === startProcesses ? 'three members, separate processes' : 'all in one process';
-      const title = `${name}: ${work.count} ${work.task.unit}s, ${work.nodes} nodes, ${form}`;
-      method.push(title);
-      say(title);
-      const measured = (await session.guard(name, () => measureWorkload(session, work, options.profile))) ?? [];
-      figures.push(...measured.map((each) => ({ ...each, name: `${name}: ${each.name}` })));
+      const { title, measure } = planOf(session, name, options.scale);
+      method.push(`${name}: ${title}`);
+      say(`${name}: ${title}`);
+      figures.push(...(await measureSides(session, name, measure, options)));
     }
+    const costs = figures.filter(({ name }) => /: (time|CPU)$/.test(name));
     return {
       benchmark: 'controllers',
       date: new Date().toISOString(),
-      contenders: { ours: 'trireme' },
+      contenders: { ours: 'trireme', peer: options.against?.title },
       environment,
       method,
       rows: [],
       figures,
-      demands: [],
+      demands: judgeRegressions([], costs),
       warnings: session.warnings,
       failed: session.failed,
     };
@@ -74,13 +86,60 @@ export async function benchControllers(options: ControllersBenchOptions, say: (l
   }
 }
 
-async function measureWorkload(session: Session, work: Workload, profile: string | undefined): Promise<Figure[]> {
+/** A figure of one round of one side. */
+interface Reading {
+  readonly name: string;
+  readonly unit: string;
+  readonly value: number;
+}
+
+type Measure = (subject: Subject) => Promise<Reading[]>;
+
+function planOf(session: Session, name: WorkloadName, scale: number): { title: string; measure: Measure } {
+  if (name === 'virtual-hour')
+    return { title: 'three members and two nodes without work', measure: measureVirtualHour };
+  const scaled = (size: number): number => Math.ceil(size * scale);
+  const work = { ...workloads[name], nodes: scaled(workloads[name].nodes), count: scaled(workloads[name].count) };
+  const form = work.start === startProcesses ? 'three members, separate processes' : 'all in one process';
+  return {
+    title: `${work.count} ${work.task.unit}s, ${work.nodes} nodes, ${form}`,
+    measure: (subject) => measureWorkload(session, work, subject),
+  };
+}
+
+async function measureSides(
+  session: Session,
+  work: string,
+  measure: Measure,
+  { rounds, against, profile }: ControllersBenchOptions,
+): Promise<Figure[]> {
+  const [ours, peer]: [Reading[], Reading[]] = [[], []];
+  for (let round = 0; round < rounds; round++) {
+    ours.push(...((await session.guard(work, () => measure({ profile }))) ?? []));
+    if (against)
+      peer.push(...((await session.guard(`${work}, ${against.title}`, () => measure({ release: against }))) ?? []));
+  }
+  return [...new Map(ours.map(({ name, unit }) => [name, unit]))].map(([name, unit]) => {
+    const spread = (all: readonly Reading[]) =>
+      spreadOf(all.flatMap((each) => (each.name === name ? [each.value] : [])));
+    return { name: `${work}: ${name}`, unit, ours: spread(ours), peer: spread(peer) };
+  });
+}
+
+async function measureVirtualHour({ release, profile }: Subject): Promise<Reading[]> {
+  const script = join(import.meta.dirname, 'virtual-hour-process.ts');
+  const args = [...(profile === undefined ? [] : profileFlags(profile)), script, release?.root ?? ''];
+  const [seconds, cpuSeconds] = (await mustRun(process.execPath, args, { timeoutMs: 600_000 })).split(' ');
+  return [figure('time', 's', Number(seconds)), figure('CPU', 's', Number(cpuSeconds))];
+}
+
+async function measureWorkload(session: Session, work: Workload, subject: Subject): Promise<Reading[]> {
   const workshop = await openWorkshop(session.workshop.directory);
   try {
     const startMs = performance.now();
-    const cluster = await work.start(workshop, work.nodes, profile);
+    const cluster = await work.start(workshop, work.nodes, subject);
     const pids = Object.values(cluster.parts).flat();
-    const figures: Figure[] = [];
+    const figures: Reading[] = [];
     await work.task.prepare?.(cluster.client, work.count);
     if (work.idleMs === undefined) await settle(() => pids);
     else {
@@ -97,13 +156,13 @@ async function measureWorkload(session: Session, work: Workload, profile: string
   }
 }
 
-async function measureIdle(pids: readonly number[], idleMs: number): Promise<Figure> {
+async function measureIdle(pids: readonly number[], idleMs: number): Promise<Reading> {
   const beforeUs = totalCpuUs(pids);
   await sleep(idleMs);
   return figure('CPU while idle', '% of a core', (100 * (totalCpuUs(pids) - beforeUs)) / (idleMs * 1000));
 }
 
-async function measureTask({ say }: Session, cluster: SimulatedCluster, { task, count }: Workload): Promise<Figure[]> {
+async function measureTask({ say }: Session, cluster: SimulatedCluster, { task, count }: Workload): Promise<Reading[]> {
   const before = await countRequests(cluster.servers);
   const parts = Object.entries(cluster.parts).map(([name, pids]) => ({ name, pids, beforeUs: totalCpuUs(pids) }));
   const startMs = performance.now();
@@ -122,6 +181,6 @@ async function measureTask({ say }: Session, cluster: SimulatedCluster, { task, 
   ];
 }
 
-function figure(name: string, unit: string, value: number): Figure {
-  return { name, unit, ours: spreadOf([value]), peer: null };
+function figure(name: string, unit: string, value: number): Reading {
+  return { name, unit, value };
 }

@@ -1,8 +1,9 @@
-/** A whole cluster in this process: cluster-process.ts NODES KUBECONFIG. Sends a message once all nodes are ready. */
+/** A whole cluster in this process: cluster-process.ts NODES KUBECONFIG CLONE. Sends a message once all nodes are ready. */
 import { writeFileSync } from 'node:fs';
-import { createCluster } from '@trireme/cluster/node';
+import { importClusterLibrary } from './cluster-library.ts';
 
-const [nodes, kubeconfigFile = ''] = process.argv.slice(2);
+const [nodes, kubeconfigFile = '', root = ''] = process.argv.slice(2);
+const { createCluster } = await importClusterLibrary(root);
 // Node writes no profile if a signal ends it.
 process.on('SIGTERM', () => process.exit());
 const cluster = await createCluster({ nodes: Number(nodes), https: true });

@@ -9,6 +9,7 @@ import { sleep } from '../load/window.ts';
 import { connectAdministrator } from '../run/administrator.ts';
 import type { Workshop } from '../run/processes.ts';
 import { profileEnvironment } from '../run/profile.ts';
+import type { Release } from '../run/release.ts';
 import { bundleTrireme } from '../store/ours.ts';
 
 /** A ready cluster with real kubelets and simulated containers. */
@@ -21,21 +22,25 @@ export interface SimulatedCluster {
   stop(): Promise<void>;
 }
 
-export type StartCluster = (
-  workshop: Workshop,
-  nodes: number,
-  profile: string | undefined,
-) => Promise<SimulatedCluster>;
+/** What one side of the benchmark runs. */
+export interface Subject {
+  /** Absent: this clone. */
+  readonly release?: Release;
+  /** Directory for CPU profiles. */
+  readonly profile?: string | undefined;
+}
+
+export type StartCluster = (workshop: Workshop, nodes: number, subject: Subject) => Promise<SimulatedCluster>;
 
 const startMs = 300_000;
 
 /** Three members and a process for each node, with TLS and synced writes. */
-export const startProcesses: StartCluster = async (workshop, nodeCount, profile) => {
+export const startProcesses: StartCluster = async (workshop, nodeCount, { release, profile }) => {
   const env = profileEnvironment(profile);
-  const members = await startOurMembers(workshop, [], { count: 3, flags: [], env });
+  const trireme = release?.command ?? bundleTrireme([]);
+  const members = await startOurMembers(workshop, [], { count: 3, flags: [], env, program: trireme });
   const addresses = (await members.members()).map(({ endpoint }) => `${endpoint.host}:${endpoint.port}`);
   const kubeconfig = join(memberDirectory(workshop, 0), 'admin.kubeconfig');
-  const trireme = bundleTrireme([]);
   const token = await createToken(trireme, memberDirectory(workshop, 0), 'agent');
   const agents = (await freePorts(nodeCount)).map((port, index) => {
     const name = `node-${index + 1}`;
@@ -77,9 +82,9 @@ async function isReady(client: ApiClient, nodeCount: number): Promise<boolean> {
 }
 
 /** One member and all nodes in one process, as `createCluster` starts them on the real clock. */
-export const startOneProcess: StartCluster = async (workshop, nodeCount, profile) => {
+export const startOneProcess: StartCluster = async (workshop, nodeCount, { release, profile }) => {
   const [kubeconfig, log] = [join(workshop.directory, 'kubeconfig'), join(workshop.directory, 'cluster.log')];
-  const args = [join(import.meta.dirname, 'cluster-process.ts'), String(nodeCount), kubeconfig];
+  const args = [join(import.meta.dirname, 'cluster-process.ts'), String(nodeCount), kubeconfig, release?.root ?? ''];
   const child = workshop.run({ program: process.execPath, args, env: profileEnvironment(profile) }, log, {
     pipe: true,
   });

@@ -1,40 +1,40 @@
 import { type LoopWorkload, loopWorkloads } from '../load/jobs.ts';
-import { sleep } from '../load/window.ts';
-import { busyCores, describeEnvironment } from '../report/environment.ts';
+import { describeEnvironment } from '../report/environment.ts';
+import { judgeRegressions } from '../report/judge-regressions.ts';
 import type { Figure, Report, Row } from '../report/report.ts';
 import { type Contender, startBoth } from '../run/contender.ts';
-import { isInMemory, openWorkshop, type Workshop } from '../run/processes.ts';
+import { openWorkshop, type Workshop } from '../run/processes.ts';
 import { profileFlags } from '../run/profile.ts';
-import { createSession, type Session } from '../run/session.ts';
+import { createSession, type Session, warnOfMachine } from '../run/session.ts';
 import { judge } from './demands.ts';
-import { type FoundEtcd, findEtcd, wantedEtcd } from './find-etcd.ts';
+import { findEtcd, wantedEtcd } from './find-etcd.ts';
 import { kvWorkloads } from './kv-workloads.ts';
 import { fill, measureFailover, measureLoops, measureWatch, warmUp } from './measure.ts';
 import { measureKv } from './measure-kv.ts';
 import type { StoreBenchOptions } from './options.ts';
-import { bundleDrivenMember, bundleStore } from './ours.ts';
+import { bundleDrivenMember, bundleStore, storeOf } from './ours.ts';
 import { type StoreCluster, type StoreProgram, startStoreCluster } from './store-cluster.ts';
 
 /** Measures three of our members and a three-member etcd in one run. Undefined if there is no etcd. */
 export async function benchStore(options: StoreBenchOptions, say: (line: string) => void): Promise<Report | undefined> {
-  const etcd = await findEtcd(options.etcd, say);
-  if (!etcd) return undefined;
-  say(`peer: etcd ${etcd.version} (${etcd.origin}: ${etcd.path})`);
+  const peer = await findStorePeer(options, say);
+  if (!peer) return undefined;
   const workshop = await openWorkshop(options.directory);
   const session = createSession(workshop, say);
   try {
     const environment = describeEnvironment(workshop.directory);
-    await warnOfSurroundings(session, etcd, workshop.directory);
-    const { rows, figures } = await measureAll(session, etcd, options);
+    session.warnings.push(...peer.warnings);
+    await warnOfMachine(session);
+    const { rows, figures } = await measureAll(session, peer, options);
     return {
       benchmark: 'store',
       date: new Date().toISOString(),
-      contenders: { ours: 'trireme', peer: `etcd ${etcd.version} (${etcd.origin})` },
+      contenders: { ours: 'trireme', peer: peer.title },
       environment,
       method: methodOf(options),
       rows,
       figures,
-      demands: judge(rows, figures),
+      demands: options.against ? judgeRegressions(rows, []) : judge(rows, figures),
       warnings: session.warnings,
       failed: session.failed,
     };
@@ -43,22 +43,31 @@ export async function benchStore(options: StoreBenchOptions, say: (line: string)
   }
 }
 
-async function warnOfSurroundings(session: Session, etcd: FoundEtcd, directory: string): Promise<void> {
-  if (etcd.version !== wantedEtcd)
-    session.warnings.push(`the demands are against etcd ${wantedEtcd}, and this is ${etcd.version}`);
-  if (await isInMemory(directory))
-    session.warnings.push(`${directory} is in memory, where syncing costs nothing: use --dir`);
-  const busy = await busyCores(sleep);
-  if (busy > 0.2)
-    session.warnings.push(`before anything started, ${busy.toFixed(1)} cores were busy with something else`);
+interface StorePeer {
+  readonly title: string;
+  readonly program: StoreProgram;
+  readonly warnings: readonly string[];
 }
 
-async function measureAll(session: Session, etcd: FoundEtcd, options: StoreBenchOptions) {
+async function findStorePeer(
+  { against, etcd }: StoreBenchOptions,
+  say: (line: string) => void,
+): Promise<StorePeer | undefined> {
+  if (against) return { title: against.title, program: storeOf(against.command), warnings: [] };
+  const found = await findEtcd(etcd, say);
+  if (!found) return undefined;
+  const { version, origin, path } = found;
+  say(`peer: etcd ${version} (${origin}: ${path})`);
+  const warnings = version === wantedEtcd ? [] : [`the demands are against etcd ${wantedEtcd}, and this is ${version}`];
+  return { title: `etcd ${version} (${origin})`, program: { program: path, args: [] }, warnings };
+}
+
+async function measureAll(session: Session, peer: StorePeer, options: StoreBenchOptions) {
   const { workshop } = session;
   const wanted = (work: string): boolean => options.only.some((each) => each === work);
   const rows: Row[] = [];
   const figures: Figure[] = [];
-  const both = await startBoth(trireme(workshop, options), etcdOf(workshop, etcd));
+  const both = await startBoth(trireme(workshop, options), peerOf(workshop, peer));
   const loops = async (workloads: readonly LoopWorkload[]): Promise<void> => {
     for (const work of workloads.filter(wanted))
       for (const clients of options.clients) rows.push(await measureLoops(session, both, options, work, clients));
@@ -96,12 +105,8 @@ function trireme(workshop: Workshop, options: StoreBenchOptions): Contender<Stor
   };
 }
 
-function etcdOf(workshop: Workshop, { path, version }: FoundEtcd): Contender<StoreCluster> {
-  return {
-    role: 'peer',
-    title: `etcd ${version}`,
-    start: () => startStoreCluster(workshop, 'peer', { program: path, args: [] }),
-  };
+function peerOf(workshop: Workshop, { title, program }: StorePeer): Contender<StoreCluster> {
+  return { role: 'peer', title, start: () => startStoreCluster(workshop, 'peer', program) };
 }
 
 /** A profiled member must end by itself, because Node writes the profile at its end. */

@@ -1,4 +1,5 @@
 import { loopWorkloads } from '../load/jobs.ts';
+import type { Release } from '../run/release.ts';
 import { kvWorkloads } from './kv-workloads.ts';
 
 export const storeWorkloads = [
@@ -26,6 +27,8 @@ export interface StoreBenchOptions {
   readonly putsPerSecond: number;
   /** Path of the etcd to compare with. */
   readonly etcd?: string | undefined;
+  /** The peer in place of the usual one. */
+  readonly against?: Release | undefined;
   /** Directory for CPU profiles of our members. */
   readonly profile?: string | undefined;
   /** Directory for the members' data. */

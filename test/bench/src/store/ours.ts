@@ -9,7 +9,10 @@ const root = join(import.meta.dirname, '../../../..');
 
 /** `trireme store serve`, bundled and started like the product. */
 export function bundleStore(flags: readonly string[]): StoreProgram {
-  const { program, args } = bundleTrireme(flags);
+  return storeOf(bundleTrireme(flags));
+}
+
+export function storeOf({ program, args }: Command): StoreProgram {
   return { program, args: [...args, 'store', 'serve'] };
 }
 
