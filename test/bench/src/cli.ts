@@ -26,7 +26,7 @@ Usage: npm run bench -- store [options]
        npm run bench -- scheduler [--quick] [--only WORKLOAD,...] [--pods N] [--peer DIRECTORY] [--json FILE] [--profile PATH]
        npm run bench -- controllers [--quick] [--only WORKLOAD,...] [--rounds R] [--against CLONE] [--json FILE] [--profile PATH]
        npm run bench -- pods [--rounds N] [--json FILE]
-       npm run bench -- network [--quick] [--json FILE] [--peer DIRECTORY] [--only WORKLOAD] [--services N,...]
+       npm run bench -- network [--quick] [--json FILE] [--peer DIRECTORY] [--only WORKLOAD] [--services N,...] [--threads N]
        npm run bench -- http1 [--quick] [--clients N,...] [--seconds S] [--rounds R] [--json FILE]
        npm run bench -- overload [--seconds S] [--pods N] [--dir PATH]
        npm run bench -- rest [--seconds S] [--dir PATH]
@@ -38,7 +38,7 @@ Usage: npm run bench -- store [options]
   scheduler   our scheduler beside kube-scheduler, with 5,000 nodes on the same API server
   controllers large Deployments, the deletion of a full namespace, a thousand simulated nodes
   pods        the start of a pod in a cluster of ours, beside containerd alone (needs what ./trireme up needs for containers)
-  network     a node's proxy beside kube-proxy, and its Ingress beside nginx (needs root, nginx and wrk)
+  network     a node's proxy beside kube-proxy, and its Ingress beside nginx and Traefik (needs root, nginx and wrk)
   http1       the Ingress beside a reverse proxy on node:http (needs wrk)
   overload    one member with twice the requests that it can handle: memory, health checks, leases, lost writes
   rest        one member and one real node without work: memory and CPU of each process, and the start of a member (needs root)
@@ -62,6 +62,7 @@ Usage: npm run bench -- store [options]
   --pods N         how many pods there are
   --members N      for history: 1 or 3 (default) on each side
   --services N,... how many Services there are (default 10,1000,10000)
+  --threads N      how many threads serve the Ingress, on each side (default 1)
   --watchers N     how many watchers see every put of that workload
   --profile PATH   leave CPU profiles of our members there, and say which functions took most
   --dir PATH       where members keep their data (default: the directory for temporary files)
@@ -86,6 +87,7 @@ const { values, positionals } = parseArgs({
     rounds: { type: 'string' },
     keys: { type: 'string' },
     watchers: { type: 'string' },
+    threads: { type: 'string' },
     services: { type: 'string' },
     dir: { type: 'string' },
     profile: { type: 'string' },
@@ -188,7 +190,12 @@ function networkOptions(): NetworkBenchOptions {
   const size = values.quick ? quickNetworkSize : fullNetworkSize;
   const services = values.services?.split(',').map((text) => positive('services', text)) ?? size.services;
   const common = commonOptions({ ...size, warmSeconds: 0, watchers: 0 }, networkWorkloads);
-  return { ...common, services: services.toSorted((a, b) => a - b), peer: values.peer };
+  return {
+    ...common,
+    services: services.toSorted((a, b) => a - b),
+    threads: number('threads') ?? 1,
+    peer: values.peer,
+  };
 }
 
 function storeOptions(): StoreBenchOptions {
@@ -240,7 +247,7 @@ function clients(): number[] | undefined {
   return values.clients?.split(',').map((text) => positive('clients', text));
 }
 
-function number(name: 'pods' | 'seconds' | 'rounds' | 'keys' | 'watchers'): number | undefined {
+function number(name: 'pods' | 'seconds' | 'rounds' | 'keys' | 'watchers' | 'threads'): number | undefined {
   const text = values[name];
   return text === undefined ? undefined : positive(name, text);
 }

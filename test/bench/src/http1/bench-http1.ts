@@ -40,7 +40,7 @@ export async function benchHttp1(options: Options, say: (line: string) => void):
       const seen: Record<'ours' | 'peer', Measurement[]> = { ours: [], peer: [] };
       for (let round = 0; round <= options.rounds; round++) {
         for (const { role, pid, url } of sides) {
-          const measured = await runWrk({ url, pid, clients, seconds: options.seconds });
+          const measured = await runWrk({ url, pids: [pid], clients, seconds: options.seconds });
           say(`${clients} clients, round ${round}, ${role}: ${measured.cpuUsPerOp.toFixed(1)} µs of CPU per request`);
           if (round > 0) seen[role].push(measured);
         }

@@ -14,16 +14,18 @@ const method = [
   'Connections: one request each, to a cluster IP. Their CPU is that of client and endpoint, in whose calls the kernel runs the rules.',
   'Endpoint to traffic: from the request that changes an EndpointSlice to the first answer of the new endpoint.',
   'The CPU of a proxy includes the nft processes that it starts. kube-proxy has its default periods.',
-  'Ingress: kept connections (their handshakes count), a short page; nginx has one worker, keeps its connections to the endpoint and adds the same headers.',
+  'Ingress: kept connections (their handshakes count), a short page; nginx keeps its connections to the endpoint and adds the same headers. Each side has --threads threads or workers.',
+  'The Node.js floor only copies bytes between two sockets.',
 ];
 
 /** The namespace has no link to any other. Its processes and mounts end with its first process. */
 const isolation = ['--net', '--pid', '--mount-proc', '--fork', '--kill-child'];
 
-/** Measures the proxy of a node beside kube-proxy, and its HTTP data path beside nginx. */
+/** Measures the proxy of a node beside kube-proxy, and its HTTP data path beside nginx and Traefik. */
 export async function benchNetwork(options: NetworkBenchOptions, say: (line: string) => void): Promise<Report> {
   await requireTools();
   const nginx = /nginx\/\S+/.exec((await runCommand('nginx', ['-v'])).stderr)?.[0].replace('/', ' ');
+  const traefik = /Version: +(\S+)/.exec((await runCommand('traefik', ['version'])).stdout)?.[1];
   const needsPeer = options.only.includes('services');
   const kubeProxy = needsPeer ? await findKubernetesProgram('kube-proxy', options.peer, say) : undefined;
   const trireme = bundleTrireme([]);
@@ -35,7 +37,13 @@ export async function benchNetwork(options: NetworkBenchOptions, say: (line: str
     const args = [...isolation, process.execPath, join(import.meta.dirname, 'node-process.ts')];
     // kube-proxy would use the machine's HTTP proxy, which the namespace cannot reach.
     const node = workshop.run({ program: 'unshare', args, env: { NO_PROXY: '*' } }, logFile, { pipe: true });
-    node.send({ ...options, directory, trireme, kubeProxy: kubeProxy?.path } satisfies NodeJob);
+    node.send({
+      ...options,
+      directory,
+      trireme,
+      kubeProxy: kubeProxy?.path,
+      hasTraefik: traefik !== undefined,
+    } satisfies NodeJob);
     const results = await new Promise<Results>((resolve, reject) => {
       node.onMessage((received) => {
         const message = received as NodeMessage;
@@ -44,9 +52,12 @@ export async function benchNetwork(options: NetworkBenchOptions, say: (line: str
       });
       node.onEnd((how) => reject(new Error(`measure the network: ${how}: ${readFileSync(logFile, 'utf8')}`)));
     });
-    const peer = kubeProxy ? `${kubeProxy.title} (nftables) and ${nginx}` : nginx;
+    const peer = [kubeProxy && `${kubeProxy.title} (nftables)`, nginx, traefik && `Traefik ${traefik}`]
+      .filter(Boolean)
+      .join(', ');
     const warnings =
       needsPeer && !kubeProxy ? ['kube-proxy is missing. Install Go, or name its directory by --peer.'] : [];
+    if (!traefik && options.only.includes('ingress')) warnings.push('traefik is not on PATH, so it was not measured.');
     const about = { benchmark: 'network', date: new Date().toISOString(), environment, method };
     return { ...about, contenders: { ours: 'trireme', peer }, ...results, demands: [], failed: [], warnings };
   } finally {

@@ -116,7 +116,7 @@ async function cpuOfChanges(scene: Scene, { pid }: Child): Promise<number> {
 
 async function connect({ size, seconds, endpoints }: Scene, proxy: Child): Promise<Measurement> {
   const url = `http://${clusterIpOf(size - 1)}/`;
-  const done = await runWrk({ url, clients, seconds, header: 'Connection: close', pid: endpoints.pid });
+  const done = await runWrk({ url, clients, seconds, header: 'Connection: close', pids: [endpoints.pid] });
   const cpuUsPerOp = done.cpuUsPerOp + (done.generatorCpu * 1e6) / done.opsPerSecond;
   return { ...done, cpuUsPerOp, rssMb: rssMb(proxy.pid), rssSumMb: rssMb(proxy.pid) };
 }

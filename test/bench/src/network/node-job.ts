@@ -5,6 +5,7 @@ import type { NetworkBenchOptions } from './options.ts';
 /** The message to the process in the namespace. */
 export interface NodeJob extends NetworkBenchOptions {
   readonly trireme: Command;
+  readonly hasTraefik: boolean;
   /** The path of the program. */
   readonly kubeProxy: string | undefined;
 }

@@ -6,6 +6,8 @@ export interface NetworkBenchOptions {
   readonly services: readonly number[];
   /** Numbers of connections to the Ingress. */
   readonly clients: readonly number[];
+  /** Of our data path, and of each of its peers. */
+  readonly threads: number;
   readonly seconds: number;
   readonly rounds: number;
   /** The directory that has kube-proxy. */

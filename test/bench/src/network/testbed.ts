@@ -25,7 +25,7 @@ export interface Testbed {
   startKubeProxy(program: string): Child;
 }
 
-export async function startTestbed({ trireme, directory: parent }: NodeJob): Promise<Testbed> {
+export async function startTestbed({ trireme, threads, directory: parent }: NodeJob): Promise<Testbed> {
   await prepareNamespace();
   const workshop = await openWorkshop(parent);
   const { directory } = workshop;
@@ -66,7 +66,8 @@ export async function startTestbed({ trireme, directory: parent }: NodeJob): Pro
     client,
     nodeDirectory,
     endpoints: startNginx(workshop, 'endpoints', `server { listen ${endpointPort}; return 200 $server_addr; }`),
-    startOurProxy: () => run('proxy', [...place, '--directory', nodeDirectory]),
+    startOurProxy: () =>
+      run('proxy', [...place, '--directory', nodeDirectory], { TRIREME_HTTP_THREADS: String(threads) }),
     startKubeProxy: (program) => workshop.run({ program, args: kubeProxyFlags }, join(directory, 'kube-proxy.log')),
   };
 }

@@ -1,5 +1,5 @@
 import { mustRun } from '@trireme/adapter-system';
-import { childrenCpuUs, cpuUs, rssMb } from '../load/process-sample.ts';
+import { childrenCpuUs, rssMb, totalCpuUs } from '../load/process-sample.ts';
 import type { Measurement } from '../load/window.ts';
 
 export interface WrkLoad {
@@ -7,23 +7,24 @@ export interface WrkLoad {
   readonly clients: number;
   readonly seconds: number;
   readonly header?: string;
-  /** The process whose CPU and memory are measured. */
-  readonly pid: number;
+  /** The processes whose CPU and memory are measured. */
+  readonly pids: readonly number[];
 }
 
 const unitsMs: Readonly<Record<string, number>> = { us: 0.001, ms: 1, s: 1000 };
 
 /** Sends HTTP/1.1 requests with wrk, because a client in Node.js is slower than nginx. */
-export async function runWrk({ url, clients, seconds, header, pid }: WrkLoad): Promise<Measurement> {
+export async function runWrk({ url, clients, seconds, header, pids }: WrkLoad): Promise<Measurement> {
   const flags = ['--latency', '-t1', `-c${clients}`, `-d${Math.ceil(seconds)}`, ...(header ? ['-H', header] : [])];
-  const before = { server: cpuUs(pid), client: childrenCpuUs(process.pid) };
+  const before = { server: totalCpuUs(pids), client: childrenCpuUs(process.pid) };
   const counts = parseWrk(await mustRun('wrk', [...flags, url], { timeoutMs: (seconds + 60) * 1000 }));
-  if (cpuUs(pid) === before.server) throw new Error(`measure ${url}: another process than ${pid} answered`);
+  if (totalCpuUs(pids) === before.server)
+    throw new Error(`measure ${url}: another process than ${pids.join(', ')} answered`);
   return {
     ...counts,
-    cpuUsPerOp: (cpuUs(pid) - before.server) / counts.operations,
-    rssMb: rssMb(pid),
-    rssSumMb: rssMb(pid),
+    cpuUsPerOp: (totalCpuUs(pids) - before.server) / counts.operations,
+    rssMb: Math.max(...pids.map(rssMb)),
+    rssSumMb: pids.reduce((sum, pid) => sum + rssMb(pid), 0),
     generatorCpu: (childrenCpuUs(process.pid) - before.client) / 1e6 / counts.seconds,
     idleSideCpu: 0,
   };

@@ -35,7 +35,7 @@ export interface SchedulerBenchOptions {
 }
 
 /** Our rate as a multiple of the peer's, at full size. */
-const targets: Readonly<Record<string, number>> = { basic: 3, 'pod-affinity': 10 };
+const targetOf = (work: string): number => (work === 'pod-affinity' ? 10 : 3);
 
 /** Measures our scheduler, and kube-scheduler if there is one, alternately on the same API server. */
 export async function benchScheduler(options: SchedulerBenchOptions, say: (line: string) => void): Promise<Report> {
@@ -132,8 +132,8 @@ function sized(workload: Workload, { scale, pods: most }: SchedulerBenchOptions)
 }
 
 function judge({ work, ratio }: Row): Demand[] {
-  const target = targets[work];
-  if (target === undefined || ratio === null) return [];
+  const target = targetOf(work);
+  if (ratio === null) return [];
   return [
     { text: `${work}: at least ${target} times the rate`, met: ratio >= target, seen: `${ratio.toFixed(2)} times` },
   ];

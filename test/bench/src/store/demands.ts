@@ -2,8 +2,8 @@ import type { Demand, Figure, Row, Side } from '../report/report.ts';
 
 /** Performance targets of our store relative to etcd 3.7.3. */
 const leastRatios: Readonly<Record<string, Readonly<Record<number, number>>>> = {
-  put: { 10: 1.2, 100: 1.2, 1000: 1.2 },
-  get: { 1: 1.1, 10: 1.1, 100: 0.8, 1000: 0.6 },
+  put: { 10: 1.2, 100: 2.5, 1000: 1.2 },
+  get: { 1: 1.1, 10: 1.1, 100: 2.5, 1000: 0.6 },
 };
 const mostP99Ratio = 1.2;
 const mostFailoverMs = 1_500;
