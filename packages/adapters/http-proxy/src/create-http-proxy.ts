@@ -14,7 +14,7 @@ import { BasicLogins, type CheckPassword } from './access/basic-logins.ts';
 import { Backends } from './backend/backends.ts';
 import { createLogins } from './create-logins.ts';
 import { Deadlines } from './deadlines.ts';
-import { Exchange } from './exchange.ts';
+import { Exchange, type ExchangeContext } from './exchange.ts';
 import { AccessLog } from './observe/access-log.ts';
 import { type Observer, refusedRequest } from './observe/observer.ts';
 import { RequestMetrics } from './observe/request-metrics.ts';
@@ -28,6 +28,7 @@ export interface HttpProxyDeps {
   readonly metrics?: Metrics | undefined;
   /** Absent: requests with a password get 500. */
   readonly checkPassword?: CheckPassword | undefined;
+  readonly rateLimiter?: ExchangeContext['rateLimiter'] | undefined;
 }
 
 export interface HttpProxy extends HttpDataPath {
@@ -44,6 +45,8 @@ export interface HttpProxyOptions {
   readonly nodePort?: ((publicPort: number) => number) | undefined;
   /** The addresses that egress may go to. Default: none that are local to the node. */
   readonly mayReach?: MayReach | undefined;
+  /** Set if several threads share the TCP ports. Only the main one serves UDP. */
+  readonly thread?: 'main' | 'worker' | undefined;
 }
 
 interface OpenPort {
@@ -60,9 +63,10 @@ export function createHttpProxy(
   {
     logger,
     metrics = createMetrics(),
+    rateLimiter = createRateLimiter(),
     checkPassword = () => Promise.reject(new Error('no thread checks passwords')),
   }: HttpProxyDeps,
-  { host, nodePort = nodePortOf, mayReach = isBeyondNode }: HttpProxyOptions,
+  { host, nodePort = nodePortOf, mayReach = isBeyondNode, thread }: HttpProxyOptions,
 ): HttpProxy {
   const deadlines = new Deadlines();
   const certificates = createServerCertificates(logger);
@@ -88,7 +92,7 @@ export function createHttpProxy(
   let hasEgress = false;
   let closedRanges: readonly string[] = [];
   const mayAsk: MayReach = (address, port) => mayReach(address, port) && isOutside(closedRanges, address);
-  const shared = { backends, observer, rateLimiter: createRateLimiter() };
+  const shared = { backends, observer, rateLimiter };
   const logins = createLogins({
     ...shared,
     routings,
@@ -105,6 +109,7 @@ export function createHttpProxy(
   };
   const open = async (name: string, listener: HttpListener): Promise<PortState> => {
     const { port, stream } = listener;
+    if (stream?.protocol === 'UDP' && thread === 'worker') return { port };
     const routing = (): PortRouting => routings.get(name) ?? noRules;
     const context = { ...shared, routing, checkLogin: logins };
     const listen = stream?.protocol === 'UDP' ? listenOnUdp : listenOn;
@@ -114,6 +119,7 @@ export function createHttpProxy(
         deadlines,
         certificates,
         port,
+        isShared: thread !== undefined,
         usesTls: listener.certificates !== undefined,
         onRequest: (client) => new Exchange(context, client),
         onRefusal: (place, status) => observer.onFinished(refusedRequest(place, status)),

@@ -21,7 +21,10 @@ export interface ExchangeContext {
   routing(): PortRouting;
   readonly backends: Backends;
   readonly observer: Observer;
-  readonly rateLimiter: RateLimiter;
+  /** `enter` returns a promise if another thread counts. */
+  readonly rateLimiter: Pick<RateLimiter, 'leave'> & {
+    enter(...args: Parameters<RateLimiter['enter']>): boolean | Promise<boolean>;
+  };
   /** Never rejects. */
   checkLogin(login: Login, fields: Fields, place: ClientPlace): Promise<LoginResult>;
 }
@@ -48,7 +51,8 @@ export class Exchange implements ClientListener, BackendListener {
   #status: number | undefined;
   #answerBytes = 0;
   #isOver = false;
-  #isCheckingLogin = false;
+  /** For a rate limit or a login. The body waits in `#sent` meanwhile, and its first part pauses the client. */
+  #isWaiting = false;
   /** Set while the request counts for a rate limit. */
   #limitKey: string | undefined;
   #mirrors: readonly Mirror[] = [];
@@ -69,26 +73,45 @@ export class Exchange implements ClientListener, BackendListener {
       : decide(this.#context.routing(), request, place);
     const { action } = this.#decision;
     if (action.type === 'answer') this.#giveUp(action);
-    else if (!this.#isWithinLimits()) this.#answer(503, 'too many requests from this address');
-    else if (action.login) void this.#logIn(this.#decision, action, action.login);
-    else this.#forward(action);
+    else this.#checkLimits(this.#decision, action);
   }
 
-  #isWithinLimits(): boolean {
-    const matched = this.#decision?.rule;
+  #checkLimits(decision: Decision, forward: Forward): void {
+    const matched = decision.rule;
     const { address } = this.#client.place;
-    if (!matched?.rule.rateLimits || matched.isUnlimited?.(address)) return true;
+    if (!matched?.rule.rateLimits || matched.isUnlimited?.(address)) {
+      this.#admit(decision, forward);
+      return;
+    }
+    const { rateLimiter } = this.#context;
     const key = `${matched.rule.source} ${address}`;
-    if (!this.#context.rateLimiter.enter(key, matched.rule.rateLimits, performance.now())) return false;
-    this.#limitKey = key;
-    return true;
+    const goOn = (isWithin: boolean): void => {
+      this.#isWaiting = false;
+      if (this.#isOver) {
+        if (isWithin) rateLimiter.leave(key);
+        return;
+      }
+      if (isWithin) {
+        this.#limitKey = key;
+        this.#admit(decision, forward);
+      } else this.#answer(503, 'too many requests from this address');
+      if (this.#sentBytes > 0 && !this.#isWaiting) this.#client.resume();
+    };
+    this.#isWaiting = true;
+    const entered = rateLimiter.enter(key, matched.rule.rateLimits, performance.now());
+    if (typeof entered === 'boolean') goOn(entered);
+    else void entered.then(goOn);
   }
 
-  /** The body waits in `#sent` meanwhile, and its first part pauses the client. */
+  #admit(decision: Decision, forward: Forward): void {
+    if (forward.login) void this.#logIn(decision, forward, forward.login);
+    else this.#forward(forward);
+  }
+
   async #logIn(decision: Decision, forward: Forward, login: Login): Promise<void> {
-    this.#isCheckingLogin = true;
+    this.#isWaiting = true;
     const result = await this.#context.checkLogin(login, forward.fields, this.#client.place);
-    this.#isCheckingLogin = false;
+    this.#isWaiting = false;
     if (this.#isOver) return;
     const action = 'refusal' in result ? result.refusal : { ...forward, fields: result.fields };
     this.#decision = { ...decision, action };
@@ -112,7 +135,7 @@ export class Exchange implements ClientListener, BackendListener {
       this.#giveUp(bodyTooLarge);
       return;
     }
-    if (this.#isCheckingLogin) this.#client.pause();
+    if (this.#isWaiting) this.#client.pause();
     else if (this.#sentBytes > limits.repeatableBytes) this.#sent = undefined;
     this.#sent?.push(bytes);
     for (const mirror of this.#mirrors) mirror.write(bytes);

@@ -11,3 +11,4 @@
  * await proxy.stop();
  */
 export { createHttpProxy, type HttpProxy } from './create-http-proxy.ts';
+export { createThreadedHttpProxy, serveInWorker } from './threads/threaded-http-proxy.ts';

@@ -18,6 +18,8 @@ export interface PortServerContext extends RequestHandler, TlsContext, StreamCon
   /** The public port, which clients see. */
   readonly port: number;
   readonly usesTls: boolean;
+  /** Other threads listen on the same port. */
+  readonly isShared: boolean;
 }
 
 export interface PortServer {
@@ -98,7 +100,7 @@ export async function listenOn(host: string, nodePort: number, context: PortServ
   server.maxConnections = limits.connections;
   const refresh = async (): Promise<void> => await tls?.refresh();
   await refresh();
-  await once(server.listen({ host, port: nodePort }), 'listening');
+  await once(server.listen({ host, port: nodePort, reusePort: context.isShared }), 'listening');
   return {
     openConnections: () => connections.size,
     refresh,

@@ -104,6 +104,7 @@ export interface NetworkOptions {
   readonly networkMtu?: number;
   /** Absent: off. */
   readonly httpAccessLog?: 'on' | 'off';
+  readonly httpThreads?: number;
 }
 
 /** POST of a tar archive to /images?name=IMAGE at a kubelet imports its images. */

@@ -137,7 +137,13 @@ export async function runAgent(flags: AgentOptions): Promise<void> {
     ...networkPartFlags(options),
     ...(encrypts ? ['--wireguard'] : []),
   ];
-  if (host) keepProxy(supervisor, root, [...proxyFlags, '--http-access-log', options.httpAccessLog ?? 'off']);
+  const httpFlags = [
+    '--http-access-log',
+    options.httpAccessLog ?? 'off',
+    '--http-threads',
+    String(options.httpThreads ?? 1),
+  ];
+  if (host) keepProxy(supervisor, root, [...proxyFlags, ...httpFlags]);
   // PersistentVolumes name this path, so it is the same with either choice of paths.
   const volumesDirectory = persistentVolumesDirectory({ rootDirectory: paths.kubelet });
   const backups = createVolumeBackups(

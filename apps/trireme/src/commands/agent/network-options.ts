@@ -1,6 +1,7 @@
 import type { RouteMode } from '@trireme/service-proxy';
 import { type Command, Option } from 'commander';
 import { httpAccessLogOption } from '../options/http-access-log.ts';
+import { httpThreadsOption } from '../options/http-threads.ts';
 import { integerIn, ipAddresses } from '../options/index.ts';
 
 export function withNetwork(command: Command): Command {
@@ -24,5 +25,6 @@ export function withNetwork(command: Command): Command {
       "the largest packet that reaches all other nodes (default: the MTU of the node's link)",
       integerIn(1280, 65_535),
     )
-    .addOption(httpAccessLogOption());
+    .addOption(httpAccessLogOption())
+    .addOption(httpThreadsOption());
 }

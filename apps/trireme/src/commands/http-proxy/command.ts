@@ -1,6 +1,7 @@
 import { answerQuestions } from '@trireme/adapter-machine';
 import { checkPasswordsCommand, type HttpProxyOptions } from '@trireme/agent';
 import type { Command } from 'commander';
+import { httpThreadsOption } from '../options/http-threads.ts';
 
 /** Internal: `proxy` keeps this process running while the cluster has an Ingress or a Gateway. */
 export function registerHttpProxy(program: Command): void {
@@ -11,6 +12,7 @@ export function registerHttpProxy(program: Command): void {
     .requiredOption('--node-ip <address>', 'the address to listen on')
     .requiredOption('--socket <path>', 'the Unix socket for the connection of the proxy')
     .requiredOption('--revision <text>', 'end when a proxy with another revision connects')
+    .addOption(httpThreadsOption())
     .action(async (options: HttpProxyOptions) => {
       const { runHttpProxy } = await import('@trireme/agent/http-proxy');
       await runHttpProxy(options);

@@ -3,6 +3,7 @@ import { dnsUpstreamVariable } from '@trireme/membership';
 import { type Command, Option } from 'commander';
 import { egressOption } from '../options/egress.ts';
 import { httpAccessLogOption } from '../options/http-access-log.ts';
+import { httpThreadsOption } from '../options/http-threads.ts';
 import { withNetworkParts } from '../options/node-part-options.ts';
 
 /** Internal: `agent` keeps this process running beside the kubelet. */
@@ -15,6 +16,7 @@ export function registerProxy(program: Command): void {
     .option('--wireguard', 'encrypt the traffic of pods between nodes')
     .addOption(egressOption())
     .addOption(httpAccessLogOption())
+    .addOption(httpThreadsOption())
     .addOption(
       new Option('--node-ports-on <which>', 'the addresses of this machine that serve node ports')
         .choices(['primary', 'all'])

@@ -1,7 +1,6 @@
 import { chmodSync, mkdirSync, rmSync } from 'node:fs';
 import { createServer, request } from 'node:http';
 import { dirname, join } from 'node:path';
-import type { Metrics } from '@trireme/base/metrics';
 import type { Logger } from '@trireme/ports';
 
 const answerTimeoutMs = 1000;
@@ -15,9 +14,9 @@ export function metricsSocket(directory: string, process: 'controllers' | 'http'
  * Serves metrics on a Unix socket until the process ends. A failure, such as a path that is too long for a socket, is logged: a
  * process works without its metrics.
  */
-export function serveMetrics(socket: string, metrics: Metrics, logger: Logger): void {
+export function serveMetrics(socket: string, metrics: { text(): string | Promise<string> }, logger: Logger): void {
   const failed = (error: unknown): void => logger.log('warn', 'cannot serve metrics', { socket, error });
-  const server = createServer((_, response) => response.end(metrics.text()));
+  const server = createServer(async (_, response) => response.end(await metrics.text()));
   server.on('error', failed);
   try {
     mkdirSync(dirname(socket), { recursive: true });

@@ -9,4 +9,6 @@ export interface HttpProxyOptions {
   readonly socket: string;
   /** Identifies the program and the settings of the proxy that started the process. */
   readonly revision: string;
+  /** The threads that serve requests. Default 1. */
+  readonly httpThreads?: number | undefined;
 }

@@ -2,27 +2,33 @@ import { once } from 'node:events';
 import { mkdirSync, rmSync, writeSync } from 'node:fs';
 import { createServer, type Socket } from 'node:net';
 import { dirname } from 'node:path';
-import { createHttpProxy } from '@trireme/adapter-http-proxy';
+import { parentPort, Worker } from 'node:worker_threads';
+import { createThreadedHttpProxy, serveInWorker } from '@trireme/adapter-http-proxy';
 import { askWorker, createSystemWorld, metricsSocket, serveMetrics, untilEndSignal } from '@trireme/adapter-machine';
 import { thisProgram } from '@trireme/adapter-supervisor';
 import { saveMemoryAtRest } from '@trireme/adapter-system';
 import { createDeferred, messageOf } from '@trireme/base';
-import { createMetrics } from '@trireme/base/metrics';
 import { checkPasswordsCommand, type HttpProxyOptions } from './http-proxy-options.ts';
 import { type HttpProxyRequest, readMessages, writeMessage } from './messages.ts';
 
 /** Serves HTTP by the last routing that a proxy sent, until a signal arrives or a proxy with another revision connects. */
 export async function runHttpProxy(options: HttpProxyOptions): Promise<void> {
   const { logger } = createSystemWorld();
+  const place = { host: options.nodeIp };
+  if (parentPort) return serveInWorker(logger, place, parentPort);
   saveMemoryAtRest();
-  const metrics = createMetrics();
   const worker = {
     program: thisProgram().args.at(-1) ?? '',
     argv: [checkPasswordsCommand],
     purpose: 'check a password',
   };
-  const dataPath = createHttpProxy({ logger, metrics, checkPassword: askWorker(worker) }, { host: options.nodeIp });
-  serveMetrics(metricsSocket(options.directory, 'http'), metrics, logger);
+  // Each runs this command again. An error of a thread ends the process, which the proxy then restarts.
+  const threads = Array.from(
+    { length: (options.httpThreads ?? 1) - 1 },
+    () => new Worker(worker.program, { argv: process.argv.slice(2) }),
+  );
+  const dataPath = createThreadedHttpProxy({ logger, checkPassword: askWorker(worker) }, place, threads);
+  serveMetrics(metricsSocket(options.directory, 'http'), { text: dataPath.metricsText }, logger);
   const outdated = createDeferred<string>();
   const follow = async (socket: Socket): Promise<void> => {
     for await (const request of readMessages<HttpProxyRequest>(socket)) {

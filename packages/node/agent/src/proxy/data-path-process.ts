@@ -14,12 +14,19 @@ const name = 'http-proxy';
 export function createDataPathProcess(
   world: World,
   program: ProgramCommand,
-  { directory, nodeIp, socket, logsRequests, hasEgress }: Omit<HttpProxyOptions & DataPathTarget, 'revision'>,
+  {
+    directory,
+    nodeIp,
+    socket,
+    logsRequests,
+    hasEgress,
+    httpThreads = 1,
+  }: Omit<HttpProxyOptions & DataPathTarget, 'revision'>,
 ): DataPathProcess {
   const supervisor = createSupervisor(world, { tableFile: join(directory, 'run', 'proxy.json') });
-  const revision = revisionOf(program, [nodeIp]);
+  const revision = revisionOf(program, [nodeIp, String(httpThreads)]);
   const flags = ['--directory', directory, '--node-ip', nodeIp, '--socket', socket, '--revision', revision];
-  const args = [...program.args, name, ...flags];
+  const args = [...program.args, name, ...flags, '--http-threads', String(httpThreads)];
   return {
     connect() {
       supervisor.keep({ name, command: program.node, args, logFile: join(directory, 'logs', `${name}.log`) });

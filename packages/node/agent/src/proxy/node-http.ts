@@ -26,6 +26,7 @@ export function createNodeHttp(context: NodeContext): NodePart {
         nodeIp: host,
         socket,
         logsRequests,
+        httpThreads: options.httpThreads,
         hasEgress: options.egress !== 'off',
       }),
       ownAddresses: createLoopbackAddresses(context),

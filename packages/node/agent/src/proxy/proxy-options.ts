@@ -11,6 +11,7 @@ export interface ProxyOptions extends NetworkParts {
   readonly egress?: Egress;
   /** Absent: off. */
   readonly httpAccessLog?: 'on' | 'off';
+  readonly httpThreads?: number;
   /** The traffic of pods leaves the node only through WireGuard. */
   readonly wireguard?: boolean;
   /** The addresses of the node that serve node ports. */
