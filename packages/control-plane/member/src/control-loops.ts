@@ -40,6 +40,8 @@ export interface ControlLoopsDeps {
   readonly time: Time;
   readonly random: Random;
   readonly logger: Logger;
+  /** The clock of the leader elections. Default: `time`. */
+  readonly electionTime?: Time | undefined;
   /** The registry for metrics. By default, metrics are not shown. */
   readonly metrics?: Metrics | undefined;
   /** Needed if the scheduler has extenders. */
@@ -90,7 +92,10 @@ export function createControlLoops(deps: ControlLoopsDeps, options: ControlLoops
   const schedulerMetrics = createSchedulerMetrics(metrics);
   const worldOf = (client: ApiClient): World => ({ client, time, random, logger });
   const elect = (name: string, world: World, lead: (signal: CancelSignal) => Promise<void>) =>
-    createLeaderElector(world, { name, namespace: leaseNamespace, identity: options.identity, lead });
+    createLeaderElector(
+      { ...world, time: deps.electionTime ?? time },
+      { name, namespace: leaseNamespace, identity: options.identity, lead },
+    );
   const [ofControllers, ofScheduler] = [worldOf(clients.controllers), worldOf(clients.scheduler)];
   const { disabled = [] } = options;
   const isReplaced = disabled.includes('controllers');

@@ -28,6 +28,7 @@ import {
 } from '@trireme/ports';
 import type { Member, MemberDeps, MemberPeer, StateLevel } from '@trireme/store';
 import type { ControlPlaneOptions } from './control-plane-options.ts';
+import { createElectionTime } from './election-time.ts';
 import { handlerWithLifetime, type Lifetime } from './lifetime.ts';
 import type { LinkToApi } from './world.ts';
 
@@ -114,7 +115,7 @@ export async function startMemberProcess(
   };
   const clients = { controllers: clientOf('controllers'), scheduler: clientOf('scheduler') };
   const loops = createControlLoops(
-    { time, random, logger, clients, metrics },
+    { time, random, logger, clients, metrics, electionTime: deps.calm && createElectionTime(time, deps.calm) },
     { ...options, identity: `${options.name}_${options.incarnation}`, podCidr, serviceCidr },
   );
   const stopping = new AbortController();

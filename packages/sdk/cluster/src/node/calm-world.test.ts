@@ -1,3 +1,4 @@
+import { leases } from '@trireme/schema/resources';
 import { expect, it } from 'vitest';
 import { createCluster } from './create-cluster.ts';
 
@@ -15,11 +16,33 @@ it('sends few heartbeats while nothing fails, and fails over as fast as ever', a
   ];
   for (const fault of faults) {
     cluster.network.heal();
-    const usual = await messagesIn(10_000);
-    expect(await messagesIn(10_000)).toBeLessThan(usual / 2);
+    const usual = await messagesIn(30_000);
+    expect(await messagesIn(30_000)).toBeLessThan(usual / 4);
     const old = cluster.leader();
     fault();
     await cluster.sleep(3000);
     expect(cluster.members.filter((member) => member !== old && member.isLeader())).toHaveLength(1);
   }
+});
+
+it('renews the Lease of the scheduler seldom but in time, and replaces a lost holder as fast as ever', async () => {
+  await using cluster = await createCluster({ members: 3, nodes: 0, time: 'virtual', seed: 4 });
+  const holders = () => cluster.members.filter(({ leads }) => leads.scheduler);
+  await cluster.sleep(40_000);
+  const [first] = holders();
+  const renewals = new Set<number>();
+  for (let second = 0; second < 120; second++) {
+    await cluster.sleep(1000);
+    const { spec } = await cluster.client.resource(leases).get({ name: 'kube-scheduler', namespace: 'kube-system' });
+    const renewedMs = Date.parse(spec.renewTime ?? '');
+    renewals.add(renewedMs);
+    expect(cluster.time.now() - renewedMs).toBeLessThan(15_000);
+    expect(holders()).toEqual([first]);
+  }
+  expect(renewals.size).toBeLessThan(15);
+  first?.kill();
+  await cluster.sleep(12_000);
+  expect(holders()).toHaveLength(0);
+  await cluster.sleep(13_000);
+  expect(holders()).toHaveLength(1);
 });

@@ -1,10 +1,10 @@
 import type { SimulatedWorld } from './worlds.ts';
 
-/** Longer than the elections after a fault take. */
-const calmAfterMs = 10_000;
+/** Longer than the elections after a fault take, also those for the Leases of scheduler and controllers. */
+const calmAfterMs = 30_000;
 
 /**
- * Slows the store's heartbeats while no member starts or ends and the network stays as it is. They would take most of the time
+ * Slows the store's heartbeats and the renewals of leaders while no member starts or ends and the network stays as it is. They would take most of the time
  * of a long wait. Each such event restores their usual rate first, so a failover takes as long as ever.
  */
 export function withCalm(world: SimulatedWorld): SimulatedWorld {
@@ -34,17 +34,16 @@ export function withCalm(world: SimulatedWorld): SimulatedWorld {
     },
     machine(id) {
       const machine = world.machine(id);
-      let own: (() => void) | undefined;
-      const forget = (): void => void (own && listeners.delete(own));
+      const own: (() => void)[] = [];
       const onEnd = (listener: () => void): (() => void) => {
-        own = listener;
+        own.push(listener);
         listeners.add(listener);
         return () => void listeners.delete(listener);
       };
       return {
         attach: disturbing((isAlive) => ({ ...machine.attach(isAlive), calm: { isCalm, onEnd } })),
         crash: disturbing(() => {
-          forget();
+          for (const listener of own.splice(0)) listeners.delete(listener);
           machine.crash();
         }),
       };

@@ -4,7 +4,7 @@ import type { RunLoop } from './run-loop.ts';
 
 /**
  * Lets a simulator save the ticks of a cluster in which nothing fails. All members must share it. While it is calm, they tick
- * ten times more slowly, which is the same protocol with longer timeouts.
+ * forty times more slowly, which is the same protocol with longer timeouts.
  */
 export interface Calm {
   isCalm(): boolean;
@@ -12,7 +12,8 @@ export interface Calm {
   onEnd(listener: () => void): () => void;
 }
 
-const calmFactor = 10;
+const calmFactor = 40;
+const aloneFactor = 10;
 
 export interface TickerDeps {
   readonly time: Timers;
@@ -41,7 +42,7 @@ export function startTicker(
   const schedule = (delayMs: number): void => {
     timer = time.after(delayMs, () => {
       if (lifecycle.isStopped) return;
-      schedule(calm?.isCalm() || isAlone() ? calmFactor * tickMs : tickMs);
+      schedule(tickMs * (calm?.isCalm() ? calmFactor : isAlone() ? aloneFactor : 1));
       lifecycle.guard(tickAll);
       loop.wake();
     });
