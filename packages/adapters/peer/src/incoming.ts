@@ -1,17 +1,15 @@
 import type { Socket } from 'node:net';
 import { TLSSocket } from 'node:tls';
 import { type Bytes, utf8 } from '@trireme/base';
-import type { Logger, Timers } from '@trireme/ports';
+import type { Logger, Timer, Timers } from '@trireme/ports';
 import { createFrameReader, framed } from './frames.ts';
 import { decodeOpening, type Opening, type PeerGreeting } from './greeting.ts';
 import { memberOf } from './identity.ts';
-import { checkMs } from './outgoing.ts';
 
 /** The connections that other members open. Each is identified by its certificate or its greeting. */
 export interface Incoming {
   accept(socket: Socket): void;
-  /** Call it every `checkMs`. */
-  check(): void;
+  close(): void;
 }
 
 export interface IncomingOptions {
@@ -31,17 +29,18 @@ export interface PeerEvents {
 
 const greetingTimeoutMs = 10_000;
 /** At most one refusal per address and minute is logged as a warning. */
-const checksPerMinute = 60_000 / checkMs;
+const rememberRefusalsMs = 60_000;
 
 export function createIncoming(options: IncomingOptions, peers: PeerEvents): Incoming {
   const { id, greeting, logger, timers, maxFrameBytes } = options;
   const connections = new Map<bigint, Socket>();
-  let checks = 0;
+  let forgetting: Timer | undefined;
   const refused = new Set<string | undefined>();
   const refuse = (socket: Socket, why: string): void => {
     const { remoteAddress: address } = socket;
     // A refused peer retries often, so only its first refusal is a warning.
     logger.log(refused.has(address) ? 'debug' : 'warn', `refused a connection: ${why}`, { address });
+    if (refused.size === 0) forgetting = timers.after(rememberRefusalsMs, () => refused.clear());
     refused.add(address);
     socket.destroy();
   };
@@ -102,9 +101,7 @@ export function createIncoming(options: IncomingOptions, peers: PeerEvents): Inc
 
   return {
     accept,
-    check() {
-      if (++checks % checksPerMinute === 0) refused.clear();
-    },
+    close: () => forgetting?.cancel(),
   };
 }
 

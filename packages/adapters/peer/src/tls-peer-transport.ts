@@ -3,7 +3,7 @@ import { type AddressInfo, createServer as createPlainServer, type Server, type 
 import { createServer } from 'node:tls';
 import { type CurrentTls, currentTls, keepCurrent, trustAnchors } from '@trireme/adapter-system';
 import { type Bytes, CodedError, invariant, messageOf } from '@trireme/base';
-import type { Logger, PeerTransport, Timers } from '@trireme/ports';
+import type { Logger, PeerTransport, Timer, Timers } from '@trireme/ports';
 import type { PeerGreeting } from './greeting.ts';
 import type { PeerTls } from './identity.ts';
 import { createIncoming } from './incoming.ts';
@@ -72,11 +72,11 @@ export async function createTlsPeerTransport(options: TlsPeerTransportOptions): 
   const closeServer = trackConnections(server);
   const address = await listenOn(server, listen);
   const check = (): void => {
-    checking = timers.after(checkMs, check);
-    incoming.check();
+    checking = outgoing.size > 0 ? timers.after(checkMs, check) : undefined;
     for (const peer of outgoing.values()) peer.check();
   };
-  let checking = timers.after(checkMs, check);
+  /** Undefined while this member has no peers. */
+  let checking: Timer | undefined;
 
   return {
     address,
@@ -106,11 +106,13 @@ export async function createTlsPeerTransport(options: TlsPeerTransportOptions): 
       }
       for (const [id, urls] of wanted)
         if (!outgoing.has(id)) outgoing.set(id, new Outgoing(deps, { id, urls }, limits));
+      checking ??= timers.after(checkMs, check);
     },
     async close() {
       handler = () => undefined;
       disconnected = () => undefined;
-      checking.cancel();
+      checking?.cancel();
+      incoming.close();
       for (const peer of outgoing.values()) peer.close();
       outgoing.clear();
       await closeServer();

@@ -340,6 +340,23 @@ describe('bootstrap', () => {
     await b.server.stop();
   });
 
+  it('keeps a member registered without writes, and registers it again after a loss', async () => {
+    const advertise = { ip: '10.0.0.1', port: 6443 };
+    const { server } = await startTestServer({ kv: test.kv, time: test.time, seed: 2, options: { advertise } });
+    const key = new TextEncoder().encode('/registry/masterleases/10.0.0.1');
+    const recordAfter = async (ms: number) => {
+      await test.time.advance(ms);
+      return (await test.kv.range({ key })).kvs[0];
+    };
+    const first = await recordAfter(6000);
+    expect(await recordAfter(60_000)).toEqual(first);
+    await test.kv.leaseRevoke(first?.lease ?? 0n);
+    expect(await recordAfter(6000)).toBeDefined();
+    await test.kv.txn({ success: [{ type: 'delete-range', request: { key } }] });
+    expect(await recordAfter(6000)).toBeDefined();
+    await server.stop();
+  });
+
   it('registers all members, and adds those to the Service that pods can reach on the same port', async () => {
     const members = [
       { ip: '10.0.0.1', port: 6443, name: 'a' },

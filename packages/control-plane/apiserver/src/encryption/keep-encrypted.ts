@@ -4,7 +4,7 @@ import { type Kv, type Logger, prefixEnd, sleep, type Time } from '@trireme/port
 import { secrets } from '@trireme/schema/resources';
 import type { ObjectFeed } from '../store/object-feed.ts';
 import type { EncryptedStore } from './encrypt-store.ts';
-import { rewriteOutdated } from './rewrite-outdated.ts';
+import { outdatedIn, rewriteOutdated } from './rewrite-outdated.ts';
 import { writeKeyRecord } from './store-encryption.ts';
 
 export interface KeepEncryptedDeps {
@@ -17,6 +17,8 @@ export interface KeepEncryptedDeps {
 /** Each member has a record below this prefix that lists the names of its keys. */
 const membersPrefix = '/trireme/encryption/members/';
 const everyMs = 5000;
+/** With nothing left to do, a round only guards against a store that was restored under this server. */
+const settledEveryMs = 60_000;
 
 /**
  * Brings the cluster to its current key, in steps that are safe to repeat and to interrupt:
@@ -35,11 +37,16 @@ export function keepEncrypted(
   const { time, logger, tasks } = deps;
   /** The revision at which the leader found all Secrets on the current key; 0: not yet. */
   let cleanRevision = 0;
+  let settledUntilMs = 0;
   const round = async (): Promise<void> => {
     try {
+      const wasSettled = isSettled(deps, encryption);
+      if (wasSettled && time.monotonic() < settledUntilMs) return await encryption.kv.retryUnreadable();
+      settledUntilMs = 0;
       await agreeOnKey(encryption, isFinalized);
       await encryption.kv.retryUnreadable();
       cleanRevision = (await isLeader(encryption.kv)) ? await leadRound(deps, encryption, cleanRevision) : 0;
+      if (wasSettled) settledUntilMs = time.monotonic() + settledEveryMs;
     } catch (error) {
       logger.log('warn', 'could not check the encryption of the store, retrying', { error: messageOf(error) });
     }
@@ -54,6 +61,13 @@ export function keepEncrypted(
     }
   });
   return first;
+}
+
+/** True if this member has only the key in use, and knows no Secret that needs rewriting. Asks no other member. */
+function isSettled({ feed }: KeepEncryptedDeps, encryption: EncryptedStore): boolean {
+  const { clusterKeys, configuration } = encryption;
+  if (clusterKeys.names().join() !== clusterKeys.writeKey) return false;
+  return configuration !== undefined || outdatedIn(encryption, feed.cache(secrets)).length === 0;
 }
 
 async function agreeOnKey(

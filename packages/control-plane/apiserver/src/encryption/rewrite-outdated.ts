@@ -11,10 +11,14 @@ const atOnce = 16;
  * of such objects.
  */
 export async function rewriteOutdated(encryption: EncryptedStore, cache: ResourceCache): Promise<number> {
-  const outdated = cache.list(cache.prefix).filter((stored) => stored.isReadable && encryption.isOutdated(stored));
+  const outdated = outdatedIn(encryption, cache);
   for (let i = 0; i < outdated.length; i += atOnce)
     await Promise.all(outdated.slice(i, i + atOnce).map((stored) => rewrite(encryption, stored)));
   return outdated.length;
+}
+
+export function outdatedIn(encryption: EncryptedStore, cache: ResourceCache): readonly StoredObject[] {
+  return cache.list(cache.prefix).filter((stored) => stored.isReadable && encryption.isOutdated(stored));
 }
 
 async function rewrite({ kv }: EncryptedStore, { key, revision, raw }: StoredObject): Promise<void> {

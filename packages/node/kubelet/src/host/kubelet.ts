@@ -10,7 +10,7 @@ import { allowedClients, type KubeletOptions, type NodePorts } from './kubelet-o
 import { createNodeParts, createPodParts, createVolumeParts } from './kubelet-parts.ts';
 import { endPods } from './node/node-shutdown.ts';
 import { nodeTasks } from './periodic/node-tasks.ts';
-import { repeatTask } from './periodic/periodic-task.ts';
+import { repeatTasks } from './periodic/periodic-task.ts';
 import { createNodeRecords } from './records/node-records.ts';
 import { followEvents } from './runtime/follow-events.ts';
 import type { RuntimeView } from './runtime/runtime-view.ts';
@@ -85,7 +85,7 @@ export function createKubelet(ports: NodePorts, informers: InformerFactory, opti
       // Renew again: the first renewal may have run before the pods were listed.
       if (fencing) node.lease.renew();
       tasks.start('adopt control groups', () => cgroups.adopt(allocatedPods().filter((pod) => view.has(podUid(pod)))));
-      for (const task of periodicTasks) tasks.start(task.name, () => repeatTask(time, logger, task, signal));
+      tasks.start('run the periodic tasks', () => repeatTasks(time, logger, periodicTasks, signal));
       tasks.start('follow the container runtime', () => followEvents({ runtime, time, logger }, pods.relist, signal));
     },
     async shutDown(grace) {

@@ -71,10 +71,14 @@ export function nodeTasks(
   ];
 }
 
+/** On a node without pods, a list can only find the containers of another program. */
+const emptyRelistMs = 10_000;
+
 function createRelist(pods: PodManager, time: Time, metrics: KubeletMetrics): () => Promise<void> {
   let startedMs: number | undefined;
   return async () => {
     const nowMs = time.monotonic();
+    if (startedMs !== undefined && nowMs - startedMs < emptyRelistMs && pods.list().length === 0) return;
     if (startedMs !== undefined) metrics.relistIntervalSeconds.observe((nowMs - startedMs) / 1000);
     startedMs = nowMs;
     await pods.relist();

@@ -1,5 +1,5 @@
 import { messageOf } from '@trireme/base';
-import { type CancelSignal, type Logger, sleep, type Timers } from '@trireme/ports';
+import { type CancelSignal, type Logger, sleep, type Time } from '@trireme/ports';
 
 /** A task that the kubelet repeats for the whole node. */
 export interface PeriodicTask {
@@ -9,18 +9,44 @@ export interface PeriodicTask {
   run(): Promise<void>;
 }
 
-/** Runs the task after each period, until the signal aborts. */
-export async function repeatTask(
-  time: Timers,
+/**
+ * Runs each task after each of its periods, until the signal aborts. Tasks that are due together share one timer, because an idle
+ * process spends most of its CPU time on waking up. A task that still runs misses its turn, and delays no other.
+ */
+export async function repeatTasks(
+  time: Time,
   logger: Logger,
-  { name, periodMs, run }: PeriodicTask,
+  tasks: readonly PeriodicTask[],
   signal: CancelSignal,
 ): Promise<void> {
+  const startMs = time.monotonic();
+  const elapsedMs = (): number => time.monotonic() - startMs;
+  const plan = tasks.map((task) => ({ task, dueMs: task.periodMs }));
+  const running = new Map<PeriodicTask, Promise<unknown>>();
+  const start = (task: PeriodicTask): void => {
+    const done = (): boolean => running.delete(task);
+    const failed = (error: unknown): void => {
+      done();
+      logger.log('warn', `${task.name}: failed, and will be retried`, { error: messageOf(error) });
+    };
+    try {
+      running.set(task, task.run().then(done, failed));
+    } catch (error) {
+      failed(error);
+    }
+  };
   for (;;) {
-    await sleep(time, periodMs, signal);
-    if (signal.aborted) return;
-    await run().catch((error: unknown) => {
-      logger.log('warn', `${name}: failed, and will be retried`, { error: messageOf(error) });
-    });
+    const nextMs = Math.min(...plan.map(({ dueMs }) => dueMs));
+    await sleep(time, nextMs - elapsedMs(), signal);
+    if (signal.aborted) break;
+    // A timer can fire a moment early.
+    const nowMs = Math.max(nextMs, elapsedMs());
+    for (const entry of plan) {
+      const { task, dueMs } = entry;
+      if (dueMs > nowMs) continue;
+      entry.dueMs += task.periodMs * (1 + Math.floor((nowMs - dueMs) / task.periodMs));
+      if (!running.has(task)) start(task);
+    }
   }
+  await Promise.all(running.values());
 }
