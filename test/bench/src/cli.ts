@@ -30,6 +30,7 @@ Usage: npm run bench -- store [options]
        npm run bench -- http1 [--quick] [--clients N,...] [--seconds S] [--rounds R] [--json FILE]
        npm run bench -- overload [--seconds S] [--pods N] [--dir PATH]
        npm run bench -- rest [--seconds S] [--dir PATH]
+       npm run bench -- floors [--seconds S] [--dir PATH]
        npm run bench -- generator [--seconds S] [--clients N,...]
 
   store       our three members beside a three-member etcd
@@ -42,6 +43,7 @@ Usage: npm run bench -- store [options]
   http1       the Ingress beside a reverse proxy on node:http (needs wrk)
   overload    one member with twice the requests that it can handle: memory, health checks, leases, lost writes
   rest        one member and one real node without work: memory and CPU of each process, and the start of a member (needs root)
+  floors      the CPU time that Node.js itself needs for the workloads of api and store
   generator   the load generator against a server that does nothing: what it can measure at most
 
   --quick          short: one round of one second, 10,000 keys; for scheduler and controllers a tenth of the size
@@ -154,10 +156,15 @@ async function main(benchmark: string | undefined): Promise<number> {
     console.log(lines.join('\n'));
     return 0;
   }
+  if (benchmark === 'floors') {
+    const { benchFloors } = await import('./floors/bench-floors.ts');
+    console.log((await benchFloors({ seconds: number('seconds') ?? 4, directory: values.dir ?? tmpdir() })).join('\n'));
+    return 0;
+  }
   if (benchmark === 'history') return await runHistory();
   const run = benchmarks[benchmark];
   if (!run) {
-    const names = [...Object.keys(benchmarks), 'history', 'overload', 'rest', 'generator'].join(', ');
+    const names = [...Object.keys(benchmarks), 'history', 'overload', 'rest', 'floors', 'generator'].join(', ');
     throw new Error(`there is no benchmark "${benchmark}"; there are: ${names}`);
   }
   const report = await run();
