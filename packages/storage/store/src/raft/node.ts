@@ -19,6 +19,7 @@ import {
 export interface ReadRequest {
   readonly from: MemberId;
   readonly context: number;
+  readonly askedInTerm?: Term | undefined;
 }
 
 /** The changes that take effect when a ready is on disk. */

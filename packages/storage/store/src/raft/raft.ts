@@ -258,7 +258,7 @@ function propose(node: Node, entries: readonly EntryContent[]): ProposalOutcome 
 function readIndex(node: Node, context: number): boolean {
   if (node.role === 'leader') addRead(node, { from: node.id, context });
   else if (node.leader === noMember) return false;
-  else send(node, node.leader, { type: 'read-index', context }, 0);
+  else send(node, node.leader, { type: 'read-index', context, askedInTerm: node.term }, 0);
   return true;
 }
 

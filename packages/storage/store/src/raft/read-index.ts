@@ -10,8 +10,16 @@ import { type LogIndex, noMember } from './types.ts';
 export function addRead(node: Node, request: ReadRequest): void {
   // Before its first commit in the term, a leader does not know the latest commit index.
   if (!node.log.matches(node.log.committed, node.term)) node.earlyReads.push(request);
-  else if (hasLease(node)) answer(node, request, node.log.committed);
+  else if (hasLease(node) || confirmsLeader(node, request)) answer(node, request, node.log.committed);
   else node.nextReads.push(request);
+}
+
+/**
+ * A follower's request shows that it was still in this term after the read began, as its answer to a heartbeat would. If it and the
+ * leader are a quorum, as among three members, no round is needed.
+ */
+function confirmsLeader({ id, term, config }: Node, { from, askedInTerm }: ReadRequest): boolean {
+  return askedInTerm === term && quorumIndex(config, (voter) => Number(voter === id || voter === from)) > 0;
 }
 
 /**

@@ -35,7 +35,7 @@ function stepTermless(node: Node, message: Message): void {
   // A member that no longer leads does not answer: the sender's host asks again.
   if (node.role !== 'leader') return;
   if (message.type === 'propose') proposeAsLeader(node, message.entries);
-  else if (message.type === 'read-index') addRead(node, { from: message.from, context: message.context });
+  else if (message.type === 'read-index') addRead(node, message);
   else if (message.type === 'transfer') handOver(node, message.target);
 }
 

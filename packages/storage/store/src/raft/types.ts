@@ -134,7 +134,8 @@ export type MessageContent =
   | { readonly type: 'timeout-now' }
   | { readonly type: 'transfer'; readonly target: MemberId }
   | { readonly type: 'propose'; readonly entries: readonly EntryContent[] }
-  | { readonly type: 'read-index'; readonly context: number }
+  /** `askedInTerm`: the sender's term. Releases before 0.3 leave it out. */
+  | { readonly type: 'read-index'; readonly context: number; readonly askedInTerm?: Term | undefined }
   | { readonly type: 'read-index-response'; readonly context: number; readonly index: LogIndex };
 
 export type Role = 'follower' | 'pre-candidate' | 'candidate' | 'leader';
