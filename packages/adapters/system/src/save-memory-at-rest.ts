@@ -1,19 +1,30 @@
-import { setFlagsFromString } from 'node:v8';
+import { getHeapStatistics, setFlagsFromString } from 'node:v8';
 import { onMajorCollection } from './major-collections.ts';
 import { trimMalloc } from './trim-malloc.ts';
 
-const checkMs = 2000;
+const checkMs = 5000;
 /** A process is at rest when it has used less than this share of a core in each of the last `quietChecks` intervals. */
 const restShare = 0.05;
 const quietChecks = 3;
+const busyShare = 0.15;
+/** V8 collects a heap of 40 MB after a few MB of growth, which costs a busy member a tenth of its CPU time. */
+const busyGrowthBytes = 100 * 2 ** 20;
+
+/** 0 leaves the choice to V8, which gives large heaps enough room. */
+function busyGrowthPercent(): number {
+  const percent = Math.min(200, Math.round((100 * busyGrowthBytes) / getHeapStatistics().used_heap_size));
+  return percent < 50 ? 0 : percent;
+}
 
 /**
  * Makes this process return unused memory to the system about 30 s after a burst of work. V8 alone waits for minutes. Its memory
  * saver mode ends that wait, and the collection is incremental. Under load the mode multiplies collections, so it is on only from
  * the start of a rest until the next collection. The C library returns its part at the start of a rest, and after each collection
- * during it.
+ * during it. A busy process gets more room for garbage instead.
  */
 export function saveMemoryAtRest(): void {
+  // The young generation is small, so waking other threads costs more than their help saves.
+  setFlagsFromString('--no-parallel-scavenge');
   let last = process.cpuUsage();
   let quiet = 0;
   let isSaving = false;
@@ -22,6 +33,7 @@ export function saveMemoryAtRest(): void {
     isSaving = wanted;
   };
   let isTrimmed = false;
+  let growthPercent = 0;
   onMajorCollection(() => {
     setSaving(false);
     isTrimmed = false;
@@ -31,6 +43,9 @@ export function saveMemoryAtRest(): void {
     const cpuMs = (now.user + now.system - last.user - last.system) / 1000;
     last = now;
     quiet = cpuMs < restShare * checkMs ? quiet + 1 : 0;
+    const wanted = cpuMs > busyShare * checkMs ? busyGrowthPercent() : quiet >= quietChecks ? 0 : growthPercent;
+    if (wanted !== growthPercent) setFlagsFromString(`--heap-growing-percent=${wanted}`);
+    growthPercent = wanted;
     if (quiet === 0 || quiet === quietChecks) setSaving(quiet > 0);
     if (quiet >= quietChecks && !isTrimmed) trimMalloc();
     isTrimmed = quiet >= quietChecks;
