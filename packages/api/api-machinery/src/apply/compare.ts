@@ -11,6 +11,9 @@ export interface Comparison {
 }
 
 const same: Comparison = { added: emptyFieldSet, removed: emptyFieldSet, modified: emptyFieldSet };
+const addedLeaf: Comparison = { ...same, added: leafFieldSet };
+const removedLeaf: Comparison = { ...same, removed: leafFieldSet };
+const modifiedLeaf: Comparison = { ...same, modified: leafFieldSet };
 
 export function isSame({ added, removed, modified }: Comparison): boolean {
   return isEmptyFieldSet(added) && isEmptyFieldSet(removed) && isEmptyFieldSet(modified);
@@ -19,7 +22,7 @@ export function isSame({ added, removed, modified }: Comparison): boolean {
 /** Items that share a path element have one owner, so they are compared as a whole. */
 function compareItems(old: readonly JsonValue[], next: readonly JsonValue[], shape: Shape): Comparison {
   if (old.length <= 1 && next.length <= 1) return compareValues(old[0], next[0], shape);
-  if (old.length > 1 && next.length > 1) return equalJson(old, next) ? same : { ...same, modified: leafFieldSet };
+  if (old.length > 1 && next.length > 1) return equalJson(old, next) ? same : modifiedLeaf;
   return {
     added: next.length > 1 ? leafFieldSet : compareValues(undefined, next[0], shape).added,
     removed: old.length > 1 ? leafFieldSet : compareValues(old[0], undefined, shape).removed,
@@ -51,11 +54,11 @@ function isEmptyObject(value: JsonValue): boolean {
 function compareDifferent(old: JsonValue | undefined, next: JsonValue | undefined, shape: Shape): Comparison {
   const pair = viewPair(old, next, shape);
   if (pair.kind === 'leaf') {
-    if (old === undefined) return { ...same, added: leafFieldSet };
-    if (next === undefined) return { ...same, removed: leafFieldSet };
-    return equalJson(old, next) ? same : { ...same, modified: leafFieldSet };
+    if (old === undefined) return addedLeaf;
+    if (next === undefined) return removedLeaf;
+    return equalJson(old, next) ? same : modifiedLeaf;
   }
-  const [before, after] = [childrenOf(pair.left, shape), childrenOf(pair.right, shape)];
+  const [before, after] = [childrenOf(pair.left, shape, pair.right), childrenOf(pair.right, shape, pair.left)];
   const unset = shape.kind === 'struct' ? shape.unset : noFields;
   const unsetIn = (whole: JsonValue | undefined, element: string): readonly JsonValue[] => {
     const value = whole === undefined ? undefined : unset.get(element);

@@ -79,7 +79,9 @@ export function subtractFieldSets(a: FieldSet, b: FieldSet): FieldSet {
     else children.set(element, left);
   }
   const member = a.member && !b.member;
-  return children || member !== a.member ? fieldSetOf(member, children ?? a.children) : a;
+  if (!children && member === a.member) return a;
+  const kept = children ?? a.children;
+  return kept.size > 0 ? { member, children: kept } : fieldSetOf(member, kept);
 }
 
 /** The paths of `a` that are neither in `b` nor below a path of `b`. */

@@ -51,9 +51,11 @@ const parseObject = remember((fields: JsonObject) => parseNode(fields, emptyFiel
 
 function parseNode(fields: unknown, whenEmpty: FieldSet): FieldSet {
   if (!isJsonObject(fields)) return malformed(formatJson(fields) ?? 'undefined');
+  const elements = Object.keys(fields);
+  if (elements.length === 0) return whenEmpty;
   const children = new Map<string, FieldSet>();
   let member = false;
-  for (const element of Object.keys(fields)) {
+  for (const element of elements) {
     if (element === '.') member = true;
     else
       children.set(element.startsWith('f:') ? element : canonical(element), parseNode(fields[element], leafFieldSet));
@@ -71,12 +73,14 @@ export function formatFieldsV1(set: FieldSet): JsonObject {
 const formatOnce = remember(formatNode);
 
 function formatNode(set: FieldSet): JsonObject {
-  const inner = formatChildren(set, formatNode);
-  return set.member && set.children.size > 0 ? { '.': {}, ...inner } : inner;
+  return set.children.size === 0 ? {} : formatChildren(set, formatNode, set.member ? { '.': {} } : {});
 }
 
-function formatChildren(set: FieldSet, format: (child: FieldSet) => JsonObject): JsonObject {
-  const result: Record<string, JsonObject> = {};
+function formatChildren(
+  set: FieldSet,
+  format: (child: FieldSet) => JsonObject,
+  result: Record<string, JsonObject> = {},
+): JsonObject {
   for (const [element, child] of sortedChildren(set)) result[element] = format(child);
   return result;
 }

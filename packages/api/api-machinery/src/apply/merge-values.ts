@@ -1,4 +1,4 @@
-import { equalJson, isJsonObject, type JsonValue } from '@trireme/base';
+import { equalJson, isJsonObject, type JsonValue, setOwn } from '@trireme/base';
 import type { FieldSet } from './field-set.ts';
 import { type Shape, shapeBelow } from './shape.ts';
 import { childrenOf, elementsOf, type View, viewOf, viewPair } from './typed-value.ts';
@@ -75,14 +75,17 @@ export function mergeValues(
     const isSame = Array.isArray(live) && live.length === items.length && items.every((item, i) => item === live[i]);
     return isSame ? live : items;
   }
-  const [before, over] = [childrenOf(pair.left, shape), childrenOf(pair.right, shape)];
-  const elements = new Set([...before.keys(), ...over.keys()]);
-  const merged = [...elements].map((element) => {
-    const value = mergeValues(before.get(element)?.[0], over.get(element)?.[0], shapeBelow(shape, element));
-    return [element.slice(2), value] as const;
-  });
-  const isSame = isJsonObject(live) && merged.every(([name, value]) => value === live[name]);
-  return isSame ? live : Object.fromEntries(merged);
+  const before = isJsonObject(live) ? live : {};
+  let merged: Record<string, JsonValue | undefined> | undefined;
+  for (const [element, [child]] of childrenOf(pair.right, shape, pair.left)) {
+    const name = element.slice(2);
+    const old = Object.hasOwn(before, name) ? before[name] : undefined;
+    const value = mergeValues(old, child, shapeBelow(shape, element));
+    if (value === old) continue;
+    merged ??= { ...before };
+    setOwn(merged, name, value);
+  }
+  return merged ?? before;
 }
 
 /** The value without the members of `gone`. A list or map that loses all its items stays as an empty one. */

@@ -73,15 +73,16 @@ function fieldElement(name: string): string {
 
 /**
  * Children by path element, in order. An element may have several items: a stored pod may repeat names in `env`,
- * although an applied configuration may not.
+ * although an applied configuration may not. Leaves out the entries of a map that are identical in `except`.
  */
-export function childrenOf(view: View, shape: Shape): ReadonlyMap<string, readonly JsonValue[]> {
+export function childrenOf(view: View, shape: Shape, except?: View): ReadonlyMap<string, readonly JsonValue[]> {
   if (view.kind === 'leaf') return noChildren;
   const children = new Map<string, readonly JsonValue[]>();
   if (view.kind === 'map') {
+    const others = except?.kind === 'map' ? except.entries : undefined;
     for (const name in view.entries) {
       const value = view.entries[name];
-      if (value !== undefined) children.set(fieldElement(name), [value]);
+      if (value !== undefined && value !== others?.[name]) children.set(fieldElement(name), [value]);
     }
   } else {
     for (const [i, element] of elementsOf(view.items, shape).entries()) {
