@@ -80,6 +80,7 @@ export async function startMember(
   addVersionMetric(metrics, thisVersion());
   const connectRemote = createRemoteConnector();
   const audit = await openAudit(world, { dataDirectory, metrics, connectRemote }, options.audit);
+  const isFounder = readNextStart(dataDirectory)?.type === 'found';
   const member = await startAnyMember(
     {
       time,
@@ -114,9 +115,9 @@ export async function startMember(
     {
       id,
       peers: record.peers.map((peer) => ({ id: BigInt(peer.id), url: peer.url })),
-      store: { join: record.joined, retentionMs },
+      store: { join: record.joined, retentionMs, campaignsAtStart: isFounder },
       // A new cluster has no earlier release to go back to.
-      prepareStore: readNextStart(dataDirectory)?.type === 'found' ? finalizeFormat : undefined,
+      prepareStore: isFounder ? finalizeFormat : undefined,
       isFinalized,
       serviceCidr: record.network.serviceCidr,
       runtimeConfig,

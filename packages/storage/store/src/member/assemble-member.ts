@@ -80,6 +80,10 @@ export async function assembleMember(deps: MemberDeps, core: Core, start: StartS
   ]);
   core.loop.wake();
   if (core.replica.index < commit) await replayed;
+  if (core.options.campaignsAtStart) {
+    core.raft.campaign();
+    core.loop.wake();
+  }
   return { ...requests, ...state };
 }
 

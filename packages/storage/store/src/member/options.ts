@@ -57,6 +57,11 @@ export interface MemberDeps {
 export interface MemberOptions {
   /** True for a member that was added to a running cluster and gets its state from there. */
   readonly join: boolean;
+  /**
+   * True: stands for election at its start. Only for the founder of a new cluster: a member on an outdated copy of its data needs the
+   * usual timeout to hear of its cluster's leader.
+   */
+  readonly campaignsAtStart?: boolean | undefined;
   readonly clusterId: bigint;
   /**
    * Whether a member with a damaged log starts, restores the lost entries from the others, and votes again when it has
