@@ -7,9 +7,14 @@ import type { Headers, HttpResponse } from '@trireme/ports';
 const minimumSizeBytes = 128 * 1024;
 const zlibOptions = { level: constants.Z_BEST_SPEED, chunkSize: 64 * 1024 };
 
+/** False for most responses, which then need no call of `compressFor`. */
+export function mayCompress({ compressible = false, body }: HttpResponse): boolean {
+  return compressible && !(body instanceof Uint8Array && body.length < minimumSizeBytes);
+}
+
 /** Compresses a response if the handler allows it, the client accepts it, and the body is large enough. */
 export async function compressFor(acceptEncoding: string | undefined, response: HttpResponse): Promise<HttpResponse> {
-  if (!response.compressible || !acceptsGzip(acceptEncoding) || response.headers['content-encoding']) return response;
+  if (!mayCompress(response) || !acceptsGzip(acceptEncoding) || response.headers['content-encoding']) return response;
   const body = response.body instanceof Uint8Array ? response.body : await readAhead(response.body);
   if (body instanceof Uint8Array && body.length < minimumSizeBytes) return { ...response, body };
   const { 'content-length': _length, ...headers } = response.headers;

@@ -1,6 +1,6 @@
 import { messageOf } from '@trireme/base';
 import type { Headers, HttpHandler, HttpRequest, HttpResponse, Logger, Peer } from '@trireme/ports';
-import { compressFor } from './compress.ts';
+import { compressFor, mayCompress } from './compress.ts';
 
 /** The dependencies of an exchange in any protocol version. */
 export interface ExchangeDeps {
@@ -18,7 +18,7 @@ const failure: HttpResponse = {
 export async function answer(deps: ExchangeDeps, request: HttpRequest, peer: Peer): Promise<HttpResponse> {
   try {
     const response = await deps.handler(request, peer);
-    return await compressFor(request.headers['accept-encoding'], response);
+    return mayCompress(response) ? await compressFor(request.headers['accept-encoding'], response) : response;
   } catch (error) {
     deps.logger.log('error', 'handler failed', {
       auditId: request.headers['audit-id'],

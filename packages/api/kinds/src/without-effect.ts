@@ -1,4 +1,5 @@
 import { type FieldPath, fieldPath } from '@trireme/api-machinery';
+import { rememberShared } from '@trireme/base';
 import { builtinTypes, type TypeExpr } from '@trireme/schema';
 
 /** Why a field has no effect, or a function that says so for some values or neighbours only. */
@@ -101,7 +102,7 @@ function walkOf(typeId: string): Walk | undefined {
   const reasons = Object.entries(fieldsWithoutEffect[typeId] ?? {});
   const inner = [...(builtinTypes.type(typeId)?.fields.values() ?? [])].flatMap(({ name, type }) => {
     const walk = name === 'status' ? undefined : walkOfExpr(type);
-    return walk ? [{ name, walk }] : [];
+    return walk ? [{ name, walk: name === 'spec' ? onceIfShared(walk) : walk }] : [];
   });
   if (reasons.length + inner.length === 0) return undefined;
   const walk: Walk = (value, found) => {
@@ -114,6 +115,17 @@ function walkOf(typeId: string): Walk | undefined {
   };
   walks.set(typeId, walk);
   return walk;
+}
+
+function onceIfShared(walk: Walk): Walk {
+  const foundIn = rememberShared((value: unknown) => {
+    const found: Found[] = [];
+    walk(value, found);
+    return found;
+  });
+  return (value, found) => {
+    for (const { steps, reason } of foundIn(value)) found.push({ steps: [...steps], reason });
+  };
 }
 
 function walkOfExpr(type: TypeExpr): Walk | undefined {

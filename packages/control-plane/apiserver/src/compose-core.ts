@@ -66,7 +66,8 @@ export function composeCore(deps: ApiServerDeps): ServerCore {
   });
   const { types } = catalogue;
   const { advertise } = options;
-  const history = options.history && openHistory({ kv: deps.kv, time, logger, encryption, advertise }, options.history);
+  const history =
+    options.history && openHistory({ kv: deps.kv, time, logger, encryption, advertise, feed }, options.history);
   const store = createObjectStore(kv, feed, time, encryption?.isOutdated, history);
   const remoteServers = createRemoteServers({ ...options, store, random });
   const webhooks = createWebhookClient({ servers: remoteServers, time });

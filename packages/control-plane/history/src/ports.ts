@@ -1,5 +1,5 @@
 import type { Bytes } from '@trireme/base';
-import type { Disk, Kv, Logger, Time } from '@trireme/ports';
+import type { Disk, Kv, Logger, Time, WatchRequest } from '@trireme/ports';
 
 export interface HistoryLimits {
   readonly maxAgeMs: number;
@@ -62,6 +62,7 @@ export interface HistoryDeps extends HistoryFiles {
   readonly time: Time;
   readonly logger: Logger;
   readonly cipher?: HistoryCipher | undefined;
+  readonly cachedValue?: WatchRequest['cachedValue'];
   /** Absent: gaps stay. */
   readonly peers?: (() => Promise<readonly HistoryPeer[]>) | undefined;
   /** Called between the pieces of long work, so that other events run. */

@@ -9,6 +9,7 @@ import {
   fromUtf8Strict,
   toBase64,
   utf8,
+  utf8Length,
 } from './bytes.ts';
 
 const bytes = fc.uint8Array({ maxLength: 40 });
@@ -54,3 +55,12 @@ describe('bytes', () => {
     expect(fromUtf8Strict(utf8('grüße'))).toBe('grüße');
   });
 });
+
+it.each(['', 'a', '\u007f', '\u0080', 'grüße', '😀', 'a\ud800', 'x'.repeat(64), `${'x'.repeat(63)}é`, 'x'.repeat(65)])(
+  'encodes and measures %j as TextEncoder does',
+  (text) => {
+    const expected = new TextEncoder().encode(text);
+    expect(utf8(text)).toEqual(expected);
+    expect(utf8Length(text)).toBe(expected.length);
+  },
+);

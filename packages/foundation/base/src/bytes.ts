@@ -15,8 +15,23 @@ const strictDecoder = new TextDecoder('utf-8', { fatal: true });
 
 export const emptyBytes: Bytes = new Uint8Array(0);
 
+/** V8 keeps arrays up to this size in its heap, which is much cheaper than the separate buffer that the encoder allocates. */
+const inHeapBytes = 64;
+
 export function utf8(text: string): Uint8Array<ArrayBuffer> {
-  return encoder.encode(text);
+  if (text.length > inHeapBytes) return encoder.encode(text);
+  const bytes = new Uint8Array(text.length);
+  for (let i = 0; i < text.length; i++) {
+    const code = text.charCodeAt(i);
+    if (code > 127) return encoder.encode(text);
+    bytes[i] = code;
+  }
+  return bytes;
+}
+
+/** The size of a text in UTF-8. ASCII is not encoded for that. */
+export function utf8Length(text: string): number {
+  return /[\u0080-\uffff]/.test(text) ? encoder.encode(text).length : text.length;
 }
 
 /** Decodes UTF-8; bytes that are not UTF-8 become U+FFFD. */

@@ -24,6 +24,7 @@ export {
   fromUtf8Strict,
   toBase64,
   utf8,
+  utf8Length,
 } from './bytes.ts';
 export {
   type Cidr,
@@ -64,3 +65,4 @@ export { remember } from './remember.ts';
 export { changeShared, isShared, rememberShared, shareValue } from './shared-values.ts';
 export { createSortedKeys, type SortedKeys, type TextRange } from './sorted-keys.ts';
 export { countSteps, withinSteps } from './steps.ts';
+export { TupleMap } from './tuple-map.ts';

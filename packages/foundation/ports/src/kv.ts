@@ -145,6 +145,11 @@ export interface WatchRequest extends KeyRange {
   /** The first revision to send. 0 or absent: the next one. */
   readonly startRevision?: Revision | undefined;
   readonly prevKv?: boolean | undefined;
+  /**
+   * For `prevKv`: returns the value that a key had at this `modRevision`, if the caller has its exact bytes in memory. A store in the
+   * same process then need not read it from disk.
+   */
+  readonly cachedValue?: ((key: Bytes, modRevision: Revision) => Bytes | undefined) | undefined;
   readonly filters?: readonly ('no-put' | 'no-delete')[] | undefined;
   /** Sends `progress` when there were no events for some time. */
   readonly progressNotify?: boolean | undefined;

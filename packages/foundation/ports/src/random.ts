@@ -6,19 +6,23 @@ export interface Random {
   bytes(length: number): Uint8Array<ArrayBuffer>;
 }
 
-const hexOfBytes = Array.from({ length: 256 }, (_, byte) => byte.toString(16).padStart(2, '0'));
-/** The bytes of a UUID that are followed by a hyphen. */
-const uuidGroupEnds: ReadonlySet<number> = new Set([3, 5, 7, 9]);
+const hexDigits = '0123456789abcdef';
+/** The position of each byte's digits in a UUID. */
+const uuidPlaces = [0, 2, 4, 6, 9, 11, 14, 16, 19, 21, 24, 26, 28, 30, 32, 34];
+const uuidCodes = Array.from({ length: 36 }, () => '-'.charCodeAt(0));
 
 /** A random (version 4) UUID, as used for object UIDs. */
 export function randomUuid(random: Random): string {
   const bytes = random.bytes(16);
   bytes[6] = ((bytes[6] as number) & 0x0f) | 0x40;
   bytes[8] = ((bytes[8] as number) & 0x3f) | 0x80;
-  let text = '';
-  for (let at = 0; at < bytes.length; at++)
-    text += `${hexOfBytes[bytes[at] as number]}${uuidGroupEnds.has(at) ? '-' : ''}`;
-  return text;
+  for (let at = 0; at < bytes.length; at++) {
+    const byte = bytes[at] as number;
+    const place = uuidPlaces[at] as number;
+    uuidCodes[place] = hexDigits.charCodeAt(byte >> 4);
+    uuidCodes[place + 1] = hexDigits.charCodeAt(byte & 15);
+  }
+  return String.fromCharCode(...uuidCodes);
 }
 
 // The alphabet of Kubernetes' generated names. It has no vowels, so no words appear, and no characters that look alike.

@@ -7,10 +7,10 @@ import { joinMetrics } from './join-metrics.ts';
  * with 200. Series of the same name must differ in a label.
  */
 export function withNeighbourMetrics(handler: HttpHandler, readNeighbour: () => Promise<string>): HttpHandler {
-  return async (request, peer) => {
+  const serveMetrics: HttpHandler = async (request, peer) => {
     const response = await handler(request, peer);
-    const isMetrics = request.path.split('?')[0] === '/metrics' && response.status === 200;
-    if (!isMetrics || !(response.body instanceof Uint8Array)) return response;
+    if (response.status !== 200 || !(response.body instanceof Uint8Array)) return response;
     return { ...response, body: utf8(joinMetrics([fromUtf8(response.body), await readNeighbour()])) };
   };
+  return (request, peer) => (/^\/metrics(\?|$)/.test(request.path) ? serveMetrics : handler)(request, peer);
 }

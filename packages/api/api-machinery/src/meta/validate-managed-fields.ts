@@ -1,4 +1,4 @@
-import { utf8 } from '@trireme/base';
+import { utf8Length } from '@trireme/base';
 import type { ManagedFieldsEntry } from '@trireme/schema/types/meta/v1';
 import { type FieldError, fieldErrors } from '../errors/field-error.ts';
 import { type FieldPath, fieldPath } from '../errors/field-path.ts';
@@ -12,14 +12,14 @@ export function validateFieldManager(
   path: FieldPath | string = fieldPath('fieldManager'),
 ): readonly FieldError[] {
   const errors: FieldError[] = [];
-  if (utf8(manager).length > maxManagerBytes) errors.push(fieldErrors.tooLong(path, maxManagerBytes));
+  if (utf8Length(manager) > maxManagerBytes) errors.push(fieldErrors.tooLong(path, maxManagerBytes));
   let position = 0;
   for (const char of manager) {
     if (unprintable.test(char)) {
       const code = (char.codePointAt(0) ?? 0).toString(16).toUpperCase().padStart(4, '0');
       errors.push(fieldErrors.invalid(path, manager, `invalid character U+${code} (at position ${position})`));
     }
-    position += utf8(char).length;
+    position += utf8Length(char);
   }
   return errors;
 }

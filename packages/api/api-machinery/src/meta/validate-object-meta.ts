@@ -1,4 +1,4 @@
-import { equalJson, utf8 } from '@trireme/base';
+import { equalJson, utf8Length } from '@trireme/base';
 import { parseGvk } from '@trireme/schema';
 import type { ObjectMeta, OwnerReference } from '@trireme/schema/types/meta/v1';
 import { type FieldError, fieldErrors } from '../errors/field-error.ts';
@@ -39,7 +39,7 @@ export function validateAnnotations(annotations: StringMap, path: FieldPath): re
   let sizeBytes = 0;
   for (const [key, value] of Object.entries(annotations ?? {})) {
     for (const message of qualifiedNameErrors(key.toLowerCase())) errors.push(fieldErrors.invalid(path, key, message));
-    sizeBytes += utf8(key).length + utf8(value).length;
+    sizeBytes += utf8Length(key) + utf8Length(value);
   }
   if (sizeBytes > maxAnnotationsBytes) errors.push(fieldErrors.tooLong(path, maxAnnotationsBytes));
   return errors;

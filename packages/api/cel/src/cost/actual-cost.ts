@@ -1,4 +1,4 @@
-import { utf8 } from '@trireme/base';
+import { utf8Length } from '@trireme/base';
 import { textLength } from '../functions/code-points.ts';
 import type { NameFormat } from '../functions/name-format-functions.ts';
 import type { Overload } from '../functions/signature.ts';
@@ -28,7 +28,7 @@ const one: ActualCost = () => 1;
 
 /** All texts and scalars inside of a value. */
 function traverse(value: Value | undefined): number {
-  if (typeof value === 'string') return Math.floor(utf8(value).length * 0.1);
+  if (typeof value === 'string') return Math.floor(utf8Length(value) * 0.1);
   if (value instanceof Uint8Array) return Math.floor(value.length * 0.1);
   let cost = 0;
   if (value instanceof List) {

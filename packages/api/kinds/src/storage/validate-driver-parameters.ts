@@ -1,5 +1,5 @@
 import { type FieldPath, fieldErrors, fieldPath, qualifiedNameErrors } from '@trireme/api-machinery';
-import { utf8 } from '@trireme/base';
+import { utf8Length } from '@trireme/base';
 import { type Findings, mustFit } from '../field-rules.ts';
 
 const maxCount = 512;
@@ -7,7 +7,7 @@ const maxBytes = 256 * 1024;
 
 /** The size of all keys and values together. */
 export function mapBytes(map: Readonly<Record<string, string>>): number {
-  return Object.entries(map).reduce((sum, [key, value]) => sum + utf8(key + value).length, 0);
+  return Object.entries(map).reduce((sum, [key, value]) => sum + utf8Length(key + value), 0);
 }
 
 /** Checks the parameters that a storage class passes to its driver. */

@@ -1,4 +1,4 @@
-import { type Bytes, decodeText, fromUtf8Strict, messageOf, utf8 } from '@trireme/base';
+import { type Bytes, decodeText, fromUtf8Strict, messageOf, utf8Length } from '@trireme/base';
 import { YamlSyntaxError } from './yaml-syntax-error.ts';
 
 /**
@@ -11,7 +11,7 @@ export function readYamlText(input: Bytes | string): string {
   const bytes = input as Bytes;
   const whole = decodeText(bytes);
   const before = whole.slice(0, whole.indexOf('\ufffd'));
-  const octet = bytes[utf8(before).length] ?? 0;
+  const octet = bytes[utf8Length(before)] ?? 0;
   const where = `0x${octet.toString(16)} in line ${lineCount(before)}`;
   throw new YamlSyntaxError(`invalid leading UTF-8 octet ${where}: save the text as UTF-8`);
 }

@@ -1,4 +1,4 @@
-import { utf8 } from '@trireme/base';
+import { utf8Length } from '@trireme/base';
 
 const controls = /\p{Cc}/u;
 const scheme = /^[a-z][a-z0-9+.-]*:/i;
@@ -38,7 +38,7 @@ const topLabel = new RegExp(`^[${letter}]{2,63}$`, 'u');
  * second character.
  */
 export function isHostname(text: string): boolean {
-  const bytes = (part: string): number => utf8(part).length;
+  const bytes = (part: string): number => utf8Length(part);
   const labels = text.split('.');
   if (bytes(text) > 255 || labels.some((part) => bytes(part) > 63)) return false;
   const top = labels.pop() ?? '';

@@ -69,6 +69,7 @@ function matchesResource({ group = '', resources = [], resourceNames }: AuditedR
 }
 
 function matchesName(pattern: string, { resource, subresource }: RequestInfo): boolean {
+  if (!pattern.startsWith('*') && !pattern.startsWith(resource)) return false;
   if (pattern === '*' || pattern === (subresource === '' ? resource : `${resource}/${subresource}`)) return true;
   // As upstream, 'pods/*' also matches the pods themselves.
   return pattern === `${resource}/*` || (subresource !== '' && pattern === `*/${subresource}`);

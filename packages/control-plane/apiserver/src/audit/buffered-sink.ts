@@ -1,4 +1,4 @@
-import { createDeferred, type Deferred, utf8 } from '@trireme/base';
+import { createDeferred, type Deferred, utf8, utf8Length } from '@trireme/base';
 import { sleep, type Time, type Timer } from '@trireme/ports';
 import { formatJson } from '@trireme/schema';
 import type { AuditSink } from './audit-event.ts';
@@ -118,7 +118,7 @@ function batchLength(waiting: readonly Waiting[], { mostEvents, truncation }: Bu
   if (!truncation) return mostEvents;
   let bytes = 0;
   const firstLeft = waiting.findIndex(({ text }, i) => {
-    bytes += utf8(text).length;
+    bytes += utf8Length(text);
     return i >= mostEvents || (i > 0 && bytes > truncation.batchBytes);
   });
   return firstLeft < 0 ? mostEvents : firstLeft;

@@ -1,4 +1,4 @@
-import { type Bytes, utf8 } from '@trireme/base';
+import { type Bytes, utf8, utf8Length } from '@trireme/base';
 import { encodeFields, Reader } from '@trireme/base/protobuf';
 import type { EncryptedKey } from '@trireme/ports';
 
@@ -60,7 +60,7 @@ export function checkEncryptedKey({ ciphertext, keyId, annotations }: EncryptedK
   const problem = keyIdProblem(keyId);
   if (problem) throw new Error(`failed to validate key id: ${problem}`);
   let sizeBytes = 0;
-  for (const [name, value] of Object.entries(annotations)) sizeBytes += utf8(name).length + value.length;
+  for (const [name, value] of Object.entries(annotations)) sizeBytes += utf8Length(name) + value.length;
   if (sizeBytes > maxAnnotationBytes)
     throw new Error(
       `failed to validate annotations: total size of annotations is ${sizeBytes}, which exceeds the max size of ${maxAnnotationBytes}`,
@@ -68,7 +68,7 @@ export function checkEncryptedKey({ ciphertext, keyId, annotations }: EncryptedK
 }
 
 export function keyIdProblem(keyId: string): string | undefined {
-  const sizeBytes = utf8(keyId).length;
+  const sizeBytes = utf8Length(keyId);
   if (sizeBytes === 0) return 'keyID is empty';
   return sizeBytes > maxKeyBytes
     ? `keyID is ${sizeBytes} bytes, which exceeds the max size of ${maxKeyBytes}`

@@ -23,7 +23,14 @@ export function createEndpointTable(catalogue: ApiCatalogue, make: () => readonl
       ),
   );
   const all = derive(catalogue, () => [...byPlace().values()].toReversed());
-  return { all, find: (info) => byPlace().get(keyOf(info)) };
+  const byResource = derive(catalogue, () => Map.groupBy(all(), ({ resource }) => resource));
+  return {
+    all,
+    find: ({ group, version, resource, subresource }) =>
+      byResource()
+        .get(resource)
+        ?.find((each) => each.subresource === subresource && each.group === group && each.version === version),
+  };
 }
 
 function keyOf({ group, version, resource, subresource }: Place): string {

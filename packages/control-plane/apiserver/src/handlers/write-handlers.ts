@@ -4,9 +4,11 @@ import type { HttpResponse } from '@trireme/ports';
 import type { ApiObject } from '@trireme/schema';
 import { attributesOf, demand } from '../authz/authorizer.ts';
 import { isDefinitionKind, isReplaceable, kindForUpdate } from '../custom-resources/built-in-definitions.ts';
+import { storageRef } from '../registry/stored-form.ts';
 import { decodeBody } from '../request/body.ts';
 import type { RequestContext } from '../request/context.ts';
 import { type WriteOptions, writeOptionsOf } from '../request/write-options.ts';
+import { largeObjectBytes } from '../store/stored-object.ts';
 import { readPatch } from './patch-object.ts';
 import { createPause } from './pause.ts';
 import { placeObject } from './place-object.ts';
@@ -17,7 +19,7 @@ export async function handleCreate({ core, kind }: Served, context: RequestConte
   const { namespace } = context.info;
   const options = writeOptionsOf(context);
   const object = placeObject(kind, await readObject(core, kind, context, options), namespace, undefined);
-  const write = { ...writeContextOf(context, options), pause: pauseFor(core, context) };
+  const write = { ...writeContextOf(context, options), pause: pauseFor(core, kind, context) };
   const replaced = isDefinitionKind(kind)
     ? await replacedDefinition(core, kind, context, object.metadata.name)
     : undefined;
@@ -71,7 +73,7 @@ export async function handleUpdate(
     namespace: namespaceOf(kind, namespace),
     name,
     subresource,
-    context: { ...writeContextOf(context, options), pause: pauseFor(core, context) },
+    context: { ...writeContextOf(context, options), pause: pauseFor(core, kind, context) },
     uid: object.metadata.uid,
     change: () => object,
     createMissing: kind.createOnUpdate && subresource === '' ? () => ifMayCreate(core, context, object) : undefined,
@@ -97,7 +99,7 @@ export async function handlePatch({ core, kind, subresource }: Served, context: 
     namespace: namespaceOf(kind, namespace),
     name,
     subresource,
-    context: { ...writeContextOf(context, options), pause: pauseFor(core, context) },
+    context: { ...writeContextOf(context, options), pause: pauseFor(core, kind, context) },
     change: (current) => placed(patch.change(current)),
     createMissing: fresh && subresource === '' ? () => ifMayCreate(core, context, created(fresh())) : undefined,
     tracked: patch.isApply,
@@ -115,11 +117,17 @@ async function ifMayCreate(
   return object;
 }
 
-const largeBytes = 128 * 1024;
-
-/** Each step of a write takes up to 100 ms for a megabyte. */
-function pauseFor({ time }: KindDeps, { request }: RequestContext): (() => Promise<void>) | undefined {
-  return Number(request.headers['content-length']) > largeBytes ? createPause(time) : undefined;
+/** A small patch of a large object is long work too. */
+function pauseFor(
+  { time, store }: KindDeps,
+  kind: Kind,
+  { request, info }: RequestContext,
+): (() => Promise<void>) | undefined {
+  const stored =
+    info.name === '' ? undefined : store.cached(storageRef(kind), namespaceOf(kind, info.namespace), info.name);
+  const isLarge =
+    Number(request.headers['content-length']) > largeObjectBytes || (stored?.raw.length ?? 0) > largeObjectBytes;
+  return isLarge ? createPause(time) : undefined;
 }
 
 async function readObject(

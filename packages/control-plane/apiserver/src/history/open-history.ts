@@ -16,8 +16,10 @@ import { decryptValue, loadKeys } from '../encryption/decrypt-value.ts';
 import type { EncryptedStore } from '../encryption/encrypt-store.ts';
 import type { TransformationMetrics } from '../encryption/transformation-metrics.ts';
 import { valueContext } from '../encryption/value-context.ts';
+import { originOf } from '../encryption/value-origin.ts';
 import { createPause } from '../handlers/pause.ts';
 import { prefixOfKey, registryPrefix } from '../store/keys.ts';
+import type { ObjectFeed } from '../store/object-feed.ts';
 import { StoredObject } from '../store/stored-object.ts';
 
 export interface HistoryOptions extends HistoryFiles {
@@ -32,11 +34,12 @@ export interface OpenHistoryDeps {
   readonly time: Time;
   readonly logger: Logger;
   readonly encryption: EncryptedStore | undefined;
+  readonly feed: ObjectFeed;
   readonly advertise: MemberAddress | undefined;
 }
 
 export function openHistory(deps: OpenHistoryDeps, { limits, connectMember, ...files }: HistoryOptions): History {
-  const { kv, time, logger, encryption, advertise } = deps;
+  const { kv, time, logger, encryption, advertise, feed } = deps;
   const peers = async (): Promise<readonly HistoryPeer[]> => {
     const others = (await livingMembers(kv)).filter(({ ip, name }) => ip !== advertise?.ip || name !== advertise.name);
     return connectMember
@@ -44,7 +47,12 @@ export function openHistory(deps: OpenHistoryDeps, { limits, connectMember, ...f
       : [];
   };
   const cipher = encryption && cipherOf(encryption);
-  return createHistory({ ...files, kv, time, logger, cipher, peers, pause: createPause(time) }, limits);
+  const cachedValue = (key: Uint8Array, revision: number): Uint8Array | undefined => {
+    const stored = feed.objectAt(fromUtf8(key));
+    // The caches have decrypted values.
+    return stored?.revision === revision && !originOf(stored.raw) ? stored.raw : undefined;
+  };
+  return createHistory({ ...files, cachedValue, kv, time, logger, cipher, peers, pause: createPause(time) }, limits);
 }
 
 /** The metrics of transformations count those of the store only. */

@@ -1,3 +1,4 @@
+import { TupleMap } from '@trireme/base';
 import type { Counter, Family, Gauge, Histogram, Metrics } from '@trireme/base/metrics';
 import { exponentialBuckets } from '@trireme/base/metrics';
 import { createPeak } from './peak.ts';
@@ -45,15 +46,7 @@ interface Series {
 
 export function createRequestMetrics(metrics: Metrics, monotonic: () => number): RequestMetrics {
   const families = createFamilies(metrics);
-  const known = new Map<string, Series>();
-  const seriesOf = (labels: Labels): Series => {
-    const key = labels.join('|');
-    const found = known.get(key);
-    if (found) return found;
-    const made = createSeries(families, labels);
-    known.set(key, made);
-    return made;
-  };
+  const known = new TupleMap((labels: Labels) => createSeries(families, labels));
   const inflight = { mutating: createPeak(monotonic), readOnly: createPeak(monotonic) };
   metrics.reading(
     'apiserver_current_inflight_requests',
@@ -63,7 +56,7 @@ export function createRequestMetrics(metrics: Metrics, monotonic: () => number):
   );
   return {
     start(request) {
-      const series = seriesOf(labelsOf(request));
+      const series = known.at(labelsOf(request));
       const counted = series.active ?? inflight[readOnlyMethods.has(request.method) ? 'readOnly' : 'mutating'];
       const startedMs = monotonic();
       let ended = false;

@@ -51,6 +51,11 @@ export function createServerMetrics(
     buckets: filterBuckets,
     labels: ['filter'],
   });
+  const [authenticating, queuing, authorizing] = [
+    filters.of('authentication'),
+    filters.of('priorityandfairness'),
+    filters.of('authorization'),
+  ];
   const lifetimes = all
     .histogram(
       'apiserver_client_certificate_expiration_seconds',
@@ -82,19 +87,19 @@ export function createServerMetrics(
       attempts.of(outcome).add(1);
       const seconds = secondsSince(startedMs);
       authentication.of(outcome).observe(seconds);
-      filters.of('authentication').observe(seconds);
+      authenticating.observe(seconds);
       if (user) users.of(kindOfUser(user)).add(1);
     },
     requestedDeprecated({ group, version, resource, subresource }, removedRelease) {
       deprecated.of(group, version, resource, subresource, removedRelease).set(1);
     },
-    queued: (startedMs) => filters.of('priorityandfairness').observe(secondsSince(startedMs)),
+    queued: (startedMs) => queuing.observe(secondsSince(startedMs)),
     authorized(startedMs, allowed) {
       const outcome = allowed ? 'allowed' : 'no-opinion';
       verdicts.of(outcome).add(1);
       const seconds = secondsSince(startedMs);
       authorization.of(outcome).observe(seconds);
-      filters.of('authorization').observe(seconds);
+      authorizing.observe(seconds);
     },
     measurePlugins: (plugins) => measurePlugins(all, monotonic, plugins),
     watchEvents({ group, version, resource }) {

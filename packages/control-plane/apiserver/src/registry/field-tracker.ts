@@ -43,9 +43,10 @@ export function withOldTimes(object: ApiObject, old: ApiObject): ApiObject {
   const { managedFields: now = [] } = object.metadata;
   const { managedFields: before = [] } = old.metadata;
   if (now === before || now.length !== before.length) return object;
-  const sameOwners = now.every((entry, i) => equalJson({ ...entry, time: '' }, { ...before[i], time: '' }));
-  const reverted = sameOwners ? withOwners(object, old) : object;
-  return sameOwners && semanticEqual(reverted, old) ? reverted : object;
+  // Most writes change the object, and that is found sooner than a difference among its managers.
+  const reverted = withOwners(object, old);
+  if (!semanticEqual(reverted, old)) return object;
+  return now.every((entry, i) => equalJson({ ...entry, time: '' }, { ...before[i], time: '' })) ? reverted : object;
 }
 
 /** The rules of field ownership for a kind or one of its subresources. */

@@ -67,7 +67,10 @@ class MissingError extends Error {}
 async function decide(deps: RegistryDeps, request: UpdateRequest, stored: StoredObject): Promise<Decision> {
   const { kind, context, subresource } = request;
   const { admission } = deps;
+  const { pause } = context;
+  if (pause) await pause();
   const old = kind.defaults(await readForm(kind, stored));
+  if (pause) await pause();
   checkUid(request, old.metadata.uid);
   const changed = await request.change(old);
   const admitted = { ...admissionRequest('UPDATE', request, subresource, context), old };
@@ -77,7 +80,6 @@ async function decide(deps: RegistryDeps, request: UpdateRequest, stored: Stored
     if (!request.skipsAdmission) await admission.mutate({ ...admitted, object: kind.defaults(changed) });
     throw outdated;
   }
-  const { pause } = context;
   const defaulted = fillForUpdate(withResourceVersion(kind.defaults(changed), old), old);
   if (pause) await pause();
   // As at creation, the client manages only the fields that it sent itself.

@@ -49,7 +49,42 @@ const subresourcesOfNamespaces = new Set(['status', 'finalize']);
 
 /** Reads '/apis/apps/v1/namespaces/default/deployments/web/scale' and its like. */
 export function parseRequestInfo(method: string, path: string, query: URLSearchParams): RequestInfo {
-  const plain: RequestInfo = {
+  const parts = path.split('/').filter((part) => part !== '');
+  const prefix = parts[0];
+  const isCore = prefix === 'api';
+  if (!isCore && prefix !== 'apis') return nonResourceInfo(method, path);
+  const skipped = isCore ? 2 : 3;
+  if (parts.length <= skipped) return nonResourceInfo(method, path);
+  const group = isCore ? '' : (parts[1] as string);
+  const version = parts[skipped - 1] as string;
+  const place = placeOf(parts.slice(skipped).map(decodePart), isCore);
+  const verb = verbOf(method, place.name, place.isWatchPath, query);
+  const { namespace, resource, subresource, name, rest } = place;
+  const info = {
+    isResource: true,
+    path,
+    verb,
+    group,
+    version,
+    namespace,
+    resource,
+    subresource,
+    name,
+    rest,
+    fieldSelector: '',
+    labelSelector: '',
+  };
+  const ofNodes = nodeRecordsInfo(info, query);
+  if (ofNodes) return ofNodes;
+  // Authorization ignores selectors for paths below /watch/ and for requests of a single object.
+  if (place.isWatchPath || place.name !== '' || !verbsOfMany.has(verb)) return info;
+  const fieldSelector = query.get('fieldSelector') ?? '';
+  const labelSelector = query.get('labelSelector') ?? '';
+  return { ...info, fieldSelector, labelSelector, name: verb === 'deletecollection' ? '' : nameFrom(fieldSelector) };
+}
+
+function nonResourceInfo(method: string, path: string): RequestInfo {
+  return {
     isResource: false,
     path,
     verb: method.toLowerCase(),
@@ -63,24 +98,6 @@ export function parseRequestInfo(method: string, path: string, query: URLSearchP
     fieldSelector: '',
     labelSelector: '',
   };
-  const parts = path.split('/').filter((part) => part !== '');
-  const prefix = parts[0];
-  const isCore = prefix === 'api';
-  if (!isCore && prefix !== 'apis') return plain;
-  const skipped = isCore ? 2 : 3;
-  if (parts.length <= skipped) return plain;
-  const group = isCore ? '' : (parts[1] as string);
-  const version = parts[skipped - 1] as string;
-  const place = placeOf(parts.slice(skipped).map(decodePart), isCore);
-  const verb = verbOf(method, place.name, place.isWatchPath, query);
-  const info = { ...plain, isResource: true, group, version, verb, ...withoutWatch(place) };
-  const ofNodes = nodeRecordsInfo(info, query);
-  if (ofNodes) return ofNodes;
-  // Authorization ignores selectors for paths below /watch/ and for requests of a single object.
-  if (place.isWatchPath || place.name !== '' || !verbsOfMany.has(verb)) return info;
-  const fieldSelector = query.get('fieldSelector') ?? '';
-  const labelSelector = query.get('labelSelector') ?? '';
-  return { ...info, fieldSelector, labelSelector, name: verb === 'deletecollection' ? '' : nameFrom(fieldSelector) };
 }
 
 /** The route, if a request reads the usage or the logs that nodes keep. */
@@ -111,11 +128,6 @@ interface Place {
   readonly name: string;
   readonly rest: string;
   readonly isWatchPath: boolean;
-}
-
-function withoutWatch(place: Place): Omit<Place, 'isWatchPath'> {
-  const { isWatchPath: _isWatchPath, ...rest } = place;
-  return rest;
 }
 
 function placeOf(given: readonly string[], isCore: boolean): Place {
@@ -153,6 +165,7 @@ function nameFrom(fieldSelector: string): string {
 }
 
 function decodePart(part: string): string {
+  if (!part.includes('%')) return part;
   try {
     return decodeURIComponent(part);
   } catch {

@@ -1,6 +1,6 @@
 import { statusErrors } from '@trireme/api-machinery';
 import { RetryLoop, withTimeout } from '@trireme/async';
-import { createDeferred, type Deferred, fromUtf8, messageOf, utf8 } from '@trireme/base';
+import { createDeferred, type Deferred, fromUtf8, messageOf, TupleMap, utf8 } from '@trireme/base';
 import {
   type KeyValue,
   type Kv,
@@ -37,6 +37,9 @@ export class ObjectFeed {
   readonly #deps: ObjectFeedDeps;
   readonly #historySize: number;
   readonly #caches = new Map<string, WritableResourceCache>();
+  readonly #byResource = new TupleMap(([group = '', resource = '']) =>
+    this.#cacheAt(resourcePrefix({ group, resource })),
+  );
   readonly #ready = createDeferred<void>();
   readonly #waiters = new Set<Waiter>();
   readonly #loop: RetryLoop;
@@ -71,7 +74,11 @@ export class ObjectFeed {
   }
 
   cache(ref: StorageRef): ResourceCache {
-    return this.#cacheAt(resourcePrefix(ref));
+    return this.#byResource.at([ref.group, ref.resource]);
+  }
+
+  objectAt(key: string): StoredObject | undefined {
+    return this.#caches.get(prefixOfKey(key) ?? '')?.get(key);
   }
 
   /** Resolves once the caches have reached `revision`. Rejects with 504 after `timeoutMs`. */

@@ -99,6 +99,7 @@ export class WritableResourceCache implements ResourceCache {
     else this.#add(stored);
     this.sizeBytes += stored.raw.length - (before?.raw.length ?? 0);
     this.#publish({ type: before ? 'MODIFIED' : 'ADDED', revision: stored.revision, stored, before });
+    before?.dropDecoded();
   }
 
   remove(key: string, revision: number): void {
@@ -108,6 +109,7 @@ export class WritableResourceCache implements ResourceCache {
     this.#ordered.remove(key);
     this.sizeBytes -= before.raw.length;
     this.#publish({ type: 'DELETED', revision, stored: before.at(revision), before });
+    before.dropDecoded();
   }
 
   /** Replaces all objects. Drops the event history, and ends all subscriptions with a gap. */

@@ -1,5 +1,5 @@
 import { statusErrors } from '@trireme/api-machinery';
-import { type Bytes, concatBytes, fromUtf8, invariant, utf8 } from '@trireme/base';
+import { type Bytes, concatBytes, fromUtf8, invariant, TupleMap, utf8 } from '@trireme/base';
 import { type ApiObject, formatJson, parseExactJson, shareParts } from '@trireme/schema';
 import { originOf } from '../encryption/value-origin.ts';
 import { type Form, RecentForms } from './recent-forms.ts';
@@ -7,6 +7,9 @@ import { type Form, RecentForms } from './recent-forms.ts';
 const metadataMark = '"metadata":{';
 /** The mark must be within this limit: only kind and apiVersion precede it. */
 const headLimitBytes = 512;
+
+/** From this size on, each step of a write can take milliseconds. */
+export const largeObjectBytes = 128 * 1024;
 
 /** Encodes an object for the store. Leaves out resourceVersion, which is the store's revision. */
 export function encodeForStore(object: ApiObject): Uint8Array<ArrayBuffer> {
@@ -68,11 +71,18 @@ export class StoredObject {
       return known;
     }
     this.requireReadable();
-    const stored = shareParts(parseExactJson(fromUtf8(this.raw)));
+    const parsed = parseExactJson(fromUtf8(this.raw));
+    // Large objects seldom have equal parts, and the search for them takes as long as parsing.
+    const stored = this.raw.length > largeObjectBytes ? (parsed as unknown as ApiObject) : shareParts(parsed);
     const version = this.revision > 0 ? { resourceVersion: String(this.revision) } : {};
     const object = { ...stored, metadata: { ...stored.metadata, ...version } };
     this.#object = decoded.keep(object, this.raw.length);
     return object;
+  }
+
+  /** For an object that a newer revision has replaced. Dropped this early, its decoded form is cheap to collect. */
+  dropDecoded(): void {
+    if (this.#object) this.#object.value = undefined;
   }
 
   /** Kept for good, because selectors read the labels of all objects. */
@@ -109,9 +119,11 @@ export class StoredObject {
 
   /** True if the object is stored in this version. Reads only its first bytes. */
   isOf(kind: string, apiVersion: string): boolean {
-    const at = this.#findMetadata();
-    const head = `{"kind":"${kind}","apiVersion":"${apiVersion}",${metadataMark}`;
-    return head.length === at && fromUtf8(this.#ordered.subarray(0, at)) === head;
+    const head = heads.at([kind, apiVersion]);
+    if (!startsWith(this.#ordered, head))
+      return this.#findMetadata() === head.length - 1 && startsWith(this.#ordered, head);
+    this.#metadataAt = head.length - 1;
+    return true;
   }
 
   /**
@@ -159,6 +171,16 @@ export class StoredObject {
     this.#metadataAt = head[0].length;
     return this.#metadataAt;
   }
+}
+
+/** The beginning of stored objects, with the quote of the first field of their metadata. */
+const heads = new TupleMap(([kind, apiVersion]) =>
+  utf8(`{"kind":"${kind}","apiVersion":"${apiVersion}",${metadataMark}"`),
+);
+
+function startsWith(bytes: Bytes, head: Bytes): boolean {
+  for (let i = 0; i < head.length; i++) if (bytes[i] !== head[i]) return false;
+  return true;
 }
 
 const orderedHead = /^\{"kind":"[^"]*","apiVersion":"[^"]*","metadata":\{(?=")/;

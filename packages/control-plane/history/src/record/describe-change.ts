@@ -60,12 +60,19 @@ function haveSameFields(a: Outline, b: Outline, level: 'top' | 'metadata', ignor
   const [ofA, ofB] = [compared(a), compared(b)];
   if (ofA.length !== ofB.length) return false;
   if (ofA.every(({ twin }) => twin)) return true;
-  // A client may send the same fields in another order, which keeps the size.
+  // A client may send the same fields in another order, which keeps the size and the sum of the bytes.
   const size = (fields: readonly Field[]): number => fields.reduce((sum, { start, end }) => sum + end - start, 0);
   if (size(ofA) !== size(ofB)) return false;
   const ownOfA = ofA.filter(({ twin }) => !twin);
   const ownOfB = ofB.filter((field) => !ofA.some(({ twin }) => twin === field));
+  if (byteSum(a, ownOfA) !== byteSum(b, ownOfB)) return false;
   return equalJson(parseFields(a, ownOfA), parseFields(b, ownOfB));
+}
+
+function byteSum({ json }: Outline, fields: readonly Field[]): number {
+  let sum = 0;
+  for (const { start, end } of fields) for (let i = start; i < end; i++) sum += json[i] as number;
+  return sum;
 }
 
 function parseFields({ json }: Outline, fields: readonly Field[]): JsonValue {

@@ -102,7 +102,7 @@ export class Recorder {
   }
 
   async #record(signal: AbortSignal): Promise<void> {
-    const { kv, archive, forgotten } = this.#deps;
+    const { kv, archive, forgotten, cachedValue } = this.#deps;
     await forgotten.load(kv);
     if (!this.isLoaded) await archive.load();
     this.isLoaded = true;
@@ -116,7 +116,13 @@ export class Recorder {
       await writer.begin(now, !this.#isCompacted);
       this.#isCompacted = false;
       if (signal.aborted) return;
-      this.#stream = kv.watch({ ...watched, startRevision: writer.revision + 1, prevKv: true, progressNotify: true });
+      this.#stream = kv.watch({
+        ...watched,
+        startRevision: writer.revision + 1,
+        prevKv: true,
+        cachedValue,
+        progressNotify: true,
+      });
       this.writer = writer;
       this.problem = undefined;
       this.#deps.onBegin();

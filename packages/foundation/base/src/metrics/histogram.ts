@@ -21,8 +21,10 @@ export class BucketSeries implements Histogram {
   observe(value: number, times = 1): void {
     this.count += times;
     this.sum += value * times;
-    const at = this.#upperBounds.findIndex((bound) => value <= bound);
-    if (at >= 0) this.#counts[at] = (this.#counts[at] ?? 0) + times;
+    const bounds = this.#upperBounds;
+    let at = 0;
+    while (at < bounds.length && !(value <= (bounds[at] as number))) at++;
+    if (at < bounds.length) this.#counts[at] = (this.#counts[at] ?? 0) + times;
   }
 
   /** Each bucket counts all values up to its bound. */

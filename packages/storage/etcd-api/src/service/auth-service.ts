@@ -1,4 +1,4 @@
-import { type Bytes, emptyBytes, fromBase64, utf8 } from '@trireme/base';
+import { type Bytes, emptyBytes, fromBase64, utf8Length } from '@trireme/base';
 import type { AuthChange, CancelSignal, StoreCaller } from '@trireme/ports';
 import {
   type AuthenticateRequestMessage,
@@ -45,7 +45,7 @@ export function authMethods({ kv, users, access }: Deps): readonly RpcMethod[] {
   const hashFor = async (password: string, caller: StoreCaller) => {
     // Hashing is expensive, so only administrators may cause it.
     store.checkAdmin(caller);
-    if (utf8(password).length > maxPasswordBytes)
+    if (utf8Length(password) > maxPasswordBytes)
       throw new RpcError('unknown', `bcrypt: password length exceeds ${maxPasswordBytes} bytes`);
     return passwords.hash(password);
   };

@@ -35,19 +35,20 @@ const [t0, t1, t2, t3, t4, t5, t6, t7] = tables as [
 export function crc32c(bytes: Bytes, start = 0, end = bytes.length, seed = 0): number {
   let crc = ~seed;
   let at = start;
-  const at8 = (place: number): number => bytes[place] as number;
+  const words = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
   for (const last = end - 7; at < last; at += 8) {
-    const low = crc ^ (at8(at) | (at8(at + 1) << 8) | (at8(at + 2) << 16) | (at8(at + 3) << 24));
+    const low = crc ^ words.getInt32(at, true);
+    const high = words.getInt32(at + 4, true);
     crc =
       (t7[low & 255] as number) ^
       (t6[(low >>> 8) & 255] as number) ^
       (t5[(low >>> 16) & 255] as number) ^
       (t4[low >>> 24] as number) ^
-      (t3[at8(at + 4)] as number) ^
-      (t2[at8(at + 5)] as number) ^
-      (t1[at8(at + 6)] as number) ^
-      (t0[at8(at + 7)] as number);
+      (t3[high & 255] as number) ^
+      (t2[(high >>> 8) & 255] as number) ^
+      (t1[(high >>> 16) & 255] as number) ^
+      (t0[high >>> 24] as number);
   }
-  for (; at < end; at++) crc = (crc >>> 8) ^ (t0[(crc ^ at8(at)) & 255] as number);
+  for (; at < end; at++) crc = (crc >>> 8) ^ (t0[(crc ^ (bytes[at] as number)) & 255] as number);
   return ~crc >>> 0;
 }

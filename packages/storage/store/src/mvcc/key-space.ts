@@ -1,5 +1,13 @@
 import { type Bytes, emptyBytes } from '@trireme/base';
-import type { Header, KeySpaceHash, KvEvent, RangeRequest, RangeResponse, Revision } from '@trireme/ports';
+import type {
+  Header,
+  KeySpaceHash,
+  KvEvent,
+  RangeRequest,
+  RangeResponse,
+  Revision,
+  WatchRequest,
+} from '@trireme/ports';
 import { SpaceAudit } from './audit.ts';
 import { type Command, type CommandOutcome, runCommand } from './command.ts';
 import type { Leases } from './leases.ts';
@@ -54,7 +62,7 @@ export interface KeySpace {
   visitChange(revision: Revision, visit: (text: string, id: number) => void): void;
   typeOf(id: number): KvEvent['type'];
   /** Returns the watch event of a version. Reads its values, but not `known`, the version from an earlier call. */
-  event(id: number, withPrevious: boolean, known?: KvEvent['kv']): KvEvent;
+  event(id: number, withPrevious: boolean, known?: KvEvent['kv'], cachedValue?: WatchRequest['cachedValue']): KvEvent;
   /** The records of the revisions (`after`, `upTo`]. They must not be stored yet. */
   records(after: Revision, upTo: Revision): Iterable<NamedRecord>;
   /** Tells that all versions up to `revision` are stored, so that they may be dropped from memory. */
@@ -148,7 +156,7 @@ function faceOf(space: Space): KeySpace {
     pin: (revision) => pin(space, revision),
     visitChange: (revision, visit) => visitChange(space, revision, visit),
     typeOf: (id) => (space.versions.version(id) === 0 ? 'delete' : 'put'),
-    event: (id, withPrevious, known) => eventOf(space, id, withPrevious, known),
+    event: (id, withPrevious, known, cachedValue) => eventOf(space, id, withPrevious, known, cachedValue),
     records: (after, upTo) => records(space, after, upTo),
     storedTo: (revision) => space.cache.storedTo(revision),
     sweep: (maxVersions, gone) => sweeper.sweep(maxVersions, gone),

@@ -1,5 +1,5 @@
 import { type Bytes, createSortedKeys, emptyBytes, type SortedKeys } from '@trireme/base';
-import { type KeyValue, KvError, type KvEvent, type Revision } from '@trireme/ports';
+import { type KeyValue, KvError, type KvEvent, type Revision, type WatchRequest } from '@trireme/ports';
 import { ChangeLog } from './change-log.ts';
 import { type DamagedValue, DamagedValueError } from './damaged-value.ts';
 import { Handout } from './handout.ts';
@@ -219,11 +219,20 @@ function previousLive({ versions }: Space, id: number): number {
 }
 
 /** Returns the watch event of a version. `known`: the version from an earlier call, which saves a copy of its value. */
-export function eventOf(space: Space, id: number, withPrevious: boolean, known?: KeyValue): KvEvent {
+export function eventOf(
+  space: Space,
+  id: number,
+  withPrevious: boolean,
+  known?: KeyValue,
+  cachedValue?: WatchRequest['cachedValue'],
+): KvEvent {
   const type = space.versions.version(id) === 0 ? 'delete' : 'put';
   const kv = known ?? keyValue(space, id, false);
   const previous = withPrevious ? previousLive(space, id) : 0;
-  return previous === 0 ? { type, kv } : { type, kv, prevKv: keyValue(space, previous, false) };
+  if (previous === 0) return { type, kv };
+  const value = cachedValue?.(kv.key, space.versions.mod(previous));
+  const prevKv = keyValue(space, previous, false, value === undefined);
+  return { type, kv, prevKv: value ? { ...prevKv, value } : prevKv };
 }
 
 /** Keeps all versions that are readable at `revision` until the returned function is called. */

@@ -95,7 +95,7 @@ class HubWatcher implements Watcher {
       return;
     }
     try {
-      this.#buffer.push(event.read(this.request.prevKv ?? false));
+      this.#buffer.push(event.read(this.request));
     } catch (error) {
       if (!(error instanceof DamagedValueError)) throw error;
       // The reader gets the error when it reaches this revision. Remove the revision's other events from the buffer.
@@ -202,9 +202,9 @@ class LazyEvent {
     this.#hasPrevious = revision > space.compactRevision;
   }
 
-  read(withPrevious: boolean): KvEvent {
-    if (withPrevious && this.#hasPrevious) {
-      this.#withPrevious ??= this.#space.event(this.#id, true, this.#plain?.kv);
+  read({ prevKv, cachedValue }: WatchRequest): KvEvent {
+    if (prevKv && this.#hasPrevious) {
+      this.#withPrevious ??= this.#space.event(this.#id, true, this.#plain?.kv, cachedValue);
       return this.#withPrevious;
     }
     this.#plain ??= this.#space.event(this.#id, false, this.#withPrevious?.kv);

@@ -1,5 +1,5 @@
 import { fromUtf8, utf8 } from '@trireme/base';
-import type { Kv, WatchResponse } from '@trireme/ports';
+import type { Kv, KvEvent, WatchResponse } from '@trireme/ports';
 import type { SeededRandom } from '@trireme/testkit';
 import { describe, expect, it } from 'vitest';
 import type { Member, MemberOptions } from '../../src/index.ts';
@@ -448,6 +448,38 @@ describe('a database that refuses writes', () => {
 });
 
 describe('the only member of a cluster', () => {
+  it('reads only those previous values from its disk that a watcher does not have', async () => {
+    const { cluster, leading } = await startWith(1);
+    const { kv } = leading.member as Member;
+    const [known] = (await cluster.run(kv.range({ key: utf8('k7') }))).kvs;
+    const cachedValue = (_key: Uint8Array, revision: number) =>
+      revision === known?.modRevision ? known.value : undefined;
+    const stream = kv.watch({ key: utf8('k'), rangeEnd: utf8('l'), prevKv: true, cachedValue });
+    const events: KvEvent[] = [];
+    const follow = async (): Promise<void> => {
+      for await (const response of stream)
+        if (response.type === 'events' && events.push(...response.events) === 2) return;
+    };
+    const following = follow();
+    await change(leading, 'value of 7.', flip);
+    await cluster.time.advance(100);
+    for (const key of ['k7', 'k8']) await cluster.run(put(kv, key, 'new'));
+    await cluster.run(following);
+    expect(events[0]?.prevKv).toEqual(known);
+    expect(events.map(({ prevKv }) => prevKv && fromUtf8(prevKv.value))).toEqual(['value of 7.', 'value of 8.']);
+    await cluster.stop();
+  });
+
+  it.each([true, false])(
+    'leads before an election timeout only with campaignsAtStart: %s',
+    async (campaignsAtStart) => {
+      const cluster = await createSimCluster({ size: 1, member: { campaignsAtStart } });
+      await cluster.time.advance(100);
+      expect(cluster.leader() !== undefined).toBe(campaignsAtStart);
+      await cluster.stop();
+    },
+  );
+
   it.each([1, 10_000])('ends a watch from revision %i that needs a damaged value', async (from) => {
     const { cluster, leading } = await startWith(1);
     const { kv } = leading.member as Member;

@@ -8,7 +8,7 @@ import {
   isConditionTrue,
   validateImmutable,
 } from '@trireme/api-machinery';
-import { equalJson, utf8 } from '@trireme/base';
+import { equalJson, utf8, utf8Length } from '@trireme/base';
 import type {
   CustomResourceDefinition,
   CustomResourceDefinitionNames,
@@ -146,7 +146,7 @@ function* validateDeprecation({ deprecated, deprecationWarning }: Version, at: F
     yield invalid('can only be set for deprecated versions');
     return;
   }
-  if (utf8(deprecationWarning).length > 256) yield invalid('must be <= 256 characters long');
+  if (utf8Length(deprecationWarning) > 256) yield invalid('must be <= 256 characters long');
   if (deprecationWarning === '') yield invalid('must not be an empty string');
   const strange = /[^\p{L}\p{M}\p{N}\p{P}\p{S} ]/u.exec(deprecationWarning);
   if (!strange) return;

@@ -1,5 +1,5 @@
 import { fieldErrors, fieldPath } from '@trireme/api-machinery';
-import { utf8 } from '@trireme/base';
+import { utf8Length } from '@trireme/base';
 import { configmaps } from '@trireme/schema/resources';
 import type { ConfigMap } from '@trireme/schema/types/core/v1';
 import { ageColumn, nameColumn } from '../../cells.ts';
@@ -15,7 +15,7 @@ function* validate({ data = {}, binaryData = {} }: ConfigMap): Findings {
     yield fieldErrors.invalid(fieldPath('data').key(key), key, 'duplicate of key present in binaryData');
   }
   let sizeBytes = 0;
-  for (const text of Object.values(data)) sizeBytes += utf8(text).length;
+  for (const text of Object.values(data)) sizeBytes += utf8Length(text);
   for (const text of Object.values(binaryData)) sizeBytes += decodedLength(text);
   // The error is about the whole object, whose path upstream prints as '[]'.
   if (sizeBytes > maxContentBytes) yield fieldErrors.tooLong('[]', maxContentBytes);

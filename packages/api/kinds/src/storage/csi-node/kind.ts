@@ -6,7 +6,7 @@ import {
   qualifiedNameErrors,
   semanticEqual,
 } from '@trireme/api-machinery';
-import { utf8 } from '@trireme/base';
+import { utf8Length } from '@trireme/base';
 import { csinodes } from '@trireme/schema/resources';
 import type { CSINode, CSINodeDriver } from '@trireme/schema/types/storage/v1';
 import { ageColumn, nameColumn } from '../../cells.ts';
@@ -28,7 +28,7 @@ function* validate({ spec }: CSINode): Findings {
 function* validateDriver({ name, nodeID, allocatable, topologyKeys = [] }: CSINodeDriver, path: FieldPath): Findings {
   yield* mustBeDriverName(path.child('name'), name);
   if (!nodeID) yield fieldErrors.required(path.child('nodeID'));
-  else if (utf8(nodeID).length > maxNodeIdBytes) {
+  else if (utf8Length(nodeID) > maxNodeIdBytes) {
     yield fieldErrors.invalid(path.child('nodeID'), nodeID, `must be ${maxNodeIdBytes} characters or less`);
   }
   yield* mustNotBeNegative(path.child('allocatable', 'count'), allocatable?.count);
