@@ -13,6 +13,7 @@ export function validateFieldManager(
 ): readonly FieldError[] {
   const errors: FieldError[] = [];
   if (utf8Length(manager) > maxManagerBytes) errors.push(fieldErrors.tooLong(path, maxManagerBytes));
+  if (!unprintable.test(manager)) return errors;
   let position = 0;
   for (const char of manager) {
     if (unprintable.test(char)) {

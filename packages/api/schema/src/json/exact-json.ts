@@ -5,6 +5,9 @@ import type { JsonValue } from '@trireme/base';
 
 /** Finds integers of 16 or more digits outside of strings. */
 const longInteger = /(?:^|[:,[])\s*-?[1-9]\d{15}/;
+/** Rules out most texts several times faster, because V8 skips ahead in a search for characters that are written out. */
+const sixteenDigits = new RegExp('\\d'.repeat(16));
+
 /** A string, or a number without its sign. */
 const stringOrNumber = /"[^"\\]*(?:\\.[^"\\]*)*"|(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?/g;
 
@@ -30,7 +33,7 @@ export function exactInteger(digits: string | bigint): number {
 /** `JSON.parse` that keeps large integers. Takes a tenth longer than `JSON.parse`, or several times as long if there are any. */
 export function parseExactJson(text: string): JsonValue {
   const plain = JSON.parse(text) as JsonValue;
-  if (!longInteger.test(text)) return plain;
+  if (!sixteenDigits.test(text) || !longInteger.test(text)) return plain;
   const large: string[] = [];
   const marked = replaceLarge(text, (digits) => String(placeholderOf(large.push(digits) - 1)));
   if (large.length === 0) return plain;

@@ -2,6 +2,7 @@ import type { FieldError } from '@trireme/api-machinery';
 import type { JsonObject } from '@trireme/base';
 import type { Kind } from '@trireme/kinds';
 import type { ApiObject, GroupVersionKind } from '@trireme/schema';
+import { shareSpec } from '@trireme/schema';
 import type { UserInfo } from '../auth/user-info.ts';
 import type { GuardedWrites } from '../store/guarded-writes.ts';
 
@@ -91,7 +92,9 @@ async function mutateOnce(
     const object = await plugin.mutate(current, run);
     if (object !== current.object) current = { ...current, object };
   }
-  return current.object;
+  if (current === request) return request.object;
+  // Plugins add to the spec of most pods. Equal specs are validated once only if they are shared again.
+  return shareSpec(current.object as unknown as JsonObject) as unknown as ApiObject;
 }
 
 export function createAdmission(plugins: readonly AdmissionPlugin[]): Admission {

@@ -9,10 +9,9 @@ import {
   timeText,
   validateObjectMeta,
 } from '@trireme/api-machinery';
-import type { JsonValue } from '@trireme/base';
 import type { Kind } from '@trireme/kinds';
 import { randomUuid } from '@trireme/ports';
-import { type ApiObject, builtinTypes, shareSpec, unsetValue } from '@trireme/schema';
+import { type ApiObject, builtinTypes, unsetValue } from '@trireme/schema';
 import type { ObjectMeta } from '@trireme/schema/types/meta/v1';
 import { createWriteSet } from '../store/guarded-writes.ts';
 import type { StoredObject } from '../store/stored-object.ts';
@@ -72,7 +71,7 @@ async function createOnce(deps: RegistryDeps, request: CreateRequest): Promise<S
   const mutated = await admission.mutate({ ...attributes, old: undefined, object: admissionInput });
   const withoutTimes = prepareNew(
     kind,
-    mutated === admissionInput ? defaulted : kind.defaults(fillForCreate(withSharedSpec(mutated), facts)),
+    mutated === admissionInput ? defaulted : kind.defaults(fillForCreate(mutated, facts)),
   );
   const prepared = kind.withTimes?.(withoutTimes, undefined, timeText(deps.time.now())) ?? withoutTimes;
   // A webhook may choose another name.
@@ -96,11 +95,6 @@ async function createOnce(deps: RegistryDeps, request: CreateRequest): Promise<S
   });
   if (!written.after) throw statusErrors.internalError(`creating ${kind.ref.resource} returned no object`);
   return written.after;
-}
-
-/** Admission adds to the spec of every pod. Equal specs are validated once only if they are shared again. */
-function withSharedSpec(object: ApiObject): ApiObject {
-  return shareSpec(object as unknown as JsonValue) as unknown as ApiObject;
 }
 
 /** As upstream, mutating admission comes before the object gets its uid, its times and a generated name. */

@@ -22,9 +22,9 @@ export async function deleteObject(deps: RegistryDeps, request: DeleteRequest): 
   const isPod = request.kind.ref.group === pods.group && request.kind.ref.resource === pods.resource;
   const marksFirst = delayMs !== undefined && isPod && !request.context.dryRun;
   const first = await deleteOnce(deps, request, marksFirst);
+  if (!marksFirst || first.gone) return first;
   const metadata = first.after?.object.metadata;
-  if (!marksFirst || first.gone || metadata?.deletionGracePeriodSeconds !== 0 || metadata.finalizers?.length)
-    return first;
+  if (metadata?.deletionGracePeriodSeconds !== 0 || metadata.finalizers?.length) return first;
   await sleep(deps.time, delayMs);
   const options = { gracePeriodSeconds: 0, preconditions: { uid: metadata.uid ?? '' } };
   return await deleteOnce(deps, { ...request, options, skipsAdmission: true }, false).catch((error: unknown) => {
