@@ -8,7 +8,8 @@ import { readFileSync } from 'node:fs';
 export function startMarkOf(pid: number): string | undefined {
   if (process.platform === 'linux') {
     try {
-      const stat = readFileSync(`/proc/${pid}/stat`, 'utf8');
+      // The file of the main thread, because qemu-user shows a process another start time in /proc/PID/stat than others see.
+      const stat = readFileSync(`/proc/${pid}/task/${pid}/stat`, 'utf8');
       // The name in parentheses may contain spaces and parentheses, so fields are counted after the last parenthesis.
       const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
       return fields[0] === 'Z' ? undefined : fields[19];
