@@ -1,11 +1,11 @@
-import type { MessagePort } from 'node:worker_threads';
 import { createDeferred, type Deferred, messageOf } from '@trireme/base';
 import type { RateLimiter } from '@trireme/http-routing';
 import type { CheckPassword } from '../access/basic-logins.ts';
 import type { HttpProxy } from '../create-http-proxy.ts';
 
 /** A Worker, or the port to its parent. */
-export interface ThreadPort extends Pick<MessagePort, 'postMessage'> {
+export interface ThreadPort {
+  postMessage(message: Message): void;
   on(event: 'message', listener: (message: Message) => void): unknown;
 }
 
