@@ -3,12 +3,14 @@ import { ListClient, PodClient, RequestRun } from './api-loops.ts';
 import { connectAll } from './closed-loops.ts';
 import type { Connection } from './connection.ts';
 import type { JobResult } from './jobs.ts';
-import { drain, measureWindow } from './window.ts';
+import { drain, measureWindow, sleep } from './window.ts';
 
 type LoopsJob = Extract<ApiJob, { type: 'api-loops' }>;
 type FillJob = Extract<ApiJob, { type: 'api-fill' }>;
 
 const drainMs = 60_000;
+/** The checkpoints and the history of the creations must not count for the deletions. */
+const backgroundWorkMs = 2000;
 /** Clients that create and delete the objects of a measurement before and after it. */
 const helperClients = 30;
 
@@ -24,6 +26,7 @@ export async function runApiLoops(job: LoopsJob): Promise<JobResult> {
     return result;
   }
   await forEach(endpoints, 'create', new RequestRun({ from: 0, to: deletions, prefix }));
+  await sleep(backgroundWorkMs);
   const run = new RequestRun({ from: 0, to: deletions, prefix });
   const result = await measure({ ...job, warmMs: 0 }, run);
   await forEach(endpoints, 'delete', new RequestRun({ from: run.nextNumber, to: deletions, prefix }));
