@@ -56,7 +56,8 @@ async function register(kv: Kv, own: MemberAddress): Promise<LeaseId> {
 
 /** Extends the registration without a write. False if it has expired, or was deleted or replaced. */
 async function renew(kv: Kv, own: MemberAddress, lease: LeaseId): Promise<boolean> {
-  const [record] = (await kv.range({ key: recordKey(own), serializable: true })).kvs;
+  // Linearizable, so that a member that cannot apply the log loses its registration.
+  const [record] = (await kv.range({ key: recordKey(own) })).kvs;
   if (record?.lease !== lease) return false;
   try {
     return (await kv.leaseKeepAlive(lease)).ttlSeconds > 0;
