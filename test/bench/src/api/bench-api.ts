@@ -5,9 +5,9 @@ import { rssMb } from '../load/process-sample.ts';
 import { describeEnvironment } from '../report/environment.ts';
 import { judgeRegressions } from '../report/judge-regressions.ts';
 import { type Figure, type Report, type Row, spreadOf } from '../report/report.ts';
-import { alternate, endpointsOf } from '../run/alternate.ts';
 import type { Contender, Running, Sides } from '../run/contender.ts';
 import { wantedKubernetes } from '../run/kubernetes-program.ts';
+import { describeRounds, endpointsOf, measureRow } from '../run/measure-row.ts';
 import { openWorkshop, type Workshop } from '../run/processes.ts';
 import { profileFlags } from '../run/profile.ts';
 import type { Release } from '../run/release.ts';
@@ -165,7 +165,7 @@ function measureLoops(
 ): Promise<Row> {
   const { pods } = options;
   const deletions = Math.min(clients, 20) * 20 * options.seconds;
-  return alternate(session, sides, {
+  return measureRow(session, sides, {
     ...{ ...options, work, clients, marginMs },
     job: (common) => ({ type: 'api-loops', work, clients, pods, deletions, ...common }),
   });
@@ -173,7 +173,7 @@ function measureLoops(
 
 function measureWatch(session: Session, sides: ApiSides, options: ApiBenchOptions): Promise<Row> {
   const { watchers, writesPerSecond } = options;
-  return alternate(session, sides, {
+  return measureRow(session, sides, {
     ...{ ...options, work: `watch-${writesPerSecond}/s`, clients: watchers, marginMs },
     job: (common) => ({ type: 'api-watch', watchers, writesPerSecond, ...common }),
   });
@@ -202,7 +202,7 @@ function methodOf(options: ApiBenchOptions): string[] {
     `${options.pods} pods of 7 kB; reads, patches and applies choose them at random. Creations and deletions have pods of their own.`,
     'As client-go does, clients ask for gzip, and send the headers and the body of a request apart.',
     `A client is a closed loop; clients share min(clients, 100) connections, dealt to the members in turn. Each watcher has its own, and sees one write in ${watchNamespaces.length}.`,
-    `The sides alternate, ${options.rounds} round(s) of ${options.seconds} s after ${options.warmSeconds} s of warm-up; medians of the rounds.`,
+    describeRounds(options),
     'CPU is user and system time of all processes of a side; RSS is the peak of the largest process. Figures of memory are sums of the processes of a member.',
   ];
 }

@@ -3,6 +3,7 @@ import { ListClient, PodClient, RequestRun } from './api-loops.ts';
 import { connectAll } from './closed-loops.ts';
 import type { Connection } from './connection.ts';
 import type { JobResult } from './jobs.ts';
+import { meetPartner } from './partner.ts';
 import { drain, measureWindow, sleep } from './window.ts';
 
 type LoopsJob = Extract<ApiJob, { type: 'api-loops' }>;
@@ -72,12 +73,13 @@ async function forEach(
 }
 
 async function start(
-  { endpoints }: Pick<LoopsJob, 'endpoints'>,
+  { endpoints, partners }: Pick<LoopsJob, 'endpoints' | 'partners'>,
   run: RequestRun,
   work: ApiLoopWorkload | 'create-config-map',
   clients: number,
 ): Promise<Connection[]> {
   const connected = await connectAll(endpoints, clients);
+  await meetPartner(partners);
   for (const { connection, endpoint } of connected) {
     const client = work.startsWith('list-')
       ? new ListClient(run, connection, endpoint, work as 'list-json')

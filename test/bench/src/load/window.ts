@@ -1,4 +1,5 @@
 import type { Histogram } from './histogram.ts';
+import { announce, meetPartner, type Partners, whenEitherIsDone } from './partner.ts';
 import { peakRssMb, resetPeakMemory, totalCpuUs } from './process-sample.ts';
 
 /** Duration of the warm-up and of the measurement. */
@@ -7,6 +8,7 @@ export interface WindowTimes {
   readonly measureMs: number;
   /** Ends the measurement early, when there is nothing left to do. */
   readonly until?: Promise<void> | undefined;
+  readonly partners?: Partners | undefined;
 }
 
 /** The processes to measure. */
@@ -48,6 +50,8 @@ export async function measureWindow(
   watched: WatchedProcesses,
   counts: Counts,
 ): Promise<Measurement> {
+  const { partners } = times;
+  await meetPartner(partners);
   await sleep(times.warmMs);
   for (const pid of watched.pids) resetPeakMemory(pid);
   const own = process.cpuUsage();
@@ -55,8 +59,9 @@ export async function measureWindow(
   const idleBefore = totalCpuUs(watched.idlePids);
   const startMs = performance.now();
   counts.counting = true;
-  await Promise.race([sleep(times.measureMs), ...(times.until ? [times.until] : [])]);
+  await Promise.race([sleep(times.measureMs), times.until, partners && whenEitherIsDone(partners)].filter(Boolean));
   counts.counting = false;
+  if (partners) announce(partners, 'done');
   const seconds = (performance.now() - startMs) / 1000;
   const used = process.cpuUsage(own);
   const cpu = totalCpuUs(watched.pids) - cpuBefore;

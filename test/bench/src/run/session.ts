@@ -15,14 +15,14 @@ export interface Session {
   say(line: string): void;
   /** Runs a step. A failure becomes a warning, and the benchmark continues. */
   guard<Result>(what: string, act: () => Promise<Result>): Promise<Result | undefined>;
-  /** Runs a job. A failure becomes a warning and returns undefined. */
+  /** Runs a job on a load generator of its own. A failure becomes a warning and returns undefined. */
   attempt(what: string, job: () => Promise<Job>, timeoutMs: number): Promise<JobResult | undefined>;
 }
 
 export function createSession(workshop: Workshop, say: (line: string) => void): Session {
   const warnings: string[] = [];
   const failed: string[] = [];
-  let generator: Generator | undefined;
+  const idle: Generator[] = [];
   const guard: Session['guard'] = async (what, act) => {
     try {
       return await act();
@@ -40,11 +40,10 @@ export function createSession(workshop: Workshop, say: (line: string) => void): 
     say,
     guard,
     async attempt(what, job, timeoutMs) {
-      generator ??= startGenerator(workshop);
-      const current = generator;
-      const done = await guard(what, async () => current.run(await job(), timeoutMs));
+      const generator = idle.pop() ?? startGenerator(workshop);
+      const done = await guard(what, async () => generator.run(await job(), timeoutMs));
       // The generator itself may have failed, so the next job gets a new one.
-      if (done === undefined) generator = undefined;
+      if (done !== undefined) idle.push(generator);
       return done;
     },
   };

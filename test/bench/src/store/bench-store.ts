@@ -3,6 +3,7 @@ import { describeEnvironment } from '../report/environment.ts';
 import { judgeRegressions } from '../report/judge-regressions.ts';
 import type { Figure, Report, Row } from '../report/report.ts';
 import { type Contender, startBoth } from '../run/contender.ts';
+import { describeRounds } from '../run/measure-row.ts';
 import { openWorkshop, type Workshop } from '../run/processes.ts';
 import { profileFlags } from '../run/profile.ts';
 import { createSession, type Session, warnOfMachine } from '../run/session.ts';
@@ -119,7 +120,7 @@ function methodOf(options: StoreBenchOptions): string[] {
     `3 members on each side, every default, synced writes, TLS with client certificates to clients and between members.`,
     `${options.keys} keys of 256 B, chosen at random; history is compacted after each measurement of writes; both sides are restarted before reads, and work for ${options.startSeconds} s after a start before anything counts.`,
     `A client is a closed loop; clients share min(clients, 100) connections, dealt to the members in turn, the leader's first.`,
-    `The sides alternate, ${options.rounds} round(s) of ${options.seconds} s after ${options.warmSeconds} s of warm-up; medians of the rounds. Both stay up; the idle one's CPU is in the JSON.`,
+    describeRounds(options),
     `CPU is user and system time of all three members; RSS is the peak of the largest one. load CPU: cores used by the load generator (ours/peer), which shares the machine.`,
   ];
 }

@@ -1,8 +1,8 @@
 import type { LoopWorkload } from '../load/jobs.ts';
 import { peakRssMb, rssMb } from '../load/process-sample.ts';
 import { type Figure, type Row, spreadOf } from '../report/report.ts';
-import { alternate, endpointsOf, type MeasuredJob } from '../run/alternate.ts';
 import type { Both, Running } from '../run/contender.ts';
+import { endpointsOf, type MeasuredJob, measureRow } from '../run/measure-row.ts';
 import { type Session, settle } from '../run/session.ts';
 import type { StoreBenchOptions } from './options.ts';
 
@@ -65,7 +65,7 @@ export async function warmUp(
   }
 }
 
-/** Measures a workload with one number of clients. The contenders alternate for several rounds. */
+/** Measures a workload with one number of clients. */
 export async function measureLoops(
   session: Session,
   both: Both,
@@ -76,7 +76,7 @@ export async function measureLoops(
   const writes = work === 'put' || work === 'mixed-90-10';
   const after = async ({ cluster }: Running): Promise<void> => (writes ? cluster.compact() : undefined);
   const job = (common: MeasuredJob) => ({ type: 'loops', work, clients, keys: options.keys, ...common }) as const;
-  return alternate(session, both, { ...options, work, clients, job, after });
+  return measureRow(session, both, { ...options, work, clients, job, after });
 }
 
 /** Without `putsPerSecond`, puts are as fast as all watchers can follow. */
@@ -90,7 +90,7 @@ export async function measureWatch(
   const work = putsPerSecond === undefined ? 'watch-flood' : `watch-${putsPerSecond}/s`;
   const job = (common: MeasuredJob) =>
     ({ type: 'watch', watchers, putsPerSecond, keys: options.keys, ...common }) as const;
-  return alternate(session, both, { ...options, work, clients: watchers, job });
+  return measureRow(session, both, { ...options, work, clients: watchers, job });
 }
 
 /** Kills the leader several times and reports how long the others took to acknowledge a put. */
