@@ -38,7 +38,11 @@ it('delivers when events waited long enough, or are enough for a batch', async (
   await time.advance(1);
   write('cdef');
   await time.settle();
-  expect(batches).toEqual(['ab', 'cde', 'f']);
+  // An event that came during a delivery waits too, or a busy server would write tiny batches without a break.
+  expect(batches).toEqual(['ab', 'cde']);
+  write('g');
+  await time.advance(100);
+  expect(batches).toEqual(['ab', 'cde', 'fg']);
 });
 
 it('keeps bounded memory while a delivery hangs, and goes on after one that fails', async () => {

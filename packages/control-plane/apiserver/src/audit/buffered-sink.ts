@@ -61,6 +61,8 @@ export function createBufferedSink(deps: BufferedSinkDeps, limits: BufferLimits)
   let size = 0;
   let timer: Timer | undefined;
   let delivering: Promise<void> | undefined;
+  /** False while the waiting events may wait for others. */
+  let isDue = false;
 
   const lose = (events: readonly Waiting[], reason: unknown): void => {
     deps.lost(events.length, reason);
@@ -70,10 +72,11 @@ export function createBufferedSink(deps: BufferedSinkDeps, limits: BufferLimits)
     }
   };
   const deliverAll = async (): Promise<void> => {
-    while (waiting.length > 0) {
+    while (waiting.length > 0 && (isDue || flushing.signal.aborted)) {
       const delayMs = throttleDelayMs?.(time.monotonic()) ?? 0;
       if (delayMs > 0) await sleep(time, delayMs, flushing.signal);
       const batch = waiting.splice(0, batchLength(waiting, limits));
+      isDue = waiting.length > 0;
       await deps.deliver(batch.map(({ text }) => text)).then(
         () => batch.forEach(({ delivered }) => void delivered?.resolve()),
         (error: unknown) => lose(batch, error),
@@ -86,13 +89,14 @@ export function createBufferedSink(deps: BufferedSinkDeps, limits: BufferLimits)
   const start = (): void => {
     timer?.cancel();
     timer = undefined;
-    if (waiting.length > 0) delivering ??= deliverAll();
+    isDue = waiting.length > 0;
+    if (isDue) delivering ??= deliverAll();
   };
   const add = (entry: Waiting): void => {
     waiting.push(entry);
     size += entry.text.length;
     if (blocks || waiting.length >= Math.min(limits.mostEvents, mostWaitingEvents)) start();
-    else if (!delivering) timer ??= time.after(limits.waitMs, start);
+    else if (!isDue) timer ??= time.after(limits.waitMs, start);
   };
   return {
     blocks,
