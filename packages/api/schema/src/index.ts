@@ -43,7 +43,7 @@ export { decodeProtobuf, encodeProtobuf, hasProtobuf, protobufMediaType } from '
 export { createWatchFrameReader, encodeWatchFrame } from './protobuf/watch-frame.ts';
 export { apiVersionOf, isKind, type ResourceRef } from './resource-ref.ts';
 export { builtinResources, type ServedResource } from './served.ts';
-export { shareParts, shareSpec } from './share-parts.ts';
+export { formatSharingParts, parseSharingParts, shareSpec } from './share-parts.ts';
 export { type QuantityFormat, type QuantitySuffix, splitQuantity } from './split-quantity.ts';
 export type { Describe, Dialect, FieldType, Scalar, TypeData, TypeExpr, TypeTable } from './type-table.ts';
 export { structOf } from './typed-path.ts';

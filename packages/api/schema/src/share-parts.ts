@@ -1,4 +1,5 @@
-import { isJsonObject, type JsonValue, shareValue } from '@trireme/base';
+import { isJsonObject, type JsonValue, sharedTextOf, sharedValueOf, shareValue } from '@trireme/base';
+import { formatJson, parseExactJson } from './json/exact-json.ts';
 import type { ApiObject } from './object.ts';
 
 /** Returns an object with the shared copy of its spec, which is most of an object. See `shareValue`. */
@@ -8,13 +9,72 @@ export function shareSpec(value: JsonValue): JsonValue {
   return spec === value.spec ? value : { ...value, spec };
 }
 
-/** As `shareSpec`, for a stored object. Also shares the fields of each manager. */
-export function shareParts(stored: JsonValue): ApiObject {
-  const object = shareSpec(stored) as unknown as ApiObject;
-  const { managedFields } = object.metadata;
-  if (!managedFields) return object;
-  const entries = managedFields.map((entry) =>
-    isJsonObject(entry.fieldsV1) ? { ...entry, fieldsV1: shareValue(entry.fieldsV1) } : entry,
+/** Replaces the parts that objects share: the fields of each manager, and then the spec. */
+function mapParts(object: ApiObject & { readonly spec?: unknown }, change: (part: unknown) => unknown): ApiObject {
+  const next: Record<string, unknown> = { ...object };
+  const managedFields = object.metadata.managedFields?.map((entry) =>
+    entry.fieldsV1 === undefined ? entry : { ...entry, fieldsV1: change(entry.fieldsV1) },
   );
-  return { ...object, metadata: { ...object.metadata, managedFields: entries } };
+  if (managedFields) next.metadata = { ...object.metadata, managedFields };
+  if (object.spec !== undefined) next.spec = change(object.spec);
+  return next as unknown as ApiObject;
+}
+
+/** Stands for a part whose value and JSON are both known. An object that contains it is handled as a whole. */
+const gap = '\0';
+const gapJson = JSON.stringify(gap);
+
+/** Parses a stored object and shares its parts. Parts that are shared already, often most of the text, are not parsed again. */
+export function parseSharingParts(text: string): ApiObject {
+  const parse = (json: string) => parseExactJson(json) as unknown as ApiObject;
+  const share = (part: unknown): unknown => (isJsonObject(part) ? shareValue(part) : part);
+  const known: object[] = [];
+  let [rest, from] = ['', 0];
+  for (const [start, end] of likelyParts(text)) {
+    const value = sharedValueOf(text.slice(start, end));
+    if (!value) continue;
+    known.push(value);
+    rest += text.slice(from, start) + gapJson;
+    from = end;
+  }
+  rest += text.slice(from);
+  if (known.length > 0 && rest.split(gapJson).length === known.length + 1) {
+    const object = mapParts(parse(rest), (part) => (part === gap ? known.shift() : share(part)));
+    // Otherwise a field of the same name stood elsewhere.
+    if (known.length === 0) return object;
+  }
+  return mapParts(parse(text), share);
+}
+
+const [fieldsMark, specMark] = [',"fieldsV1":', ',"spec":'];
+const afterFields = /\}\]|\},\{|,"subresource"/g;
+
+/** Guesses where the parts are, without overlap. A wrong end is harmless, because such a text is no JSON value. */
+function likelyParts(text: string): readonly (readonly [start: number, end: number])[] {
+  const parts: [number, number][] = [];
+  const specAt = text.indexOf(specMark);
+  const head = specAt < 0 ? text : text.slice(0, specAt);
+  for (let at = head.indexOf(fieldsMark); at >= 0; ) {
+    afterFields.lastIndex = at;
+    const end = afterFields.exec(head)?.index ?? head.length;
+    parts.push([at + fieldsMark.length, end]);
+    at = head.indexOf(fieldsMark, end);
+  }
+  if (specAt < 0) return parts;
+  const statusAt = text.lastIndexOf(',"status":{');
+  return [...parts, [specAt + specMark.length, statusAt > specAt ? statusAt : text.length - 1]];
+}
+
+/** `formatJson` for an object whose metadata precedes its spec. Reuses the JSON of shared parts. */
+export function formatSharingParts(object: ApiObject): string {
+  const known: string[] = [];
+  const outer = mapParts(object, (part) => {
+    const text = sharedTextOf(part);
+    if (text === undefined) return part;
+    known.push(text);
+    return gap;
+  });
+  const pieces = known.length > 0 ? formatJson(outer).split(gapJson) : [];
+  if (pieces.length !== known.length + 1) return formatJson(object);
+  return pieces.reduce((text, piece, i) => text + known[i - 1] + piece);
 }

@@ -55,14 +55,24 @@ export {
   urlHost,
   withoutPort,
 } from './ip-family.ts';
-export { cloneJson, deepFreeze, equalJson, isJsonObject, type JsonObject, type JsonValue, setOwn } from './json.ts';
+export {
+  cloneJson,
+  deepFreeze,
+  equalJson,
+  getOwn,
+  isJsonObject,
+  type JsonObject,
+  type JsonValue,
+  setOwn,
+} from './json.ts';
 export { parseListening } from './listening-sockets.ts';
 export { nearNames } from './near-names.ts';
 export { parseDurationMs, parseDurationNanos } from './parse-duration.ts';
+export { type Pausable, runAtOnce, runWithPauses } from './pausable.ts';
 export { type PemBlock, pemBlocks, pemText } from './pem.ts';
 export { raceWith } from './race-with.ts';
 export { remember } from './remember.ts';
-export { changeShared, isShared, rememberShared, shareValue } from './shared-values.ts';
+export { changeShared, isShared, rememberShared, sharedTextOf, sharedValueOf, shareValue } from './shared-values.ts';
 export { createSortedKeys, type SortedKeys, type TextRange } from './sorted-keys.ts';
 export { countSteps, withinSteps } from './steps.ts';
 export { TupleMap } from './tuple-map.ts';

@@ -53,3 +53,8 @@ export function setOwn(target: Record<string, unknown>, key: string, value: unkn
     Object.defineProperty(target, key, { value, enumerable: true, configurable: true, writable: true });
   } else target[key] = value;
 }
+
+/** Reads a key that a user chose, which may be 'constructor'. */
+export function getOwn<Value>(source: Readonly<Record<string, Value>> | undefined, key: string): Value | undefined {
+  return source && Object.hasOwn(source, key) ? source[key] : undefined;
+}

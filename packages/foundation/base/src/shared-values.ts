@@ -8,6 +8,7 @@ const generationLength = 1_000_000;
 
 let recent = new Map<string, object>();
 let earlier: ReadonlyMap<string, object> = new Map();
+let recentTexts = new Map<unknown, string>();
 let recentLength = 0;
 const shared = new WeakSet<object>();
 
@@ -25,12 +26,24 @@ export function shareValue<T extends object>(value: T): T {
   if (recentLength + text.length > generationLength) {
     earlier = recent;
     recent = new Map();
+    recentTexts = new Map();
     recentLength = 0;
   }
   recent.set(text, found);
+  recentTexts.set(found, text);
   recentLength += text.length;
   shared.add(found);
   return found as T;
+}
+
+/** The value with this JSON, if it was shared recently. */
+export function sharedValueOf(text: string): object | undefined {
+  return recent.get(text);
+}
+
+/** The JSON of a value that was shared recently. */
+export function sharedTextOf(value: unknown): string | undefined {
+  return recentTexts.get(value);
 }
 
 /** Undefined for a value with integers beyond 2^53, which has no text in plain JSON. */

@@ -1,4 +1,4 @@
-import { equalJson, type JsonObject } from '@trireme/base';
+import { equalJson, type JsonObject, type Pausable } from '@trireme/base';
 import type { ApiObject } from '@trireme/schema';
 import { builtInManager } from './built-in-manager.ts';
 import type { Comparison } from './compare.ts';
@@ -72,27 +72,32 @@ function unexplained(
  * needs decoding, defaults and validation.
  * https://kubernetes.io/docs/reference/using-api/server-side-apply/
  */
-export function applyConfiguration(
+export function* applyConfiguration(
   live: ApiObject | undefined,
   config: ApiObject,
   tracking: FieldTracking & { readonly force: boolean },
-): ApiObject {
+): Pausable<ApiObject> {
   const { shape } = tracking;
   const applied = config as unknown as JsonObject;
   const content = live ? contentOf(live) : {};
   const managers = managersForApply(live, tracking);
+  yield;
   // Pruning needs the unowned fields, such as the name, to keep metadata. They are removed from the set afterwards.
   const set = subtractFieldSetsDeep(toFieldSet(applied, shape), tracking.resetFields ?? emptyFieldSet);
   const mine = managedBy(tracking, 'Apply', set, tracking.nowIso);
   const me = managerId(mine);
   const last = managers.get(me);
   const withMine = new Map(managers).set(me, mine);
+  yield;
   const merged = mergeValues(content, applied, shape) as JsonObject;
+  yield;
   const lastSet = last ? ownable(last.set, tracking) : emptyFieldSet;
   // An applier that still sets all of its fields removes none.
   const isKept = isEmptyFieldSet(subtractFieldSets(lastSet, set));
   const next = isKept ? merged : prune(merged, withMine, lastSet, shape);
+  yield;
   const changes = compareTracked(content, next, tracking);
+  yield;
   const conflicts = conflictsOf(withMine, me, changes);
   const open = tracking.force ? [] : unexplained(conflicts, live, tracking);
   if (open.length > 0) throw conflictError(open);
@@ -102,6 +107,7 @@ export function applyConfiguration(
   // The time of an entry is that of its last change. An apply that changes nothing keeps it.
   const unchanged = live !== undefined && equalJson(content, next);
   const timed = unchanged && own ? new Map(owned).set(me, { ...own, time: last?.time }) : owned;
+  yield;
   const object = withManagedFields(next as unknown as ApiObject, encodeManagedFields(timed));
   return withLastApplied(object, config, tracking.manager);
 }

@@ -1,4 +1,4 @@
-import { deepFreeze, type JsonObject, type JsonValue } from '@trireme/base';
+import { deepFreeze, type JsonObject, type JsonValue, runAtOnce } from '@trireme/base';
 import { type ApiObject, builtinTypes } from '@trireme/schema';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
@@ -57,7 +57,7 @@ const config = fc
 
 function apply(live: ApiObject | undefined, applied: ApiObject, manager: string, force = true): ApiObject {
   const tracking = { shape, manager, apiVersion: 'apps/v1', nowIso: 'T', force };
-  return deepFreeze(applyConfiguration(live, applied, tracking));
+  return deepFreeze(runAtOnce(applyConfiguration(live, applied, tracking)));
 }
 
 function ownedOf(object: ApiObject): FieldSet {

@@ -1,4 +1,4 @@
-import { deepFreeze, type JsonObject } from '@trireme/base';
+import { deepFreeze, type JsonObject, runAtOnce } from '@trireme/base';
 import { type ApiObject, builtinTypes } from '@trireme/schema';
 import type { ManagedFieldsEntry } from '@trireme/schema/types/meta/v1';
 import { describe, expect, test } from 'vitest';
@@ -24,7 +24,7 @@ function deployment(spec: JsonObject, metadata: JsonObject = {}): ApiObject {
 const specOf = (object: ApiObject): JsonObject => (object as unknown as { readonly spec: JsonObject }).spec;
 
 function apply(live: ApiObject | undefined, config: ApiObject, manager = 'a', force = false, nowIso = 'T1'): ApiObject {
-  return deepFreeze(applyConfiguration(live, config, { ...by(manager, { nowIso }), force }));
+  return deepFreeze(runAtOnce(applyConfiguration(live, config, { ...by(manager, { nowIso }), force })));
 }
 function entry(object: ApiObject, manager: string): ManagedFieldsEntry | undefined {
   return object.metadata.managedFields?.find((candidate) => candidate.manager === manager);
@@ -265,10 +265,12 @@ describe('apply', () => {
   });
 
   test('a manager that applies another version stays the same manager', () => {
-    const next = applyConfiguration(live, deployment({ replicas: 3 }), {
-      ...by('a', { apiVersion: 'apps/v2' }),
-      force: false,
-    });
+    const next = runAtOnce(
+      applyConfiguration(live, deployment({ replicas: 3 }), {
+        ...by('a', { apiVersion: 'apps/v2' }),
+        force: false,
+      }),
+    );
     expect(next.metadata.managedFields).toHaveLength(1);
     expect(specOf(next)).toEqual({ replicas: 3 });
   });

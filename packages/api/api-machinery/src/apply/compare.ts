@@ -38,6 +38,7 @@ const noFields: ReadonlyMap<string, JsonValue> = new Map();
  */
 export function compareValues(old: JsonValue | undefined, next: JsonValue | undefined, shape: Shape): Comparison {
   if (old === next) return same;
+  if (typeof old === 'string' && typeof next === 'string') return modifiedLeaf;
   if (!isShared(next)) return compareDifferent(old, next, shape);
   if (old === undefined) return compareWithAbsent(next, shape);
   // Every new object is compared with an object whose spec is empty.

@@ -5,7 +5,7 @@ import type { Shape } from './shape.ts';
 /** A value as its shape divides it: a map or list with children, or a leaf that has one owner. */
 export type View =
   | { readonly kind: 'leaf' }
-  | { readonly kind: 'map'; readonly entries: JsonObject }
+  | { readonly kind: 'map'; readonly entries: JsonObject; readonly names: readonly string[] }
   | { readonly kind: 'list'; readonly items: readonly JsonValue[] };
 
 const leaf = { kind: 'leaf' } as const;
@@ -16,7 +16,9 @@ export function viewOf(value: JsonValue | undefined, shape: Shape): View {
   if (shape.kind === 'list' || shape.kind === 'set') {
     return Array.isArray(value) && value.length > 0 ? { kind: 'list', items: value } : leaf;
   }
-  return isJsonObject(value) && Object.keys(value).length > 0 ? { kind: 'map', entries: value } : leaf;
+  if (!isJsonObject(value)) return leaf;
+  const names = Object.keys(value);
+  return names.length > 0 ? { kind: 'map', entries: value, names } : leaf;
 }
 
 function fits(value: JsonValue | undefined, kind: 'map' | 'list'): boolean {
@@ -80,7 +82,7 @@ export function childrenOf(view: View, shape: Shape, except?: View): ReadonlyMap
   const children = new Map<string, readonly JsonValue[]>();
   if (view.kind === 'map') {
     const others = except?.kind === 'map' ? except.entries : undefined;
-    for (const name in view.entries) {
+    for (const name of view.names) {
       const value = view.entries[name];
       if (value !== undefined && value !== others?.[name]) children.set(fieldElement(name), [value]);
     }

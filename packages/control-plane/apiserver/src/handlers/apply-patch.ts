@@ -7,7 +7,7 @@ import {
   statusErrors,
   timeText,
 } from '@trireme/api-machinery';
-import { type Bytes, isJsonObject, type JsonObject } from '@trireme/base';
+import { type Bytes, isJsonObject, type JsonObject, runWithPauses } from '@trireme/base';
 import { type ApiObject, DecodeError, decodeObject, jsonKind, shareSpec } from '@trireme/schema';
 import { type ParsedYaml, parseYaml, YamlSyntaxError } from '@trireme/schema/yaml';
 import { trackingOf } from '../registry/field-tracker.ts';
@@ -23,12 +23,14 @@ export function readApply(target: PatchTarget, options: WriteOptions, bytes: Byt
   const config = configurationOf(parsed);
   checkConfiguration(config, kind.ref, tracking.shape);
   if (validation === 'Warn') warnings.push(...parsed.repeatedKeys);
-  const apply = (live: ApiObject | undefined): ApiObject => {
-    const applied = typed(applyConfiguration(live, config, tracking), config, target);
+  const finish = (merged: ApiObject): ApiObject => {
+    const applied = typed(merged, config, target);
     if (validation === 'Strict') refuseRepeated(parsed);
     return applied;
   };
-  return { isApply: true, change: apply, fresh: () => apply(undefined) };
+  const apply = async (live?: ApiObject): Promise<ApiObject> =>
+    finish(await runWithPauses(applyConfiguration(live, config, tracking), target.pause));
+  return { isApply: true, change: apply, fresh: () => apply() };
 }
 
 function parse(bytes: Bytes): ParsedYaml {

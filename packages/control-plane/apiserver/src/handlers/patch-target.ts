@@ -7,13 +7,15 @@ export interface PatchTarget {
   readonly types: TypeTable;
   readonly subresource: string;
   readonly nowMs: number;
+  /** Set for a large object. */
+  readonly pause?: (() => Promise<void>) | undefined;
 }
 
 /** A parsed PATCH request. */
 export interface ReadPatch {
   /** True for server-side apply, which sets the field managers itself. */
   readonly isApply: boolean;
-  change(current: ApiObject): ApiObject;
+  change(current: ApiObject): ApiObject | Promise<ApiObject>;
   /** Creates the object of a server-side apply if it does not exist. */
-  fresh?(): ApiObject;
+  fresh?(): Promise<ApiObject>;
 }

@@ -83,7 +83,8 @@ export async function handleUpdate(
 
 export async function handlePatch({ core, kind, subresource }: Served, context: RequestContext): Promise<HttpResponse> {
   const { namespace, name } = context.info;
-  const target = { kind, typeId: kind.typeId, types: core.types, subresource, nowMs: context.nowMs };
+  const pause = pauseFor(core, kind, context);
+  const target = { kind, typeId: kind.typeId, types: core.types, subresource, nowMs: context.nowMs, pause };
   const options = writeOptionsOf(context);
   const patch = await readPatch(context, target, options);
   const placed = (object: ApiObject): ApiObject => placeObject(kind, object, namespace, name);
@@ -99,9 +100,10 @@ export async function handlePatch({ core, kind, subresource }: Served, context: 
     namespace: namespaceOf(kind, namespace),
     name,
     subresource,
-    context: { ...writeContextOf(context, options), pause: pauseFor(core, kind, context) },
-    change: (current) => placed(patch.change(current)),
-    createMissing: fresh && subresource === '' ? () => ifMayCreate(core, context, created(fresh())) : undefined,
+    context: { ...writeContextOf(context, options), pause },
+    change: async (current) => placed(await patch.change(current)),
+    createMissing:
+      fresh && subresource === '' ? async () => ifMayCreate(core, context, created(await fresh())) : undefined,
     tracked: patch.isApply,
   });
   return respondStored(core, kind, context, written.created ? 201 : 200, required(written.after));

@@ -96,6 +96,7 @@ async function decide(deps: RegistryDeps, request: UpdateRequest, stored: Stored
   const allocated = admission.allocate({ ...admitted, object: prepared }, writes);
   const object = withOldTimes(withOwners(countGeneration(request, allocated.object, old), withManagedFields), old);
   if (!request.trusted) {
+    if (pause) await pause();
     const own = await deps.checkObject({ kind, object, old, subresource });
     context.warnings.push(...own.filter(({ isRatcheted }) => isRatcheted).map(fieldErrorMessage));
     refuseInvalid(kind, object, old, [...own.filter(({ isRatcheted }) => !isRatcheted), ...allocated.errors]);

@@ -1,6 +1,6 @@
 import { statusErrors } from '@trireme/api-machinery';
 import { type Bytes, concatBytes, fromUtf8, invariant, TupleMap, utf8 } from '@trireme/base';
-import { type ApiObject, formatJson, parseExactJson, shareParts } from '@trireme/schema';
+import { type ApiObject, formatSharingParts, parseExactJson, parseSharingParts } from '@trireme/schema';
 import { originOf } from '../encryption/value-origin.ts';
 import { type Form, RecentForms } from './recent-forms.ts';
 
@@ -15,7 +15,7 @@ export const largeObjectBytes = 128 * 1024;
 export function encodeForStore(object: ApiObject): Uint8Array<ArrayBuffer> {
   const { kind, apiVersion, metadata, ...rest } = object;
   const { resourceVersion: _resourceVersion, ...kept } = metadata;
-  return utf8(formatJson({ kind, apiVersion, metadata: kept, ...rest }));
+  return utf8(formatSharingParts({ kind, apiVersion, metadata: kept, ...rest }));
 }
 
 /** Limits for the forms of all objects of all servers in this process. An object takes two to three times its JSON. */
@@ -71,9 +71,10 @@ export class StoredObject {
       return known;
     }
     this.requireReadable();
-    const parsed = parseExactJson(fromUtf8(this.raw));
+    const text = fromUtf8(this.raw);
     // Large objects seldom have equal parts, and the search for them takes as long as parsing.
-    const stored = this.raw.length > largeObjectBytes ? (parsed as unknown as ApiObject) : shareParts(parsed);
+    const stored =
+      this.raw.length > largeObjectBytes ? (parseExactJson(text) as unknown as ApiObject) : parseSharingParts(text);
     const version = this.revision > 0 ? { resourceVersion: String(this.revision) } : {};
     const object = { ...stored, metadata: { ...stored.metadata, ...version } };
     this.#object = decoded.keep(object, this.raw.length);

@@ -1,4 +1,5 @@
 import { invariant } from '../invariant.ts';
+import { TupleMap } from '../tuple-map.ts';
 import { BucketSeries, type Histogram } from './histogram.ts';
 import { type Counter, type Gauge, NumberSeries } from './number-series.ts';
 
@@ -74,7 +75,7 @@ interface RenderedFamily<Series> extends Family<Series> {
   render(lines: (labels: readonly string[], series: Series) => string): string;
 }
 
-function createFamily<Series>(names: readonly string[], create: () => Series): RenderedFamily<Series> {
+function createFamily<Series extends object>(names: readonly string[], create: () => Series): RenderedFamily<Series> {
   const all = new Map<string, { readonly labels: readonly string[]; readonly series: Series }>();
   const make = (key: string, values: readonly string[]): Series => {
     invariant(values.length === names.length, `a series needs a value for each of its labels: ${names.join()}`);
@@ -86,12 +87,13 @@ function createFamily<Series>(names: readonly string[], create: () => Series): R
   if (names.length === 0) make('', []);
   const keyOf = (values: readonly string[]): string =>
     values.length === 1 ? (values[0] ?? '') : values.join('\u0000');
+  const find = (values: readonly string[]): Series => all.get(keyOf(values))?.series ?? make(keyOf(values), values);
+  let found = new TupleMap(find);
   return {
-    of(...values) {
-      const key = keyOf(values);
-      return all.get(key)?.series ?? make(key, values);
+    of: (...values) => found.at(values),
+    remove(...values) {
+      if (all.delete(keyOf(values))) found = new TupleMap(find);
     },
-    remove: (...values) => void all.delete(keyOf(values)),
     render: (lines) => [...all.values()].map(({ labels, series }) => lines(labels, series)).join(''),
   };
 }

@@ -68,7 +68,7 @@ export function scaleEndpoint(core: ScaleDeps, kind: Kind, binding: ScaleBinding
         async change(current) {
           const { managedFields } = current.metadata;
           const old = withManagers(scaleOf(binding, current), managersOfScale(managedFields));
-          const sent = placeObject(kind, change(old) as ApiObject, namespace, name);
+          const sent = placeObject(kind, (await change(old)) as ApiObject, namespace, name);
           checkUid({ kind, name, uid: sent.metadata.uid }, current.metadata.uid);
           const action = {
             ...target,
@@ -109,7 +109,7 @@ async function readChange(
   context: RequestContext,
   options: WriteOptions,
   manager: string,
-): Promise<(current: Scale) => Scale> {
+): Promise<(current: Scale) => Scale | Promise<Scale>> {
   // A patch applies to the Scale, not to the workload.
   const asScale = kindOfBody(core.types, kind, scaleGvk);
   const { typeId } = asScale;
@@ -128,8 +128,8 @@ async function readChange(
   }
   const target = { kind: asScale, typeId, types: core.types, subresource: 'scale', nowMs: context.nowMs };
   const patch = await readPatch(context, target, options);
-  return (current) => {
-    const next = patch.change(current as unknown as ApiObject) as unknown as Scale;
+  return async (current) => {
+    const next = (await patch.change(current as unknown as ApiObject)) as unknown as Scale;
     return patch.isApply ? next : track(current, next);
   };
 }
