@@ -43,7 +43,7 @@ Usage: npm run bench -- store [options]
   http1       the Ingress beside a reverse proxy on node:http (needs wrk)
   overload    one member with twice the requests that it can handle: memory, health checks, leases, lost writes
   rest        one member and one real node without work: memory and CPU of each process, and the start of a member (needs root)
-  floors      the CPU time that Node.js itself needs for the workloads of api and store
+  floors      the CPU time that Node.js itself needs for the other benchmarks
   generator   the load generator against a server that does nothing: what it can measure at most
 
   --quick          short: one round of one second, 10,000 keys; for scheduler and controllers a tenth of the size

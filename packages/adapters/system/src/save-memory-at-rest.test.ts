@@ -2,6 +2,7 @@ import { spawn } from 'node:child_process';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { expect, it, onTestFinished } from 'vitest';
+import { busyGrowthPercent } from './save-memory-at-rest.ts';
 
 it('gives back the garbage of a burst', async () => {
   const script = `
@@ -22,4 +23,8 @@ it('gives back the garbage of a burst', async () => {
   createInterface(child.stdout).on('line', (line) => residentMb.push(Number.parseFloat(line)));
 
   await expect.poll(() => (residentMb[0] ?? 0) - (residentMb.at(-1) ?? 0)).toBeGreaterThan(30);
+});
+
+it('lets a busy heap grow by at most 100 MiB, and leaves a large one to V8', () => {
+  expect([10, 50, 100, 200, 400].map((mib) => busyGrowthPercent(mib * 2 ** 20))).toEqual([200, 200, 100, 50, 0]);
 });

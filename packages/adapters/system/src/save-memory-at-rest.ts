@@ -11,8 +11,8 @@ const busyShare = 0.15;
 const busyGrowthBytes = 100 * 2 ** 20;
 
 /** 0 leaves the choice to V8, which gives large heaps enough room. */
-function busyGrowthPercent(): number {
-  const percent = Math.min(200, Math.round((100 * busyGrowthBytes) / getHeapStatistics().used_heap_size));
+export function busyGrowthPercent(heapBytes: number): number {
+  const percent = Math.min(200, Math.round((100 * busyGrowthBytes) / heapBytes));
   return percent < 50 ? 0 : percent;
 }
 
@@ -43,7 +43,12 @@ export function saveMemoryAtRest(): void {
     const cpuMs = (now.user + now.system - last.user - last.system) / 1000;
     last = now;
     quiet = cpuMs < restShare * checkMs ? quiet + 1 : 0;
-    const wanted = cpuMs > busyShare * checkMs ? busyGrowthPercent() : quiet >= quietChecks ? 0 : growthPercent;
+    const wanted =
+      cpuMs > busyShare * checkMs
+        ? busyGrowthPercent(getHeapStatistics().used_heap_size)
+        : quiet >= quietChecks
+          ? 0
+          : growthPercent;
     if (wanted !== growthPercent) setFlagsFromString(`--heap-growing-percent=${wanted}`);
     growthPercent = wanted;
     if (quiet === 0 || quiet === quietChecks) setSaving(quiet > 0);

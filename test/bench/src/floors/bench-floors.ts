@@ -2,22 +2,31 @@ import { once } from 'node:events';
 import { join } from 'node:path';
 import { connect, type TLSSocket } from 'node:tls';
 import { freePorts } from '@trireme/programs';
-import { totalCpuUs } from '../load/process-sample.ts';
+import { preciseCpuUs } from '../load/process-sample.ts';
 import { sleep } from '../load/window.ts';
 import { lastLines, openWorkshop, type Workshop } from '../run/processes.ts';
 import { makeCertificates } from '../store/certificates.ts';
 import { type FloorPlan, type FloorWork, onMessages } from './floor-plan.ts';
+import { measureLocalFloors } from './local-floors.ts';
 
 const works: Readonly<Record<string, FloorWork>> = {
   'write of a pod': { clients: 100, requestBytes: 1700, answerBytes: 7000, storedBytes: 7000, parsesPod: true },
+  'write of a pod, one client': {
+    clients: 1,
+    requestBytes: 1700,
+    answerBytes: 7000,
+    storedBytes: 7000,
+    parsesPod: true,
+  },
   'get of a pod': { clients: 100, requestBytes: 100, answerBytes: 7000 },
   'list of 10,000 pods': { clients: 1, requestBytes: 100, answerBytes: 1_000_000, listedPods: 10_000 },
   'watch event': { clients: 1000, requestBytes: 100, answerBytes: 7000, answersAll: true },
   'put of a key': { clients: 100, requestBytes: 350, answerBytes: 80, storedBytes: 300 },
   'get of a key': { clients: 100, requestBytes: 80, answerBytes: 350 },
+  'a second at rest': { clients: 1, requestBytes: 700, answerBytes: 700, storedBytes: 700, isAtRest: true },
 };
 
-/** Measures the CPU time that Node.js itself needs for the workloads of `api` and `store`. */
+/** Measures the CPU time that Node.js itself needs for the workloads of the other benchmarks. */
 export async function benchFloors({
   seconds,
   directory,
@@ -34,6 +43,7 @@ export async function benchFloors({
       await workshop.close();
     }
   }
+  for (const [name, cpuUs] of await measureLocalFloors()) lines.push(`| ${name} | ${cpuUs.toFixed(0)} |`);
   return lines;
 }
 
@@ -41,7 +51,7 @@ async function measure(workshop: Workshop, work: FloorWork, seconds: number): Pr
   const { caFile, client, members } = await makeCertificates(workshop.directory, 1, Date.now());
   const { cert = '', key = '' } = members[0]?.serving ?? {};
   const { storedBytes } = work;
-  const [port = 0, ...followers] = await freePorts(storedBytes ? 3 : 1);
+  const [port = 0, ...followers] = await freePorts(storedBytes && !work.isAtRest ? 3 : 1);
   const following = { clients: 1, requestBytes: storedBytes ?? 0, answerBytes: 20, storedBytes, followers: [] };
   const pids: number[] = [];
   for (const plan of [...followers.map((each) => ({ ...following, port: each })), { ...work, port, followers }])
@@ -64,14 +74,16 @@ async function measure(workshop: Workshop, work: FloorWork, seconds: number): Pr
     sockets.push(socket);
     onMessages(socket, work.answerBytes, () => {
       answers++;
-      if (!work.answersAll || answers % work.clients === 0) socket.write(request);
+      if (work.isAtRest) setTimeout(() => socket.write(request), 1000);
+      else if (!work.answersAll || answers % work.clients === 0) socket.write(request);
     });
   }
   for (const socket of work.answersAll ? sockets.slice(0, 1) : sockets) socket.write(request);
   await sleep(2000);
-  const before = { answers, cpuUs: totalCpuUs(pids) };
+  const usedUs = (): number => pids.reduce((sum, pid) => sum + preciseCpuUs(pid), 0);
+  const before = { answers, cpuUs: usedUs() };
   await sleep(seconds * 1000);
-  const cpuUs = totalCpuUs(pids) - before.cpuUs;
+  const cpuUs = usedUs() - before.cpuUs;
   for (const socket of sockets) socket.destroy();
   if (answers === before.answers) throw new Error('measure a floor: no request was answered');
   return cpuUs / (answers - before.answers);

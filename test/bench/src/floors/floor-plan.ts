@@ -8,6 +8,8 @@ export interface FloorWork {
   readonly answerBytes: number;
   /** Written with a sync, by this server and by two followers. */
   readonly storedBytes?: number | undefined;
+  /** One server without followers, which gets one request a second. */
+  readonly isAtRest?: boolean;
   readonly parsesPod?: boolean;
   /** Compressed for each request. */
   readonly listedPods?: number;
