@@ -1,3 +1,4 @@
+import { getOwn } from '@trireme/base';
 import type { Node, NodeSelector, NodeSelectorRequirement, NodeSelectorTerm, Pod } from '@trireme/schema/types/core/v1';
 import { wholeNumber } from './whole-number.ts';
 
@@ -20,7 +21,7 @@ export function matchesTerm(term: NodeSelectorTerm, node: Node): boolean {
   if (expressions.length === 0 && fields.length === 0) return false;
   const labels = node.metadata.labels ?? {};
   return (
-    expressions.every((each) => meets(each, labels[each.key])) &&
+    expressions.every((each) => meets(each, getOwn(labels, each.key))) &&
     fields.every((each) => meets(each, each.key === 'metadata.name' ? node.metadata.name : undefined))
   );
 }

@@ -112,7 +112,7 @@ function statusOf(
   nowMs: number,
 ): PodDisruptionBudgetStatus {
   const isHealthy = (pod: Pod): boolean =>
-    isPodReady(pod) && !pod.metadata.deletionTimestamp && !(pod.metadata.name in evicted);
+    isPodReady(pod) && !pod.metadata.deletionTimestamp && !Object.hasOwn(evicted, pod.metadata.name);
   const currentHealthy = selected.filter(isHealthy).length;
   // A budget without pods allows nothing, so that it protects its first pods before their first count.
   const disruptionsAllowed = expected > 0 ? Math.max(currentHealthy - desiredHealthy, 0) : 0;

@@ -1,4 +1,5 @@
 import { everything, type LabelSelector, nothing, selectorOf } from '@trireme/api-machinery';
+import { getOwn } from '@trireme/base';
 import type { Pod, PodAffinityTerm } from '@trireme/schema/types/core/v1';
 import { selectorKey } from './selector-key.ts';
 
@@ -68,7 +69,7 @@ function selectorWithKeys({ metadata }: Pod, term: PodAffinityTerm): LabelSelect
   if (!term.labelSelector) return nothing;
   const expressions = (keys: readonly string[] | undefined, operator: 'In' | 'NotIn') =>
     (keys ?? []).flatMap((key) => {
-      const value = metadata.labels?.[key];
+      const value = getOwn(metadata.labels, key);
       return value === undefined ? [] : [{ key, operator, values: [value] }];
     });
   const added = [...expressions(term.matchLabelKeys, 'In'), ...expressions(term.mismatchLabelKeys, 'NotIn')];

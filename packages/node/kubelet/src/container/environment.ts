@@ -1,4 +1,4 @@
-import { fromBase64, fromUtf8 } from '@trireme/base';
+import { fromBase64, fromUtf8, getOwn } from '@trireme/base';
 import type { ConfigMap, Container, EnvVar, FileKeySelector, Pod, Secret } from '@trireme/schema/types/core/v1';
 import { findContainer } from '../identity.ts';
 import { type DownwardFacts, fieldValue, resourceFieldValue } from './downward-api.ts';
@@ -92,7 +92,7 @@ function variableValue(
     const { name = '', key, optional } = from.configMapKeyRef;
     const configMap = sources.configMaps.get(name);
     if (!configMap) return optional ? undefined : { problem: `configmap "${name}" not found` };
-    const value = configMap.data?.[key];
+    const value = getOwn(configMap.data, key);
     if (value !== undefined) return value;
     return optional
       ? undefined
@@ -102,7 +102,7 @@ function variableValue(
     const { name = '', key, optional } = from.secretKeyRef;
     const secret = sources.secrets.get(name);
     if (!secret) return optional ? undefined : { problem: `secret "${name}" not found` };
-    const value = secret.data?.[key];
+    const value = getOwn(secret.data, key);
     if (value !== undefined) return decode(value);
     return optional ? undefined : { problem: `couldn't find key ${key} in Secret ${pod.metadata.namespace}/${name}` };
   }

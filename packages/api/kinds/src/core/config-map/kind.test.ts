@@ -16,6 +16,10 @@ describe('ConfigMap', () => {
     expect(rowOf(configMapKind, map, nowMs)).toEqual({ Name: 'x', Data: 1, Age: '10m' });
   });
 
+  test('accepts keys that every JavaScript object inherits', () => {
+    expect(createFindings(configMapKind, { ...map, data: { constructor: 'a', toString: 'b' } })).toEqual([]);
+  });
+
   test.each<[readonly Change[], ...string[]]>([
     [[['binaryData', { key: '' }]], 'data[key]: Invalid value: "key": duplicate of key present in binaryData'],
     [[['data', { key: 'x'.repeat(2 ** 20 + 1) }]], `[]: ${tooLarge}`],

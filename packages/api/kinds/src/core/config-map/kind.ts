@@ -10,12 +10,13 @@ import { decodedLength, maxContentBytes, validateKeys, validateSeal } from '../k
 function* validate({ data = {}, binaryData = {} }: ConfigMap): Findings {
   yield* validateKeys(data, 'data');
   yield* validateKeys(binaryData, 'binaryData');
+  let sizeBytes = 0;
+  // One pass: listing thousands of keys takes milliseconds.
   for (const key of Object.keys(data)) {
-    if (binaryData[key] === undefined) continue;
+    sizeBytes += utf8Length(data[key] ?? '');
+    if (!Object.hasOwn(binaryData, key)) continue;
     yield fieldErrors.invalid(fieldPath('data').key(key), key, 'duplicate of key present in binaryData');
   }
-  let sizeBytes = 0;
-  for (const text of Object.values(data)) sizeBytes += utf8Length(text);
   for (const text of Object.values(binaryData)) sizeBytes += decodedLength(text);
   // The error is about the whole object, whose path upstream prints as '[]'.
   if (sizeBytes > maxContentBytes) yield fieldErrors.tooLong('[]', maxContentBytes);

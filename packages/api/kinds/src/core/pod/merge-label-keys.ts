@@ -21,7 +21,7 @@ const preferred = 'preferredDuringSchedulingIgnoredDuringExecution';
 export function mergeLabelKeys(pod: Pod): Pod {
   const { labels = {} } = pod.metadata;
   const expressions = (keys: readonly string[] = [], operator: 'In' | 'NotIn'): readonly LabelSelectorRequirement[] =>
-    keys.flatMap((key) => (labels[key] === undefined ? [] : [{ key, operator, values: [labels[key]] }]));
+    keys.flatMap((key) => (Object.hasOwn(labels, key) ? [{ key, operator, values: [labels[key] ?? ''] }] : []));
   const merge = <T extends Keyed>(term: T): T => {
     const added = [...expressions(term.matchLabelKeys, 'In'), ...expressions(term.mismatchLabelKeys, 'NotIn')];
     if (!term.labelSelector || added.length === 0) return term;

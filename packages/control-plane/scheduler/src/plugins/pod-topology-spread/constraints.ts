@@ -1,4 +1,5 @@
 import { everything, type LabelSelector, nodeMatchesPod, selectorOf, untoleratedTaint } from '@trireme/api-machinery';
+import { getOwn } from '@trireme/base';
 import type { Node, Pod, TopologySpreadConstraint } from '@trireme/schema/types/core/v1';
 import type { ObjectReader } from '../../framework/reserved-objects.ts';
 import { defaultSelector } from './default-selector.ts';
@@ -62,7 +63,7 @@ function selectorWithKeys({ metadata }: Pod, constraint: TopologySpreadConstrain
   const { labelSelector, matchLabelKeys = [] } = constraint;
   if (!labelSelector) return selectorOf(undefined);
   const added = matchLabelKeys.flatMap((key) => {
-    const value = metadata.labels?.[key];
+    const value = getOwn(metadata.labels, key);
     return value === undefined ? [] : [{ key, operator: 'In' as const, values: [value] }];
   });
   const { matchLabels, matchExpressions = [] } = labelSelector;
