@@ -11,7 +11,7 @@ export function announce({ own }: Partners, step: 'ready' | 'done'): void {
   writeFileSync(`${own}.${step}`, '');
 }
 
-/** Resolves when both generators have called it. The job's time limit ends the wait for one that has failed. */
+/** Waits until the other generator is ready too. If that one has failed, the job's time limit ends the wait. */
 export async function meetPartner(partners: Partners | undefined): Promise<void> {
   if (!partners) return;
   announce(partners, 'ready');
