@@ -62,6 +62,7 @@ export async function benchControllers(options: ControllersBenchOptions, say: (l
     await warnOfMachine(session);
     const figures: Figure[] = [];
     const method = ['Real kubelets with simulated containers. CPU is user and system time of all processes.'];
+    if (options.against) method.push('The sides run at the same time.');
     for (const name of options.only) {
       const { title, measure } = planOf(session, name, options.scale);
       method.push(`${name}: ${title}`);
@@ -93,7 +94,8 @@ interface Reading {
   readonly value: number;
 }
 
-type Measure = (subject: Subject) => Promise<Reading[]>;
+/** `meetPeer` waits until the other side is ready too, or has failed. */
+type Measure = (subject: Subject, meetPeer: () => Promise<unknown>) => Promise<Reading[]>;
 
 function planOf(session: Session, name: WorkloadName, scale: number): { title: string; measure: Measure } {
   if (name === 'virtual-hour')
@@ -103,10 +105,11 @@ function planOf(session: Session, name: WorkloadName, scale: number): { title: s
   const form = work.start === startProcesses ? 'three members, separate processes' : 'all in one process';
   return {
     title: `${work.count} ${work.task.unit}s, ${work.nodes} nodes, ${form}`,
-    measure: (subject) => measureWorkload(session, work, subject),
+    measure: (subject, meetPeer) => measureWorkload(session, work, subject, meetPeer),
   };
 }
 
+/** Two releases run at the same time, so that changes in the machine's speed affect both. */
 async function measureSides(
   session: Session,
   work: string,
@@ -114,10 +117,23 @@ async function measureSides(
   { rounds, against, profile }: ControllersBenchOptions,
 ): Promise<Figure[]> {
   const [ours, peer]: [Reading[], Reading[]] = [[], []];
+  const sides = [
+    { what: work, subject: { profile }, readings: ours },
+    ...(against ? [{ what: `${work}, ${against.title}`, subject: { release: against }, readings: peer }] : []),
+  ];
   for (let round = 0; round < rounds; round++) {
-    ours.push(...((await session.guard(work, () => measure({ profile }))) ?? []));
-    if (against)
-      peer.push(...((await session.guard(`${work}, ${against.title}`, () => measure({ release: against }))) ?? []));
+    const runs = sides.map((side) => ({ ...side, ready: Promise.withResolvers<void>() }));
+    const allReady = Promise.all(runs.map(({ ready }) => ready.promise));
+    await Promise.all(
+      runs.map(async ({ what, subject, readings, ready }) => {
+        const meetPeer = () => {
+          ready.resolve();
+          return allReady;
+        };
+        readings.push(...((await session.guard(what, () => measure(subject, meetPeer))) ?? []));
+        ready.resolve();
+      }),
+    );
   }
   return [...new Map(ours.map(({ name, unit }) => [name, unit]))].map(([name, unit]) => {
     const spread = (all: readonly Reading[]) =>
@@ -133,7 +149,12 @@ async function measureVirtualHour({ release, profile }: Subject): Promise<Readin
   return [figure('time', 's', Number(seconds)), figure('CPU', 's', Number(cpuSeconds))];
 }
 
-async function measureWorkload(session: Session, work: Workload, subject: Subject): Promise<Reading[]> {
+async function measureWorkload(
+  session: Session,
+  work: Workload,
+  subject: Subject,
+  meetPeer: () => Promise<unknown>,
+): Promise<Reading[]> {
   const workshop = await openWorkshop(session.workshop.directory);
   try {
     const startMs = performance.now();
@@ -146,6 +167,7 @@ async function measureWorkload(session: Session, work: Workload, subject: Subjec
       figures.push(figure('start of the cluster', 's', (performance.now() - startMs) / 1000));
       figures.push(await measureIdle(pids, work.idleMs));
     }
+    await meetPeer();
     figures.push(...(await measureTask(session, cluster, work)));
     figures.push(figure('memory of the largest process', 'MB', Math.max(...pids.map(peakRssMb))));
     await work.task.check(cluster.client, work.count);
