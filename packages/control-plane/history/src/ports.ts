@@ -28,6 +28,8 @@ export interface HistoryFiles {
 export interface HistoryCipher {
   /** Undefined if the key is missing. */
   decrypt(key: string, value: Bytes): Promise<Bytes | undefined>;
+  /** The decrypted value of a version, if a cache has it. */
+  cached?(key: string, revision: number): Bytes | undefined;
   /** Names the key for new values of a resource. Empty: they are not encrypted. */
   keyOf(resource: string): string;
   /** The value under the key for new values. The same bytes if it has that key or cannot be decrypted. */

@@ -3,7 +3,7 @@ import { type Bytes, toBase64 } from '@trireme/base';
 import { defaultHistoryLimits } from '@trireme/history';
 import { changesPath, historyPath } from '@trireme/records';
 import { createMemoryDisk, createMemoryKv, createVirtualTime } from '@trireme/testkit';
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import type { ClusterKeyRing } from '../encryption/cluster-keys.ts';
 import { startTestServer } from '../testing/harness.ts';
 
@@ -51,6 +51,26 @@ it('keeps past Secrets encrypted and readable, from before the first key to afte
   expect(tokens).toEqual(['marker-1', 'marker-2', 'marker-3'].map(btoa));
   // The rewrites for new keys are no changes.
   expect((await ask('GET', changesPath({ resource: 'secrets' }))).json.items).toHaveLength(3);
+});
+
+it('describes the deletion of a Secret without decrypting it again', async () => {
+  const time = createVirtualTime();
+  const decrypt = vi.fn(systemCiphers.aesGcm.decrypt);
+  const ciphers = { ...systemCiphers, aesGcm: { ...systemCiphers.aesGcm, decrypt } };
+  const ring = { current: keyOf(1) };
+  const encryption = { ciphers, ring: () => ring, dropOldKey: async () => undefined };
+  const history = { disk: createMemoryDisk().attach(), codec, limits: defaultHistoryLimits };
+  const { ask } = await startTestServer({ time, options: { history, encryption, isFinalized: async () => true } });
+  await time.advance(70_000);
+  const { json } = await ask('POST', secrets, { apiVersion: 'v1', kind: 'Secret', metadata: { name: 'a' } });
+  await time.advance(1000);
+  expect(decrypt).toHaveBeenCalled();
+  decrypt.mockClear();
+  await ask('DELETE', `${secrets}/a`);
+  await time.advance(1000);
+  expect(decrypt).not.toHaveBeenCalled();
+  const { items } = (await ask('GET', changesPath({ resource: 'secrets' }))).json;
+  expect(items).toContainEqual(expect.objectContaining({ type: 'deleted', uid: json.metadata?.uid }));
 });
 
 it('answers as another Kubernetes does while history is off, but refuses to read the past', async () => {

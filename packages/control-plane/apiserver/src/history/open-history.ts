@@ -46,7 +46,7 @@ export function openHistory(deps: OpenHistoryDeps, { limits, connectMember, ...f
       ? others.map((member) => peerAt(time, member.name ?? member.ip, () => connectMember(member)))
       : [];
   };
-  const cipher = encryption && cipherOf(encryption);
+  const cipher = encryption && cipherOf(encryption, feed);
   const cachedValue = (key: Uint8Array, revision: number): Uint8Array | undefined => {
     const stored = feed.objectAt(fromUtf8(key));
     // The caches have decrypted values.
@@ -58,7 +58,7 @@ export function openHistory(deps: OpenHistoryDeps, { limits, connectMember, ...f
 /** The metrics of transformations count those of the store only. */
 const unmeasured: TransformationMetrics = { measure: (_direction, _resource, _provider, work) => work() };
 
-function cipherOf(encryption: EncryptedStore): HistoryCipher {
+function cipherOf(encryption: EncryptedStore, feed: ObjectFeed): HistoryCipher {
   const decrypt: HistoryCipher['decrypt'] = async (key, value) => {
     const prefix = prefixOfKey(key) ?? '';
     const providers = encryption.providersAt(prefix);
@@ -71,6 +71,10 @@ function cipherOf(encryption: EncryptedStore): HistoryCipher {
   };
   return {
     decrypt,
+    cached(key, revision) {
+      const stored = feed.objectAt(key);
+      return stored?.revision === revision && originOf(stored.raw)?.type === 'encrypted' ? stored.raw : undefined;
+    },
     keyOf(resource) {
       const [writer] = encryption.providersAt(`${registryPrefix}${resource}/`);
       return writer?.prefix && writer.writeKey ? `${writer.prefix}${writer.writeKey}` : '';

@@ -163,11 +163,16 @@ export class Recorder {
 
   /** Maps the encrypted values of events to their content, or to undefined if the key is missing. */
   async #decrypt(events: readonly KvEvent[]): Promise<Map<Bytes, Bytes | undefined>> {
-    const plain = new Map<Bytes, Bytes | undefined>();
-    for (const { kv, prevKv } of events) {
-      for (const value of [kv.value, prevKv?.value]) {
-        if (value && isCiphertext(value)) plain.set(value, await this.#deps.cipher?.decrypt(fromUtf8(kv.key), value));
-      }
+    const { cipher } = this.#deps;
+    const versions = events
+      .flatMap(({ kv, prevKv }) => (prevKv ? [kv, prevKv] : [kv]))
+      .filter(({ value }) => isCiphertext(value))
+      .map(({ key, value, modRevision }) => ({ key: fromUtf8(key), value, modRevision }));
+    // Before the first `await`, the caches usually still have the previous versions.
+    const plain = new Map(versions.map(({ key, value, modRevision }) => [value, cipher?.cached?.(key, modRevision)]));
+    for (const { key, value, modRevision } of versions) {
+      if (!plain.get(value))
+        plain.set(value, cipher?.cached?.(key, modRevision) ?? (await cipher?.decrypt(key, value)));
     }
     return plain;
   }
