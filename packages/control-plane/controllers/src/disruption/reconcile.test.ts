@@ -124,6 +124,11 @@ describe('an evicted pod', () => {
     expect(plan.requeueAfterMs).toBe(60_001);
   });
 
+  it('is not assumed for a name that every JavaScript object inherits', () => {
+    const plan = reconcile(evictedAt('2026-01-01T00:09:00Z'), ...threeReady, pod('constructor', true));
+    expect(writtenStatus(plan)).toMatchObject({ currentHealthy: 3 });
+  });
+
   it('counts again if it is not deleted', () => {
     const plan = reconcile(evictedAt('2026-01-01T00:07:00Z'), ...threeReady);
     expect(writtenStatus(plan)).toMatchObject({ currentHealthy: 3 });

@@ -8,6 +8,7 @@ import {
   splitObjectKey,
   timeText,
 } from '@trireme/api-machinery';
+import { getOwn } from '@trireme/base';
 import { disruptionAllowedCondition, isPodReady, withAllowedDisruptions } from '@trireme/pod-rules';
 import {
   deployments,
@@ -97,7 +98,7 @@ function evictedPods(
   nowMs: number,
 ): Readonly<Record<string, string>> {
   const waiting = selected.flatMap(({ metadata }) => {
-    const at = status?.disruptedPods?.[metadata.name];
+    const at = getOwn(status?.disruptedPods, metadata.name);
     const isWaiting = at && !metadata.deletionTimestamp && (parseTime(at) ?? 0) + deletionTimeoutMs >= nowMs;
     return isWaiting ? [[metadata.name, at] as const] : [];
   });

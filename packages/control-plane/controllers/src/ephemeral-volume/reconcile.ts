@@ -1,9 +1,9 @@
-import { isControlledBy, joinObjectKey, newControllerRef, splitObjectKey } from '@trireme/api-machinery';
+import { isControlledBy, joinObjectKey, newControllerRef, objectKey, splitObjectKey } from '@trireme/api-machinery';
 import { claimNameOf, isPodTerminal } from '@trireme/pod-rules';
 import { persistentvolumeclaims, pods } from '@trireme/schema/resources';
 import type { PersistentVolumeClaim, Pod, Volume } from '@trireme/schema/types/core/v1';
 import { createAction, eventAction } from '../actions.ts';
-import { type Action, type Controller, nothing, type View, watchOf, watchSelf } from '../controller.ts';
+import { type Action, type Controller, nothing, type View, watchOf } from '../controller.ts';
 
 /** Creates the claims of ephemeral volumes. They belong to their pod, so garbage collection deletes them after it. */
 export function createEphemeralVolumeController(): Controller {
@@ -11,7 +11,7 @@ export function createEphemeralVolumeController(): Controller {
     name: 'ephemeral-volume',
     reads: [pods, persistentvolumeclaims],
     watches: [
-      watchSelf(pods),
+      watchOf(pods, (pod) => (pod.spec.volumes?.some(({ ephemeral }) => ephemeral) ? [objectKey(pod)] : [])),
       // A deleted claim is created again while its pod exists.
       watchOf(persistentvolumeclaims, ({ metadata }) =>
         (metadata.ownerReferences ?? []).flatMap(({ kind, name }) =>

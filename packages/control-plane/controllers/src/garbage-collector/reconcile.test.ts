@@ -159,6 +159,17 @@ describe('garbage collector', () => {
     expect(keysOf('Pod', pod(), set({ ...deleting, finalizers: ['foregroundDeletion'] }))).toEqual([setKey]);
     expect(keysOf('Pod', pod(), set())).toEqual([]);
   });
+
+  it.each([
+    ['labels', { labels: { a: 'b' } }, []],
+    ['owners', { ownerReferences: [own('ReplicaSet', 'other')] }, [podKey]],
+    ['uid', { uid: 'new' }, [podKey]],
+    ['deletion', deleting, [podKey]],
+  ])('finds the keys for a change of %s', (_, change, keys) => {
+    const changed = { ...pod(), metadata: { ...pod().metadata, ...change } };
+    const watch = served.filter(({ kind }) => kind === 'Pod').map((ref) => collector.watchServed?.(ref))[0];
+    expect(watch?.keys(changed, createView([changed, set()], served), pod())).toEqual(keys);
+  });
 });
 
 describe('an owner in another namespace', () => {

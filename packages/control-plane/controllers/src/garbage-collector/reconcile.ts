@@ -1,5 +1,5 @@
 import { hasFinalizer, withoutFinalizer } from '@trireme/api-machinery';
-import type { JsonObject } from '@trireme/base';
+import { equalJson, type JsonObject } from '@trireme/base';
 import type { ApiObject, ResourceRef } from '@trireme/schema';
 import { eventAction, unchangedTargetOf } from '../actions.ts';
 import { type Action, type Controller, type Gone, nothing, type View } from '../controller.ts';
@@ -32,13 +32,20 @@ export function createGarbageCollector(): Controller {
     watches: [],
     watchServed: (ref) => ({
       ref,
-      keys: (object, view, old) => [...affectedKeys(graphOf(view), ref, object, view, old)],
+      keys: (object, view, old) =>
+        old && keepsOwners(object, old) ? [] : [...affectedKeys(graphOf(view), ref, object, view, old)],
     }),
     reconcile(key, view) {
       const node = graphOf(view).find(key, view);
       return node ? { actions: collect(graphOf(view), node, view) } : nothing;
     },
   };
+}
+
+/** True for most changes, such as a new status or a renewed Lease. */
+function keepsOwners(object: ApiObject, { metadata: old }: ApiObject): boolean {
+  const { uid, ownerReferences } = object.metadata;
+  return !isDeleting(object) && uid === old.uid && equalJson(ownerReferences, old.ownerReferences);
 }
 
 /** The keys of the object, of its dependents if it is deleted, and of owners that wait for its deletion. */

@@ -110,8 +110,9 @@ export function createControllerRunner(
 
   const listen = (watch: Watch): (() => void) => {
     const enqueue = (object: ApiObject, old: ApiObject | undefined): void => {
-      for (const key of watch.keys(object, view, old)) queue.add(key);
-      loop.wake();
+      const keys = watch.keys(object, view, old);
+      for (const key of keys) queue.add(key);
+      if (keys.length > 0) loop.wake();
     };
     return deps.informers.informer(watch.ref).subscribe({
       added: (object) => enqueue(object, undefined),

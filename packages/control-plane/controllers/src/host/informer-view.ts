@@ -1,3 +1,4 @@
+import { remember } from '@trireme/base';
 import type { Informer, InformerFactory } from '@trireme/client';
 import type { ApiObject, ResourceRef } from '@trireme/schema';
 import type { View } from '../controller.ts';
@@ -28,7 +29,7 @@ export function createInformerView(
   let served: readonly Ref[] = [];
   // The informer under a resource's key holds objects of that resource.
   const informerOf = <T extends ApiObject>(ref: ResourceRef<T>): Informer<T> | undefined => {
-    const key = resourceKey(ref);
+    const { key } = keyOf(ref);
     return (declared.get(key) ?? followed.get(key)) as unknown as Informer<T> | undefined;
   };
   const listerOf = <T extends ApiObject>(ref: ResourceRef<T>): Informer<T>['lister'] | undefined => {
@@ -56,6 +57,9 @@ export function createInformerView(
     },
   };
 }
+
+/** The garbage collector reads all resources for each deleted object, and a new string must be hashed. */
+const keyOf = remember((ref: Pick<ResourceRef, 'group' | 'version' | 'resource'>) => ({ key: resourceKey(ref) }));
 
 export function resourceKey(ref: Pick<ResourceRef, 'group' | 'version' | 'resource'>): string {
   return `${ref.group}/${ref.version}/${ref.resource}`;

@@ -194,6 +194,16 @@ describe('pods that no kubelet can delete', () => {
     expect(look([pod('p', 'gone')], 42_000, collector).requeueAfterMs).toBe(40_000);
   });
 
+  it('are checked on an existing node only if it was missing before, which resets its time', () => {
+    const collector = createPodGarbageCollector();
+    const keysWith = (...objects: ApiObject[]) =>
+      collector.watches[0]?.keys(pod('p', 'a'), createView(objects), undefined);
+    expect(keysWith(node('a', []))).toEqual([]);
+    expect(keysWith()).toHaveLength(1);
+    look([pod('p', 'a')], 0, collector);
+    expect(keysWith(node('a', []))).toHaveLength(1);
+  });
+
   it('get the same time if they are created for a node that is known to be missing', () => {
     const collector = createPodGarbageCollector();
     look([pod('p', 'gone')], 0, collector);

@@ -104,7 +104,10 @@ function taintActions(node: Node, judged: Node, view: View, nowMs: number): read
 
 /** If no node has heartbeats, the control plane is probably cut off, and there is no node to move pods to. */
 function someNodeIsReady(view: View, judged: Node): boolean {
-  return view.list(nodes).some((node) => isNodeReady(node.metadata.uid === judged.metadata.uid ? judged : node));
+  return (
+    isNodeReady(judged) ||
+    view.list(nodes).some((node) => node.metadata.uid !== judged.metadata.uid && isNodeReady(node))
+  );
 }
 
 /** Marks the pods of a lost node as not ready. */

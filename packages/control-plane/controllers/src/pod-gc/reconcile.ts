@@ -35,9 +35,12 @@ export function createPodGarbageCollector(options: PodGarbageCollectorOptions = 
     name: 'pod-garbage-collector',
     reads: [nodes, pods],
     watches: [
-      watchOf(pods, (pod, _, old) => {
+      watchOf(pods, (pod, view, old) => {
         const ended = isPodTerminal(pod) && !(old && isPodTerminal(old));
-        return ended ? [objectKey(pod), terminatedKey] : [objectKey(pod)];
+        if (ended) return [objectKey(pod), terminatedKey];
+        const { nodeName } = pod.spec;
+        const isNodeMissed = nodeName && (missedSinceMs.has(nodeName) || !view.get(nodes, nodeName));
+        return pod.metadata.deletionTimestamp || isNodeMissed ? [objectKey(pod)] : [];
       }),
       watchFacts(nodes, isOutOfService, ({ metadata }, view) =>
         view

@@ -4,16 +4,7 @@ import { isPodTerminal } from '@trireme/pod-rules';
 import { nodes, pods } from '@trireme/schema/resources';
 import type { Pod, PodCondition } from '@trireme/schema/types/core/v1';
 import { eventAction, targetOf } from '../actions.ts';
-import {
-  type Action,
-  type Controller,
-  type Gone,
-  nothing,
-  type Plan,
-  type View,
-  watchOf,
-  watchSelf,
-} from '../controller.ts';
+import { type Action, type Controller, type Gone, nothing, type Plan, type View, watchOf } from '../controller.ts';
 import { evictionTimeMs } from './tolerations.ts';
 
 /** Deletes pods from nodes with NoExecute taints once their tolerations have expired. */
@@ -22,7 +13,9 @@ export function createTaintEvictionController(): Controller {
     name: 'taint-eviction',
     reads: [nodes, pods],
     watches: [
-      watchSelf(pods),
+      watchOf(pods, (pod, view) =>
+        view.get(nodes, pod.spec.nodeName ?? '')?.spec?.taints?.length ? [objectKey(pod)] : [],
+      ),
       watchOf(nodes, (node, view, old) => {
         const before = JSON.stringify(old?.spec?.taints);
         if (old && before === JSON.stringify(node.spec?.taints)) return [];
