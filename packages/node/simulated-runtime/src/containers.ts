@@ -144,7 +144,8 @@ export function stopContainer(world: World, container: Container, timeoutSeconds
 }
 
 export function summaryOf(container: Container): ContainerSummary {
-  return {
+  if (container.summary?.state === container.state) return container.summary;
+  container.summary = {
     id: container.id,
     sandboxId: container.sandbox.id,
     name: container.config.name,
@@ -154,6 +155,7 @@ export function summaryOf(container: Container): ContainerSummary {
     labels: container.config.labels,
     annotations: container.config.annotations,
   };
+  return container.summary;
 }
 
 export function statusOf(world: World, container: Container): ContainerStatus {

@@ -53,7 +53,9 @@ export function sandboxStatus(sandbox: Sandbox): PodSandboxStatus {
 }
 
 export function sandboxSummary(sandbox: Sandbox): PodSandboxSummary {
+  if (sandbox.summary?.ready === sandbox.ready) return sandbox.summary;
   const { name, namespace, uid, attempt, labels, annotations } = sandbox.config;
   const { id, ready, createdAtMs } = sandbox;
-  return { id, name, namespace, uid, attempt, ready, createdAtMs, labels, annotations };
+  sandbox.summary = { id, name, namespace, uid, attempt, ready, createdAtMs, labels, annotations };
+  return sandbox.summary;
 }

@@ -2,7 +2,9 @@ import type { AsyncQueue } from '@trireme/base';
 import {
   type ContainerConfig,
   type ContainerState,
+  type ContainerSummary,
   type PodSandboxConfig,
+  type PodSandboxSummary,
   type Random,
   RuntimeError,
   type Time,
@@ -21,6 +23,8 @@ export interface Sandbox {
   /** Empty on the host network. */
   readonly ips: readonly string[];
   ready: boolean;
+  /** That of the last list. Each sync of a pod lists all sandboxes and containers. */
+  summary?: PodSandboxSummary;
 }
 
 export interface Container {
@@ -29,6 +33,8 @@ export interface Container {
   readonly config: ContainerConfig;
   readonly createdAtMs: number;
   state: ContainerState;
+  /** That of the last list. */
+  summary?: ContainerSummary;
   startedAtMs: number;
   finishedAtMs: number;
   exitCode: number;

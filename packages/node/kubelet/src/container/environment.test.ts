@@ -95,13 +95,13 @@ describe('resolveEnvironment', () => {
     ],
     [
       'a missing key',
-      { env: [{ name: 'A', valueFrom: { configMapKeyRef: { name: 'conf', key: 'k' } } }] },
-      "couldn't find key k in ConfigMap default/conf",
+      { env: [{ name: 'A', valueFrom: { configMapKeyRef: { name: 'conf', key: 'constructor' } } }] },
+      "couldn't find key constructor in ConfigMap default/conf",
     ],
     [
       'a missing key of a secret',
-      { env: [{ name: 'A', valueFrom: { secretKeyRef: { name: 'keys', key: 'k' } } }] },
-      "couldn't find key k in Secret default/keys",
+      { env: [{ name: 'A', valueFrom: { secretKeyRef: { name: 'keys', key: 'toString' } } }] },
+      "couldn't find key toString in Secret default/keys",
     ],
     [
       'a missing optional key',

@@ -35,13 +35,13 @@ export function reportedAllocation(pod: Pod): Allocation {
   };
 }
 
-export function hasAllocation(pod: Pod, allocation: Allocation): boolean {
-  const own = allocationOf(pod);
+export function hasAllocation({ spec }: Pod, allocation: Allocation): boolean {
+  const isAllocated = ({ name, resources }: Container): boolean =>
+    changedResources(resources, allocation.containers.get(name)).length === 0;
   return (
-    changedResources(own.pod, allocation.pod).length === 0 &&
-    [...own.containers].every(
-      ([name, amounts]) => changedResources(amounts, allocation.containers.get(name)).length === 0,
-    )
+    changedResources(spec.resources, allocation.pod).length === 0 &&
+    spec.containers.every(isAllocated) &&
+    (spec.initContainers?.every(isAllocated) ?? true)
   );
 }
 

@@ -23,14 +23,21 @@ import type { PeriodicTask } from './periodic-task.ts';
 
 /** All periodic tasks of a node. */
 export function nodeTasks(
-  { client, files, time, random, logger }: NodePorts,
+  ports: NodePorts,
   options: KubeletOptions,
   { settings, metrics, runtime, recorder, apiPods, view, gauge, node, keptLogs, claimDrivers }: NodeParts,
   { storage, volumes, volumeGauge }: VolumeParts,
   { pods, claims, nodePods, pullRecords, cgroups, statuses }: PodParts,
   records: NodeRecords,
 ): readonly PeriodicTask[] {
-  const { nodeName, relistMs = 1000, imageDiskLimits: limits = defaultImageDiskLimits, keptImages = [] } = options;
+  const { client, files, time, random, logger } = ports;
+  const {
+    nodeName,
+    staticPodPath,
+    relistMs = 1000,
+    imageDiskLimits: limits = defaultImageDiskLimits,
+    keptImages = [],
+  } = options;
   // Spread, so that nodes that started together do not read all their Secrets at the same moments.
   const volumeRefreshMs = (options.volumeRefreshMs ?? 60_000) * (0.9 + 0.2 * random.float());
   const reclaimer = createDiskReclaimer(
@@ -49,12 +56,15 @@ export function nodeTasks(
   const removeOrphans = () => removeLeftovers(pods, view, volumes, files, settings);
   return [
     { name: 'list the container runtime', periodMs: relistMs, run: createRelist(pods, time, metrics) },
-    { name: 'read static pods', periodMs: 2000, run: () => refreshStaticPods(nodePods, pods) },
-    { name: 'update mirror pods', periodMs: 2000, run: updateMirrors },
+    ...(staticPodPath
+      ? [{ name: 'read static pods', periodMs: 2000, run: () => refreshStaticPods(nodePods, pods) }]
+      : []),
+    // Without static pods, it only deletes the mirror pods of an earlier kubelet.
+    { name: 'update mirror pods', periodMs: staticPodPath ? 2000 : 10_000, run: updateMirrors },
     // Another program can change or remove control groups.
     { name: 'restore control groups', periodMs: 60_000, run: () => cgroups.restore() },
     { name: 'refresh volumes', periodMs: volumeRefreshMs, run: () => refreshVolumes(pods, recorder) },
-    { name: 'follow storage drivers', periodMs: 1000, run: storage.syncDrivers },
+    ...(ports.storage ? [{ name: 'follow storage drivers', periodMs: 1000, run: storage.syncDrivers }] : []),
     { name: 'measure volumes', periodMs: 60_000, run: () => volumeGauge.measure(activePods()) },
     { name: 'release unused volumes', periodMs: 10_000, run: storage.releaseUnused },
     { name: 'remove leftovers of deleted pods', periodMs: 10_000, run: removeOrphans },

@@ -46,20 +46,25 @@ export function measuredRuntime(runtime: ContainerRuntime, metrics: Metrics, tim
     { buckets: exponentialBuckets(0.005, 2.5, 14), labels },
   );
 
-  const measure = (operation: string, call: Call): Call =>
-    async function measured(...args) {
+  const measure = (operation: string, call: Call): Call => {
+    // The series appear with the first call.
+    let count: ReturnType<typeof total.of> | undefined;
+    let duration: ReturnType<typeof durations.of> | undefined;
+    return async function measured(...args) {
       const startedMs = time.monotonic();
-      total.of(operation).add(1);
+      count ??= total.of(operation);
+      count.add(1);
       try {
         return await call.apply(runtime, args);
       } catch (error) {
         errors.of(operation).add(1);
         throw error;
       } finally {
-        durations.of(operation).observe((time.monotonic() - startedMs) / 1000);
+        duration ??= durations.of(operation);
+        duration.observe((time.monotonic() - startedMs) / 1000);
       }
     };
-
+  };
   const calls = Object.entries(operations).map(([method, operation]) => [
     method,
     measure(operation, runtime[method as keyof typeof operations] as Call),

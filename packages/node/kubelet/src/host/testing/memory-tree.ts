@@ -113,6 +113,9 @@ export function createMemoryTree(): MemoryTree {
   };
 }
 
+/** An absolute path whose last part is not empty, `.` or `..`. */
+const endsWithName = /^\/[^/].*\/(?!\.\.?$)[^/]+$/;
+
 function resolveIn(
   inodes: ReadonlyMap<string, Inode>,
   path: string,
@@ -122,6 +125,7 @@ function resolveIn(
   // Inodes are stored under their real paths.
   const direct = inodes.get(path);
   if (direct && !(followLast && direct.type === 'symlink')) return path;
+  if (!direct && endsWithName.test(path) && inodes.get(parentOf(path))?.type === 'directory') return path;
   if (depth > 32) return undefined;
   let at = '/';
   const parts = normalize(path).split('/').slice(1);
