@@ -79,7 +79,7 @@ function nodeFor(root: string, platform: Platform, scratch: string): string {
   if (existsSync(installed)) return installed;
   const directory = join(scratch, name);
   mkdirSync(directory);
-  execFileSync('npm', ['pack', '--silent', '--prefer-offline', `${name}@${version}`], { cwd: directory });
+  execFileSync('npm', ['pack', '--loglevel=error', '--prefer-offline', `${name}@${version}`], { cwd: directory });
   const archive = join(directory, `${name}-${version}.tgz`);
   if (`sha512-${hash('sha512', readFileSync(archive), 'base64')}` !== integrity)
     throw new Error(`pack for ${platform}: ${name}@${version} does not have the checksum of the lock file`);
