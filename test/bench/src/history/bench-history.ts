@@ -61,7 +61,7 @@ export async function benchHistory(
     const results = [...(await measureRounds(sides, options, say))].map(([work, rounds]) => judge(work, rounds));
     const loaded = `largest member, after the writes: ${sides.map(largestMemberMb).join(' / ')} MB`;
     for (const { cluster } of sides) await cluster.stop();
-    const title = `With / without history: ${options.members} member(s), ${options.rounds} round(s) of ${options.pods} pods of 4 KiB`;
+    const title = `With / without history: ${options.members} member(s), ${options.rounds} round(s) of ${options.pods} pods of 7 kB`;
     return {
       lines: [title, ...results.map(({ line }) => line), idle, loaded],
       passed: results.every(({ isMet }) => isMet),
