@@ -63,6 +63,7 @@ export async function startEtcdMember(
       return refuse('manage users of the store', 'Use etcdctl user')();
     },
     status: () => statusOf(id, known),
+    standing: () => ({ leaderId: statusOf(id, known).leaderId, isLearner: false }),
     // The work of a leader is guarded by revisions, so every server may do it.
     isLeader: () => true,
     onLeadership: () => () => undefined,

@@ -15,9 +15,6 @@ export function etcdServices(
     kv: member.kv,
     member,
     timers,
-    standing: () => {
-      const { leaderId, config, id } = member.status();
-      return { leaderId, isLearner: config.learners.includes(Number(id)) };
-    },
+    standing: () => member.standing(),
   };
 }

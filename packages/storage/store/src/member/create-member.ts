@@ -50,6 +50,10 @@ function createFace(deps: MemberDeps, core: Core, parts: MemberParts, { damage, 
     kv,
     auth: createAuthApi(core, { barrier, calls, health, proposals, tokens, kv, random, quota }),
     status: () => memberStatus(core, parts),
+    standing() {
+      const { leader, config } = core.raft.status();
+      return { leaderId: BigInt(leader), isLearner: config.learners.includes(core.id) };
+    },
     isLeader: () => leadership.isLeader,
     onLeadership: (listener) => leadership.changed.on(listener),
     ...createMembershipApi(core, { barrier, calls, random }),

@@ -50,6 +50,8 @@ export interface Member extends StoreMember {
   /** Users and roles, and the store as they may use it. */
   readonly auth: StoreAuth;
   status(): MemberStatus;
+  /** Unlike `status`, cheap enough for each request. Without a leader, its id is 0. */
+  standing(): { readonly leaderId: bigint; readonly isLearner: boolean };
   /** Calls the listener when this member becomes leader or loses leadership. Returns a function that removes it. */
   onLeadership(listener: (leads: boolean) => void): () => void;
   /** Copies the stored state as of now, to be read while writes go on. Must be released. */
