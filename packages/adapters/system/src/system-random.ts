@@ -21,7 +21,8 @@ export function createSystemRandom(): Random {
     return taken;
   };
   return {
-    float: () => new DataView(take(4).buffer).getUint32(0, true) / 0x1_0000_0000,
+    // Reading `.buffer` of a small array would move it off the heap.
+    float: () => take(4).reduce((sum, byte) => sum * 256 + byte, 0) / 0x1_0000_0000,
     bytes: take,
   };
 }

@@ -1,4 +1,10 @@
-import { type ContainerConfig, type ContainerStatus, type ContainerSummary, RuntimeError } from '@trireme/ports';
+import {
+  type ContainerConfig,
+  type ContainerState,
+  type ContainerStatus,
+  type ContainerSummary,
+  RuntimeError,
+} from '@trireme/ports';
 import { exitAfter, type LogStream, type Program, type Step } from './behaviour.ts';
 import { createFileTree } from './files/file-tree.ts';
 import { behaviourOfContainer, imageInfo } from './images.ts';
@@ -45,6 +51,7 @@ export function addContainer(
     onExit: new Set(),
   };
   world.containers.set(container.id, container);
+  setState(world, container, 'created');
   notify(world, container);
   return container;
 }
@@ -61,7 +68,7 @@ export function startContainer(world: World, container: Container): void {
     endContainer(world, container, 128, 'StartError', refusal);
     throw new RuntimeError('failed', refusal);
   }
-  container.state = 'running';
+  setState(world, container, 'running');
   container.startedAtMs = world.time.now();
   container.measuredAtMs = container.startedAtMs;
   container.program = runProgram(world.time, programOf(world, container), {
@@ -113,7 +120,7 @@ export function endContainer(world: World, container: Container, code: number, r
   if (container.state === 'running') measure(world, container);
   container.program?.kill();
   container.killTimer?.cancel();
-  container.state = 'exited';
+  setState(world, container, 'exited');
   container.finishedAtMs = world.time.now();
   container.exitCode = code;
   container.reason = reason;
@@ -143,9 +150,18 @@ export function stopContainer(world: World, container: Container, timeoutSeconds
   });
 }
 
-export function summaryOf(container: Container): ContainerSummary {
-  if (container.summary?.state === container.state) return container.summary;
-  container.summary = {
+export function setState(world: World, container: Container, state: ContainerState): void {
+  container.state = state;
+  if (world.containers.has(container.id)) world.containerSummaries.set(container.id, summaryOf(container));
+}
+
+export function forgetContainer(world: World, id: string): void {
+  world.containers.delete(id);
+  world.containerSummaries.delete(id);
+}
+
+function summaryOf(container: Container): ContainerSummary {
+  return {
     id: container.id,
     sandboxId: container.sandbox.id,
     name: container.config.name,
@@ -155,7 +171,6 @@ export function summaryOf(container: Container): ContainerSummary {
     labels: container.config.labels,
     annotations: container.config.annotations,
   };
-  return container.summary;
 }
 
 export function statusOf(world: World, container: Container): ContainerStatus {

@@ -25,7 +25,7 @@ export function behaviourOfContainer(
 export function nameOf(world: World, image: string): string | undefined {
   const full = fullImageName(image);
   if (world.images.has(full)) return full;
-  for (const name of world.images) if (fakeDigest(name) === image) return name;
+  for (const [name, id] of world.images) if (id === image) return name;
   return undefined;
 }
 
@@ -44,8 +44,14 @@ export async function pullImage(world: World, image: string): Promise<string> {
   await sleep(world.time, behaviour?.pullDelayMs ?? world.delays.pullMs);
   const failure = behaviour?.pullError ?? (behaviour ? undefined : missingImage(world, full));
   if (failure) throw new RuntimeError(failure.code, failure.message);
-  world.images.add(full);
-  return fakeDigest(full);
+  return addImage(world, full);
+}
+
+/** Returns the id. */
+export function addImage(world: World, fullName: string): string {
+  const id = fakeDigest(fullName);
+  world.images.set(fullName, id);
+  return id;
 }
 
 function missingImage(world: World, full: string): { code: RuntimeErrorCode; message: string } | undefined {
@@ -58,9 +64,9 @@ function missingImage(world: World, full: string): { code: RuntimeErrorCode; mes
 
 export function imageInfo(world: World, image: string): ImageInfo | undefined {
   const name = nameOf(world, image);
-  if (name === undefined) return undefined;
+  const digest = name && world.images.get(name);
+  if (!name || !digest) return undefined;
   const behaviour = behaviourOf(world, name);
-  const digest = fakeDigest(name);
   const repository = name.replace(/(@[^/]*|:[^/:]*)$/, '');
   return {
     id: digest,

@@ -1,8 +1,9 @@
 import { fullImageName } from '@trireme/base';
 import type { ContainerConfig, PodSandboxConfig } from '@trireme/ports';
 import type { ImageBehaviour } from './behaviour.ts';
-import { addContainer, startContainer } from './containers.ts';
-import { behaviourOf } from './images.ts';
+import { addContainer, setState, startContainer } from './containers.ts';
+import { addImage, behaviourOf } from './images.ts';
+import { saveSandbox } from './sandboxes.ts';
 import { type Container, newId, type Sandbox, type World } from './world.ts';
 
 /** The images, sandboxes and containers of another runtime, to be restored in this one. */
@@ -34,10 +35,10 @@ export function restore(world: World, state: RuntimeState): void {
     if (!behaviourOf(world, image))
       world.behaviours.set(fullImageName(image), { pullError: { code: 'failed', message } });
   }
-  for (const image of images) world.images.add(fullImageName(image));
+  for (const image of images) addImage(world, fullImageName(image));
   for (const { config, ips, containers } of sandboxes) {
     const sandbox: Sandbox = { id: newId(world.random), config, createdAtMs: world.time.now(), ips, ready: true };
-    world.sandboxes.set(sandbox.id, sandbox);
+    saveSandbox(world, sandbox);
     world.ips.reserve(ips);
     for (const record of containers) restoreContainer(world, sandbox, record);
   }
@@ -45,7 +46,7 @@ export function restore(world: World, state: RuntimeState): void {
 
 function restoreContainer(world: World, sandbox: Sandbox, { id, config, startedAtMs, exit }: ContainerRecord): void {
   const container = addContainer(world, sandbox, config, id);
-  if (exit) Object.assign(container, exit, { state: 'exited' });
+  if (exit) setState(world, Object.assign(container, exit), 'exited');
   else startContainer(world, container);
   container.startedAtMs = startedAtMs;
 }

@@ -1,5 +1,5 @@
-import { type PodSandboxConfig, type PodSandboxStatus, type PodSandboxSummary, RuntimeError } from '@trireme/ports';
-import { endContainer } from './containers.ts';
+import { type PodSandboxConfig, type PodSandboxStatus, RuntimeError } from '@trireme/ports';
+import { endContainer, forgetContainer } from './containers.ts';
 import { newId, type Sandbox, type World } from './world.ts';
 
 export function addSandbox(world: World, config: PodSandboxConfig): Sandbox {
@@ -21,7 +21,7 @@ export function addSandbox(world: World, config: PodSandboxConfig): Sandbox {
     );
   }
   const sandbox: Sandbox = { id: newId(world.random), config, createdAtMs: world.time.now(), ips, ready: true };
-  world.sandboxes.set(sandbox.id, sandbox);
+  saveSandbox(world, sandbox);
   return sandbox;
 }
 
@@ -32,14 +32,16 @@ export function stopSandbox(world: World, sandbox: Sandbox): void {
   }
   if (sandbox.ips.length > 0) world.ips.release(sandbox.ips);
   sandbox.ready = false;
+  saveSandbox(world, sandbox);
 }
 
 export function removeSandbox(world: World, sandbox: Sandbox): void {
   stopSandbox(world, sandbox);
   for (const container of [...world.containers.values()]) {
-    if (container.sandbox === sandbox) world.containers.delete(container.id);
+    if (container.sandbox === sandbox) forgetContainer(world, container.id);
   }
   world.sandboxes.delete(sandbox.id);
+  world.sandboxSummaries.delete(sandbox.id);
 }
 
 export function sandboxStatus(sandbox: Sandbox): PodSandboxStatus {
@@ -52,10 +54,10 @@ export function sandboxStatus(sandbox: Sandbox): PodSandboxStatus {
   };
 }
 
-export function sandboxSummary(sandbox: Sandbox): PodSandboxSummary {
-  if (sandbox.summary?.ready === sandbox.ready) return sandbox.summary;
+/** Must follow each change of a sandbox. */
+export function saveSandbox(world: World, sandbox: Sandbox): void {
   const { name, namespace, uid, attempt, labels, annotations } = sandbox.config;
   const { id, ready, createdAtMs } = sandbox;
-  sandbox.summary = { id, name, namespace, uid, attempt, ready, createdAtMs, labels, annotations };
-  return sandbox.summary;
+  world.sandboxes.set(id, sandbox);
+  world.sandboxSummaries.set(id, { id, name, namespace, uid, attempt, ready, createdAtMs, labels, annotations });
 }

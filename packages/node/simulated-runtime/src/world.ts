@@ -23,8 +23,6 @@ export interface Sandbox {
   /** Empty on the host network. */
   readonly ips: readonly string[];
   ready: boolean;
-  /** That of the last list. Each sync of a pod lists all sandboxes and containers. */
-  summary?: PodSandboxSummary;
 }
 
 export interface Container {
@@ -33,8 +31,6 @@ export interface Container {
   readonly config: ContainerConfig;
   readonly createdAtMs: number;
   state: ContainerState;
-  /** That of the last list. */
-  summary?: ContainerSummary;
   startedAtMs: number;
   finishedAtMs: number;
   exitCode: number;
@@ -81,11 +77,14 @@ export interface World {
   readonly hostIps: readonly string[];
   readonly sandboxes: Map<string, Sandbox>;
   readonly containers: Map<string, Container>;
+  /** By id, and replaced at each change. Each sync of a pod lists them all. */
+  readonly sandboxSummaries: Map<string, PodSandboxSummary>;
+  readonly containerSummaries: Map<string, ContainerSummary>;
   readonly behaviours: Map<string, ImageBehaviour>;
   /** For containers whose image has no behaviour. */
   defaultBehaviour?: (pod: PodSandboxConfig, container: ContainerConfig) => ImageBehaviour;
-  /** The names of pulled images. */
-  readonly images: Set<string>;
+  /** The ids of pulled images, by name. */
+  readonly images: Map<string, string>;
   readonly missingImages: 'pull' | 'fail';
   readonly steered: { readonly selector: ProbeSelector; readonly outcome: ProbeOutcome }[];
   readonly listeners: Set<AsyncQueue<{ readonly containerId: string; readonly sandboxId: string }>>;

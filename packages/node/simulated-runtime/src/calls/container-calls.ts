@@ -1,4 +1,11 @@
-import { createContainer, endContainer, startContainer, statusOf, stopContainer, summaryOf } from '../containers.ts';
+import {
+  createContainer,
+  endContainer,
+  forgetContainer,
+  startContainer,
+  statusOf,
+  stopContainer,
+} from '../containers.ts';
 import { containerOf, notify, sandboxOf, type World } from '../world.ts';
 import { type Calls, enter } from './enter.ts';
 
@@ -26,12 +33,12 @@ export function containerCalls(
       const container = world.containers.get(id);
       if (!container) return;
       endContainer(world, container, 137, 'Error');
-      world.containers.delete(id);
+      forgetContainer(world, id);
       notify(world, container);
     },
     async listContainers() {
       await enter(world, 'list containers');
-      return [...world.containers.values()].map(summaryOf);
+      return [...world.containerSummaries.values()];
     },
     async containerStatus(id) {
       await enter(world, `ask for container ${id}`);

@@ -5,7 +5,7 @@ import { type Calls, enter } from './enter.ts';
 export function imageCalls(
   world: World,
 ): Calls<'pullImage' | 'imageStatus' | 'listImages' | 'removeImage' | 'imageFsInfo'> {
-  const all = () => [...world.images].flatMap((name) => imageInfo(world, name) ?? []);
+  const all = () => [...world.images.keys()].flatMap((name) => imageInfo(world, name) ?? []);
   return {
     async pullImage(image, _auth, options) {
       await enter(world, `pull image ${image}`, 0, options?.signal);

@@ -1,5 +1,5 @@
 import type { RuntimeCondition } from '@trireme/ports';
-import { addSandbox, removeSandbox, sandboxStatus, sandboxSummary, stopSandbox } from '../sandboxes.ts';
+import { addSandbox, removeSandbox, sandboxStatus, stopSandbox } from '../sandboxes.ts';
 import { sandboxOf, type World } from '../world.ts';
 import { type Calls, enter } from './enter.ts';
 
@@ -44,7 +44,7 @@ export function sandboxCalls(
     },
     async listPodSandboxes() {
       await enter(world, 'list pod sandboxes');
-      return [...world.sandboxes.values()].map(sandboxSummary);
+      return [...world.sandboxSummaries.values()];
     },
   };
 }

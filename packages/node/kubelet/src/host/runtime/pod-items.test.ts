@@ -4,9 +4,15 @@ import { labels } from '../../identity.ts';
 import { createPodItems } from './pod-items.ts';
 
 /** The letter of an id is the pod; '0' belongs to another program. */
-const item = fc
-  .tuple(fc.constantFrom('a1', 'a2', 'b1', 'b2', '0'), fc.boolean())
-  .map(([id, ready]) => ({ id, ready, labels: { [labels.podUid]: id.slice(0, -1) } }));
+const sameItem = fc.constantFrom(
+  ...['a1', 'a2', 'b1', 'b2', '0'].flatMap((id) =>
+    [true, false].map((ready) => ({ id, ready, labels: { [labels.podUid]: id.slice(0, -1) } })),
+  ),
+);
+const item = fc.oneof(
+  sameItem,
+  sameItem.map((each) => ({ ...each })),
+);
 type Item = { readonly id: string; readonly ready: boolean; readonly labels: Record<string, string> };
 
 const textOf = (items: readonly Item[], uid: string): string =>

@@ -9,7 +9,7 @@ interface Item {
 export interface PodItems<T> {
   /** By pod uid. Items without that label are left out: another program made them. */
   readonly byPod: ReadonlyMap<string, readonly T[]>;
-  /** Takes a new list. Returns the uids of pods with an item that is new, gone or in another state. */
+  /** Takes a new list, which must not change afterwards. Returns the uids of pods with an item that is new, gone or in another state. */
   replace(items: readonly T[]): ReadonlySet<string>;
 }
 
@@ -19,8 +19,8 @@ export function createPodItems<T extends Item>(
   details: Map<string, unknown>,
 ): PodItems<T> {
   const byPod = new Map<string, readonly T[]>();
-  const byId = new Map<string, { readonly uid: string; readonly state: unknown; lastList: number }>();
-  let lists = 0;
+  const byId = new Map<string, { readonly uid: string; readonly state: unknown }>();
+  let previous: readonly T[] = [];
   return {
     byPod,
     replace(items) {
@@ -31,21 +31,26 @@ export function createPodItems<T extends Item>(
         else byPod.delete(uid);
         changed.add(uid);
       };
-      lists++;
-      for (const item of items) {
+      let mayHaveLost = items.length < previous.length;
+      items.forEach((item, index) => {
+        const before = previous[index];
+        if (item === before) return;
+        if (before && before.id !== item.id) mayHaveLost = true;
         const known = byId.get(item.id);
         const uid = known?.uid ?? item.labels[labels.podUid];
-        if (known && known.state === stateOf(item)) known.lastList = lists;
-        else if (uid) {
-          byId.set(item.id, { uid, state: stateOf(item), lastList: lists });
-          put(uid, item.id, item);
+        if (!uid || (known && known.state === stateOf(item))) return;
+        byId.set(item.id, { uid, state: stateOf(item) });
+        put(uid, item.id, item);
+      });
+      previous = items;
+      if (mayHaveLost) {
+        const listed = new Set(items.map(({ id }) => id));
+        for (const [id, { uid }] of byId) {
+          if (listed.has(id)) continue;
+          byId.delete(id);
+          put(uid, id);
         }
       }
-      byId.forEach(({ uid, lastList }, id) => {
-        if (lastList === lists) return;
-        byId.delete(id);
-        put(uid, id);
-      });
       for (const id of details.keys()) if (!byId.has(id)) details.delete(id);
       return changed;
     },
