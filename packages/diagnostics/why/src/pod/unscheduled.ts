@@ -1,4 +1,5 @@
 import { getCondition, parseTime } from '@trireme/api-machinery';
+import { getOwn } from '@trireme/base';
 import { claimNamesOf, isPodTerminal } from '@trireme/pod-rules';
 import { defaultSchedulerName } from '@trireme/scheduler';
 import { nodes, persistentvolumeclaims, persistentvolumes, pods } from '@trireme/schema/resources';
@@ -96,7 +97,7 @@ function* closedDomains(pod: Pod, refusals: readonly RefusedNode[]): Reading<rea
     ['TaintToleration', 'NodeUnschedulable'].includes(filters.get(name) ?? '');
   return (pod.spec.topologySpreadConstraints ?? []).flatMap(({ topologyKey, whenUnsatisfiable, nodeTaintsPolicy }) => {
     if (whenUnsatisfiable !== 'DoNotSchedule' || nodeTaintsPolicy === 'Honor') return [];
-    const domains = Map.groupBy(all, ({ metadata }) => metadata.labels?.[topologyKey]);
+    const domains = Map.groupBy(all, ({ metadata }) => getOwn(metadata.labels, topologyKey));
     const closed = [...domains].flatMap(([name, members]) =>
       name && members.every(({ metadata }) => isClosed(metadata.name)) ? name : [],
     );

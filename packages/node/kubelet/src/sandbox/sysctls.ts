@@ -1,4 +1,5 @@
 import { goQuote } from '@trireme/api-machinery';
+import { getOwn } from '@trireme/base';
 import type { Pod } from '@trireme/schema/types/core/v1';
 
 type SysctlNamespace = 'IPC' | 'Net';
@@ -51,7 +52,7 @@ function isAllowed(name: string, { kernelVersion, allowedUnsafe }: SysctlPolicy)
   const namespace = namespaceOf(name);
   // A sysctl outside of namespaces would change the host.
   if (!namespace) return false;
-  const since = safeSince[name];
+  const since = getOwn(safeSince, name);
   if (since && isAtLeast(kernelVersion, since)) return true;
   return allowedUnsafe
     .map(withDots)

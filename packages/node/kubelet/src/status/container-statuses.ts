@@ -1,4 +1,5 @@
 import { timeText } from '@trireme/api-machinery';
+import { getOwn } from '@trireme/base';
 import type {
   ContainerState,
   ContainerStateWaiting,
@@ -131,7 +132,7 @@ const lostContainer = 'The container could not be located when the pod was termi
 const hasInit = (pod: Pod): boolean => (pod.spec.initContainers ?? []).length > 0;
 
 function waitingState({ memory }: StatusInput, name: string): ContainerStateWaiting | undefined {
-  const waiting = memory.waiting[name];
+  const waiting = getOwn(memory.waiting, name);
   return waiting && { reason: waiting.reason, ...(waiting.message ? { message: waiting.message } : {}) };
 }
 

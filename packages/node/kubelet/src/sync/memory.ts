@@ -109,7 +109,7 @@ export function withWaiting(memory: PodMemory, name: string, waiting: Waiting): 
 }
 
 export function withoutWaiting(memory: PodMemory, name: string): PodMemory {
-  if (!(name in memory.waiting)) return memory;
+  if (!Object.hasOwn(memory.waiting, name)) return memory;
   const { [name]: _gone, ...waiting } = memory.waiting;
   return { ...memory, waiting };
 }

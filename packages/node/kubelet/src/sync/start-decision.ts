@@ -1,3 +1,4 @@
+import { getOwn } from '@trireme/base';
 import { containerStatusesOf } from '@trireme/pod-rules';
 import type { Container, Pod } from '@trireme/schema/types/core/v1';
 import { containerHash } from '../container/container-hash.ts';
@@ -51,7 +52,7 @@ export function startOrWait(
   latest: ObservedContainer | undefined,
 ): Step {
   const { name } = entry.container;
-  const waiting = memory.waiting[name];
+  const waiting = getOwn(memory.waiting, name);
   if (waiting && waiting.reason !== 'CrashLoopBackOff' && input.nowMs < waiting.retryAtMs) {
     return keepWaiting(input, memory, entry);
   }
@@ -79,7 +80,7 @@ function crashLoop(input: SyncInput, memory: PodMemory, entry: PodContainer, del
   const pod = describePod(input.pod);
   const message = `back-off ${durationText(delayMs)} restarting failed container=${name} pod=${pod}`;
   const wakeAtMs = input.nowMs + leftMs;
-  if (memory.waiting[name]?.message === message) return step(memory, [], wakeAtMs);
+  if (getOwn(memory.waiting, name)?.message === message) return step(memory, [], wakeAtMs);
   const event: PodAction = {
     type: 'event',
     eventType: 'Warning',
@@ -93,7 +94,7 @@ function crashLoop(input: SyncInput, memory: PodMemory, entry: PodContainer, del
 
 /** Keeps the reason for waiting. After some time ErrImagePull becomes ImagePullBackOff. */
 function keepWaiting(input: SyncInput, memory: PodMemory, { container }: PodContainer): Step {
-  const waiting = memory.waiting[container.name];
+  const waiting = getOwn(memory.waiting, container.name);
   if (!waiting) return step(memory);
   if (waiting.reason !== 'ErrImagePull') return step(memory, [], waiting.retryAtMs);
   const backoffShownAtMs = waiting.sinceMs + pullErrorShownMs;
@@ -122,7 +123,7 @@ export function afterFailedPull(
   nowMs: number,
 ): PodMemory {
   const { image = '' } = pull.request;
-  const backoff = nextBackoff(memory.imageBackoff[image], nowMs, nowMs, defaultBackoffLimits);
+  const backoff = nextBackoff(getOwn(memory.imageBackoff, image), nowMs, nowMs, defaultBackoffLimits);
   const waiting = { reason: 'ErrImagePull', message, sinceMs: nowMs, retryAtMs: nowMs + backoff.delayMs, pull };
   return withWaiting({ ...memory, imageBackoff: { ...memory.imageBackoff, [image]: backoff } }, name, waiting);
 }

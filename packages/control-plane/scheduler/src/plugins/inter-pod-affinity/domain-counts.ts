@@ -1,3 +1,4 @@
+import { getOwn } from '@trireme/base';
 import type { NodeInfo } from '../../framework/node-info.ts';
 import { addCount } from '../../framework/node-sum.ts';
 
@@ -27,7 +28,7 @@ export function domainCounts(topologyKey: string, read: () => DomainSum | undefi
 }
 
 export function domainOf({ node }: NodeInfo, topologyKey: string): string | undefined {
-  return node.metadata.labels?.[topologyKey];
+  return getOwn(node.metadata.labels, topologyKey);
 }
 
 /** The pods in the node's domain; 0 if the node lacks the label. */

@@ -71,7 +71,7 @@ function selectorWithKeys({ metadata }: Pod, constraint: TopologySpreadConstrain
 }
 
 export function hasAllKeys({ metadata }: Node, constraints: readonly Constraint[]): boolean {
-  return constraints.every(({ topologyKey }) => metadata.labels?.[topologyKey] !== undefined);
+  return constraints.every(({ topologyKey }) => getOwn(metadata.labels, topologyKey) !== undefined);
 }
 
 /** True if the pods of the node count for the constraint. */

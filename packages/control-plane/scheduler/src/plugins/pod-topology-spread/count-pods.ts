@@ -1,3 +1,4 @@
+import { getOwn } from '@trireme/base';
 import type { Pod } from '@trireme/schema/types/core/v1';
 import type { NodeInfo } from '../../framework/node-info.ts';
 import { addCount, defineNodeSum } from '../../framework/node-sum.ts';
@@ -30,7 +31,9 @@ export function countByDomain(
     honorTaints && [tolerations],
   ];
   return count(pod, constraint, snapshot, key, ({ node }) =>
-    hasAllKeys(node, required) && takesPart(pod, node, constraint) ? node.metadata.labels?.[topologyKey] : undefined,
+    hasAllKeys(node, required) && takesPart(pod, node, constraint)
+      ? getOwn(node.metadata.labels, topologyKey)
+      : undefined,
   );
 }
 

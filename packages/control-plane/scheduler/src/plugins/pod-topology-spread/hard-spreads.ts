@@ -1,3 +1,4 @@
+import { getOwn } from '@trireme/base';
 import type { Pod, TopologySpreadConstraint } from '@trireme/schema/types/core/v1';
 import type { NodeInfo } from '../../framework/node-info.ts';
 import { addCount } from '../../framework/node-sum.ts';
@@ -59,7 +60,7 @@ export function withPodChange(
       hasAllKeys(node.node, constraints) &&
       takesPart(pod, node.node, constraint);
     if (!isCounted) return spread;
-    const changed = node.node.metadata.labels?.[constraint.topologyKey] ?? '';
+    const changed = getOwn(node.node.metadata.labels, constraint.topologyKey) ?? '';
     const before = spread.podsIn(changed);
     const podsIn = (domain: string): number => (domain === changed ? before + change : spread.podsIn(domain));
     const domainsByPods = new Map(spread.domainsByPods);

@@ -1,4 +1,5 @@
 import { fieldErrors, semanticEqual } from '@trireme/api-machinery';
+import { getOwn } from '@trireme/base';
 import type { Node, Pod, TopologySpreadConstraint } from '@trireme/schema/types/core/v1';
 import { choice, integer, listOf, record, text } from '../../config/schema-terms.ts';
 import { hasOtherLabels } from '../../framework/cluster-change.ts';
@@ -78,7 +79,7 @@ export const podTopologySpread = definePluginFactory<SpreadArgs>({
       filterKey: (_, { hard }) => (hard.length === 0 ? '' : undefined),
       filter: (_, { node }, { hard }) => {
         for (const { constraint, podsIn, least, self } of hard) {
-          const domain = node.metadata.labels?.[constraint.topologyKey];
+          const domain = getOwn(node.metadata.labels, constraint.topologyKey);
           if (domain === undefined) {
             return { reasons: [`${mismatch} (missing required label)`], unresolvable: true };
           }

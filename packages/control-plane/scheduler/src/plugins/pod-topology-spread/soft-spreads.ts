@@ -1,3 +1,4 @@
+import { getOwn } from '@trireme/base';
 import type { Pod, TopologySpreadConstraint } from '@trireme/schema/types/core/v1';
 import type { NodeInfo } from '../../framework/node-info.ts';
 import type { Snapshot } from '../../framework/snapshot.ts';
@@ -55,7 +56,7 @@ export function softSpreadsOf(
 export function crowdingOf(info: NodeInfo, { spreads, needsAllKeys }: SoftSpreads): number | undefined {
   let score = 0;
   for (const { constraint, read, weight } of spreads) {
-    if (info.node.metadata.labels?.[constraint.topologyKey] === undefined) {
+    if (getOwn(info.node.metadata.labels, constraint.topologyKey) === undefined) {
       if (needsAllKeys) return undefined;
       continue;
     }
@@ -67,5 +68,5 @@ export function crowdingOf(info: NodeInfo, { spreads, needsAllKeys }: SoftSpread
 const isPerNode = ({ topologyKey }: Constraint): boolean => topologyKey === hostnameLabel;
 
 function domainOf({ name, node }: NodeInfo, constraint: Constraint): string {
-  return isPerNode(constraint) ? name : (node.metadata.labels?.[constraint.topologyKey] ?? '');
+  return isPerNode(constraint) ? name : (getOwn(node.metadata.labels, constraint.topologyKey) ?? '');
 }
