@@ -20,7 +20,7 @@ export async function handleDelete({ core, kind }: Served, context: RequestConte
   return respondObject({ output: plain(context), types: core.types, warnings: context.warnings }, 200, status);
 }
 
-const deletionsAtOnce = 32;
+const deletionsAtOnce = 64;
 
 /** Deletes the objects that a list with the same options returns, so it respects a limit. */
 export async function handleDeleteCollection(served: Served, context: RequestContext): Promise<HttpResponse> {

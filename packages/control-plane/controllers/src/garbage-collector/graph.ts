@@ -74,7 +74,9 @@ export function createGraph(resources: readonly Ref[]): Graph {
     },
     dependentsOf(uid, view) {
       if (uid === undefined) return [];
-      return resources.flatMap((ref) => view.dependentsOf(ref, uid).map((object) => ({ ref, object })));
+      const found: Dependent[] = [];
+      for (const ref of resources) for (const object of view.dependentsOf(ref, uid)) found.push({ ref, object });
+      return found;
     },
     ownerOf: lookUp,
     isElsewhere(reference, dependent, view) {
