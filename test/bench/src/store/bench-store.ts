@@ -10,7 +10,7 @@ import { createSession, type Session, warnOfMachine } from '../run/session.ts';
 import { judge } from './demands.ts';
 import { findEtcd, wantedEtcd } from './find-etcd.ts';
 import { kvWorkloads } from './kv-workloads.ts';
-import { fill, measureFailover, measureLoops, measureWatch, warmUp } from './measure.ts';
+import { fill, forEachSide, measureFailover, measureLoops, measureWatch, warmUp } from './measure.ts';
 import { measureKv } from './measure-kv.ts';
 import type { StoreBenchOptions } from './options.ts';
 import { bundleDrivenMember, bundleStore, storeOf } from './ours.ts';
@@ -79,7 +79,7 @@ async function measureAll(session: Session, peer: StorePeer, options: StoreBench
   await loops(['put']);
   // Reads after many writes are slower, in etcd 3.4 two to three times, so restart both sides.
   if (loopWorkloads.some((work) => work !== 'put' && wanted(work))) {
-    for (const { cluster } of both) await cluster.restart();
+    await forEachSide(both, options, ({ cluster }) => cluster.restart());
     await warmUp(session, both, options, 'get');
   }
   await loops(loopWorkloads.filter((work) => work !== 'put'));

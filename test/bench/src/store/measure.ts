@@ -52,7 +52,7 @@ export async function warmUp(
 ): Promise<void> {
   const { keys, startSeconds } = options;
   const times = { warmMs: 0, measureMs: startSeconds * 1000 };
-  for (const side of both) {
+  await forEachSide(both, options, async (side) => {
     const what = `${side.title}: ${startSeconds} s of ${work} to begin with`;
     session.say(what);
     const job = async () =>
@@ -62,7 +62,17 @@ export async function warmUp(
       }) as const;
     await session.attempt(what, job, times.measureMs + marginMs);
     if (work === 'put') await session.guard(`after ${what}`, () => side.cluster.compact());
-  }
+  });
+}
+
+/** Two releases are prepared at the same time, so that their periodic work and idle times fall into the same rounds. */
+export async function forEachSide(
+  both: Both,
+  { against }: StoreBenchOptions,
+  prepare: (side: Both[number]) => Promise<void>,
+): Promise<void> {
+  if (against) await Promise.all(both.map(prepare));
+  else for (const side of both) await prepare(side);
 }
 
 /** Measures a workload with one number of clients. */
