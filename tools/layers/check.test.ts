@@ -10,12 +10,15 @@ const packageOf = (
   packageName,
   layer,
   scope,
+  group: 'api',
+  entryPoints: new Map(),
   directories: [],
   dependencies: new Set([
     '@trireme/base',
     '@trireme/store',
     '@trireme/adapter-disk',
     '@trireme/client',
+    '@trireme/kubelet',
     'left-pad',
     'yaml',
   ]),
@@ -26,6 +29,11 @@ const packages = new Map(
     packageOf('@trireme/base', 'base', 'shared'),
     packageOf('@trireme/store', 'host', 'store'),
     packageOf('@trireme/client', 'host', 'api'),
+    packageOf('@trireme/kubelet', 'core', 'cluster', {
+      group: 'node',
+      directories: [['src/host', 'host']],
+      entryPoints: new Map([['./host', './src/host/index.ts']]),
+    }),
     packageOf('@trireme/adapter-disk', 'adapter', 'shared'),
   ].map((each) => [each.packageName, each]),
 );
@@ -81,6 +89,21 @@ describe('layers', () => {
       'a core directory may not import a host directory',
     ]);
     expect(rulesOf(store, "import { a } from '../raft/step.ts';", 'src/member/a.ts')).toEqual([]);
+  });
+
+  it('an entry point has the layer of its directory', () => {
+    const beside = { ...core, group: 'node' };
+    expect(rulesOf(beside, "import { a } from '@trireme/kubelet';")).toEqual([]);
+    expect(rulesOf(beside, "import { a } from '@trireme/kubelet/host';")).toEqual([
+      'layer core may not import layer host',
+    ]);
+  });
+
+  it('groups import downwards only', () => {
+    expect(rulesOf(core, "import { a } from '@trireme/kubelet';")).toEqual([
+      'group api may not import the higher group node',
+    ]);
+    expect(rulesOf({ ...core, group: 'sdk' }, "import { a } from '@trireme/kubelet';")).toEqual([]);
   });
 
   it('tests may import what their package declares', () => {

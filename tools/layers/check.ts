@@ -22,14 +22,35 @@ const scopesSeen: Readonly<Record<string, readonly string[]>> = {
   cluster: ['shared', 'api', 'cluster'],
 };
 
+/** The directories in `packages/`, lowest first, and `apps/`. A package imports from its own group and from lower ones. */
+export const groups: readonly string[] = [
+  'foundation',
+  'protocols',
+  'testing',
+  'api',
+  'observability',
+  'network',
+  'adapters',
+  'storage',
+  'control-plane',
+  'node',
+  'diagnostics',
+  'sdk',
+  'operations',
+  'apps',
+];
+
 export interface WorkspacePackage {
   /** '@trireme/store' */
   readonly packageName: string;
+  readonly group: string;
   readonly scope: string;
   readonly layer: Layer;
   /** Layers of directories inside ('src/raft': 'core'), longest prefix first. */
   readonly directories: readonly (readonly [directory: string, layer: Layer])[];
   readonly dependencies: ReadonlySet<string>;
+  /** The file of each entry point: './host' to './src/host/index.ts'. */
+  readonly entryPoints: ReadonlyMap<string, string>;
 }
 
 export interface SourceFile {
@@ -109,7 +130,10 @@ function checkPackage(
     forbid(imported, 'is not declared in the dependencies of package.json');
   }
   if (isTest(file.path)) return;
-  if (!mayImport[layer].includes(target.layer)) forbid(imported, `layer ${layer} may not import layer ${target.layer}`);
+  const below = layerOf(target, target.entryPoints.get(`.${imported.slice(name.length)}`)?.slice(2) ?? '');
+  if (!mayImport[layer].includes(below)) forbid(imported, `layer ${layer} may not import layer ${below}`);
+  if (groups.indexOf(target.group) > groups.indexOf(file.owner.group))
+    forbid(imported, `group ${file.owner.group} may not import the higher group ${target.group}`);
   const seen = scopesSeen[file.owner.scope];
   if (seen && !seen.includes(target.scope))
     forbid(imported, `scope ${file.owner.scope} may not see scope ${target.scope}`);

@@ -4,6 +4,8 @@ import { circlesIn } from './circles.ts';
 
 const packageOf = (packageName: string): WorkspacePackage => ({
   packageName,
+  group: 'api',
+  entryPoints: new Map(),
   scope: 'shared',
   layer: 'base',
   directories: [],

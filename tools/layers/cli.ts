@@ -11,6 +11,8 @@ const workspace = readWorkspace(root);
 
 const canaryPackage: WorkspacePackage = {
   packageName: '@trireme/canary',
+  group: 'node',
+  entryPoints: new Map(),
   scope: 'cluster',
   layer: 'core',
   directories: [],

@@ -1,11 +1,12 @@
 import { existsSync, globSync, readFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
-import { type Layer, layers, type SourceFile, type WorkspacePackage } from './check.ts';
+import { basename, dirname, join } from 'node:path';
+import { groups, type Layer, layers, type SourceFile, type WorkspacePackage } from './check.ts';
 
 interface Manifest {
   readonly name: string;
   readonly dependencies?: Readonly<Record<string, string>>;
   readonly devDependencies?: Readonly<Record<string, string>>;
+  readonly exports?: Readonly<Record<string, string>>;
   readonly sideEffects?: boolean;
   readonly trireme?: {
     readonly layer: string;
@@ -32,7 +33,7 @@ export function readWorkspace(root: string): Workspace {
   for (const manifestPath of globSync('{packages/*,apps}/*/package.json', { cwd: root }).sort()) {
     const directory = dirname(manifestPath);
     const manifest = JSON.parse(readFileSync(join(root, manifestPath), 'utf8')) as Manifest;
-    const owner = packageOf(manifest);
+    const owner = packageOf(manifest, basename(dirname(directory)));
     packages.set(owner.packageName, owner);
     if (isPure(owner.layer)) pureDirectories.push(`${directory}/src`);
     for (const [inside, layer] of owner.directories) {
@@ -47,7 +48,8 @@ export function readWorkspace(root: string): Workspace {
   return { packages, files, pureDirectories, impureDirectories };
 }
 
-function packageOf(manifest: Manifest): WorkspacePackage {
+function packageOf(manifest: Manifest, group: string): WorkspacePackage {
+  if (!groups.includes(group)) throw new Error(`${manifest.name}: add its group ${group} to the order in check.ts`);
   const { trireme } = manifest;
   if (!trireme) throw new Error(`${manifest.name}: package.json lacks "trireme": { "layer", "scope" }`);
   if (trireme.layer !== 'app' && manifest.sideEffects !== false) {
@@ -60,6 +62,8 @@ function packageOf(manifest: Manifest): WorkspacePackage {
     .sort(([a], [b]) => b.length - a.length);
   return {
     packageName: manifest.name,
+    group,
+    entryPoints: new Map(Object.entries(manifest.exports ?? {})),
     scope: trireme.scope,
     layer: layerNamed(trireme.layer, manifest.name),
     directories,

@@ -1,6 +1,6 @@
 import { configmaps, deployments, nodes, pods } from '@trireme/cluster/resources';
+import { type ChangeList, changesPath } from '@trireme/history-client/wire';
 import { hasPrograms } from '@trireme/programs';
-import { type ChangeList, changesPath } from '@trireme/records';
 import axe from 'axe-core';
 import type { Browser, Locator, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';

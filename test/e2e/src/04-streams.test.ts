@@ -1,5 +1,5 @@
 import { run } from '@trireme/programs';
-import type { LogLine, Usage } from '@trireme/records';
+import type { LogLine, Usage } from '@trireme/telemetry';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { shell, workload } from './manifests.ts';
 import { applyHello, clusterName, kubectl, mustKubectl, startKubectl, startTrireme, trireme } from './run.ts';

@@ -1,7 +1,7 @@
 import { copyFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { releaseFiles } from '@trireme/adapter-installation';
 import { bundledProgram } from '@trireme/programs';
-import { releaseFiles } from '@trireme/service';
 
 export interface ProgramCopy {
   /** The part of the copy's version after the plus sign. */

@@ -11,7 +11,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { join } from 'node:path';
-import { namesIn, pathsIn } from '@trireme/adapter-machine';
+import { namesIn, pathsIn } from '@trireme/adapter-system';
 import { type Done, type RunOptions, run } from '@trireme/programs';
 import { createImage, dropUnsyncedWrites, imageMount, untilUnmounted } from './disk-image.ts';
 

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { existsSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { pathsIn } from '@trireme/adapter-machine';
+import { pathsIn } from '@trireme/adapter-system';
 import { run } from '@trireme/programs';
 import { createMachine, type Machine, type MachineOptions, untilUp } from './machine.ts';
 

@@ -1,4 +1,4 @@
-import { type Change, type ChangeList, type ChangeQuery, changesPath } from '@trireme/records';
+import { type Change, type ChangeList, type ChangeQuery, changesPath } from '@trireme/history-client/wire';
 import { isoTime } from '../model/route.ts';
 import { read } from './request.ts';
 

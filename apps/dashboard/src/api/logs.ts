@@ -1,7 +1,7 @@
 import { withQuery } from '@trireme/client/paths';
-import { type LogItem, type LogsQuery, logsPath } from '@trireme/records';
 import type { ObjectList } from '@trireme/schema';
 import type { Pod } from '@trireme/schema/types/core/v1';
+import { type LogItem, type LogsQuery, logsPath } from '@trireme/telemetry';
 import { asRequestError, read } from './request.ts';
 import { streamLines } from './stream.ts';
 

@@ -1,5 +1,5 @@
 import { withQuery } from '@trireme/client/paths';
-import { atHeader, pathAt } from '@trireme/records';
+import { atHeader, pathAt } from '@trireme/history-client/wire';
 import { formatExact, parseExact } from '../model/exact-json.ts';
 import type { Write } from '../model/operations.ts';
 

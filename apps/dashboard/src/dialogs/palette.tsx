@@ -1,4 +1,4 @@
-import { parseMoment } from '@trireme/past/parse-moment';
+import { parseMoment } from '@trireme/history-client/parse-moment';
 import { ChartNoAxesGantt, Folder, History, House, type IconNode, LayoutGrid, Search, SunMoon } from 'lucide';
 import { useLayoutEffect, useMemo, useState } from 'preact/hooks';
 import { momentText } from '../model/format.ts';

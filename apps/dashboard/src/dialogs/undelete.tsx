@@ -1,4 +1,4 @@
-import { performUndelete, prepareUndelete } from '@trireme/past/host';
+import { performUndelete, prepareUndelete } from '@trireme/history-client/host';
 import { ports } from '../api/transport.ts';
 import { countText } from '../model/format.ts';
 import type { Kind } from '../model/kinds.ts';

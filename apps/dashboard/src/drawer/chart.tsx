@@ -1,4 +1,4 @@
-import type { UsageValues } from '@trireme/records';
+import type { UsageValues } from '@trireme/telemetry';
 import { useLayoutEffect, useState } from 'preact/hooks';
 import UPlot from 'uplot';
 import { clockText, dayText } from '../model/format.ts';

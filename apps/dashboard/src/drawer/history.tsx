@@ -1,4 +1,4 @@
-import type { Change, ChangeQuery } from '@trireme/records';
+import type { Change, ChangeQuery } from '@trireme/history-client/wire';
 import type { ApiObject } from '@trireme/schema';
 import { ArchiveRestore, Ghost, History as HistoryIcon } from 'lucide';
 import { useState } from 'preact/hooks';

@@ -1,5 +1,5 @@
-import { type Usage as UsageAnswer, type UsageSeries, usagePath } from '@trireme/records';
 import type { ApiObject } from '@trireme/schema';
+import { type Usage as UsageAnswer, type UsageSeries, usagePath } from '@trireme/telemetry';
 import { ChartLine } from 'lucide';
 import { useMemo, useState } from 'preact/hooks';
 import { read } from '../api/request.ts';

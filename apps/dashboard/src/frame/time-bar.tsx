@@ -1,4 +1,4 @@
-import { parseMoment } from '@trireme/past/parse-moment';
+import { parseMoment } from '@trireme/history-client/parse-moment';
 import { ChevronLeft, ChevronRight, GitCompareArrows } from 'lucide';
 import { useRef, useState } from 'preact/hooks';
 import { dateText, dayMs, momentText, spanText } from '../model/format.ts';

@@ -1,4 +1,4 @@
-import { type Activity, activityPath } from '@trireme/records';
+import { type Activity, activityPath } from '@trireme/history-client/wire';
 import { useRef, useState } from 'preact/hooks';
 import { read } from '../api/request.ts';
 import { countText, momentText } from '../model/format.ts';

@@ -1,5 +1,5 @@
-import { changedFields } from '@trireme/past/changed-fields';
-import type { Author, Change } from '@trireme/records';
+import { changedFields } from '@trireme/history-client/changed-fields';
+import type { Author, Change } from '@trireme/history-client/wire';
 import { kindKey } from './kinds.ts';
 import type { Target } from './route.ts';
 

@@ -1,4 +1,4 @@
-import type { Change } from '@trireme/records';
+import type { Change } from '@trireme/history-client/wire';
 import { isNoise } from './changes.ts';
 
 /** The changes of one object. */

@@ -1,8 +1,8 @@
 import { selectorOf } from '@trireme/api-machinery';
-import type { UsageQuery } from '@trireme/records';
 import type { ApiObject } from '@trireme/schema';
 import type { Deployment } from '@trireme/schema/types/apps/v1';
 import type { Service } from '@trireme/schema/types/core/v1';
+import type { UsageQuery } from '@trireme/telemetry';
 
 export type PodChoice = Pick<UsageQuery, 'pod' | 'labelSelector' | 'jobs'>;
 

@@ -1,4 +1,4 @@
-import type { Change } from '@trireme/records';
+import type { Change } from '@trireme/history-client/wire';
 import { expect, it } from 'vitest';
 import { summaryOf } from './changes.ts';
 import { backupHealth, type ClusterStatus } from './control-plane.ts';

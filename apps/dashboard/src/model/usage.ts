@@ -1,4 +1,4 @@
-import type { UsageSeries, UsageValues } from '@trireme/records';
+import type { UsageSeries, UsageValues } from '@trireme/telemetry';
 
 export type Measure = 'cpu' | 'memory';
 

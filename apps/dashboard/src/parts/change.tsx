@@ -1,4 +1,4 @@
-import type { Change } from '@trireme/records';
+import type { Change } from '@trireme/history-client/wire';
 import { type IconNode, Minus, Pencil, Plus, Rocket, X } from 'lucide';
 import { summaryOf, toneOf } from '../model/changes.ts';
 import { visibleText } from '../model/format.ts';

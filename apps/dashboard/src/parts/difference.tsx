@@ -1,4 +1,4 @@
-import { diffObjects } from '@trireme/past';
+import { diffObjects } from '@trireme/history-client';
 import { useMemo } from 'preact/hooks';
 import { visibleText } from '../model/format.ts';
 

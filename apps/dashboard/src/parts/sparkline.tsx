@@ -1,4 +1,4 @@
-import type { UsageSeries } from '@trireme/records';
+import type { UsageSeries } from '@trireme/telemetry';
 import { bytesText, coresText } from '../model/format.ts';
 import { latestOf, linePath, type Measure, shareOf } from '../model/usage.ts';
 import { Unknown } from './text.tsx';

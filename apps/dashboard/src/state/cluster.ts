@@ -1,6 +1,6 @@
 import { computed, signal } from '@preact/signals';
 import type { DiscoveryDocument } from '@trireme/client';
-import { type HistoryStatus, historyPath } from '@trireme/records';
+import { type HistoryStatus, historyPath } from '@trireme/history-client/wire';
 import type { ApiObject } from '@trireme/schema';
 import { asRequestError, read } from '../api/request.ts';
 import { type Kind, kindOfType, kindsOf } from '../model/kinds.ts';

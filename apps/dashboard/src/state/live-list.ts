@@ -1,7 +1,7 @@
 import { effect, type ReadonlySignal, signal, untracked } from '@preact/signals';
 import type { Table } from '@trireme/api-machinery';
 import { resourcePath, withQuery } from '@trireme/client/paths';
-import { type ChangeList, changesPath } from '@trireme/records';
+import { type ChangeList, changesPath } from '@trireme/history-client/wire';
 import { asRequestError, RequestError, read } from '../api/request.ts';
 import { pause, streamLines } from '../api/stream.ts';
 import type { Kind } from '../model/kinds.ts';

@@ -1,5 +1,5 @@
 import { computed, signal } from '@preact/signals';
-import { type ChangeList, type ChangeQuery, changesPath } from '@trireme/records';
+import { type ChangeList, type ChangeQuery, changesPath } from '@trireme/history-client/wire';
 import { asRequestError, read } from '../api/request.ts';
 import { isoTime } from '../model/route.ts';
 import { defaultSpan, rangeOf } from '../model/time-scale.ts';

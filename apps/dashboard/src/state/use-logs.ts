@@ -1,4 +1,4 @@
-import type { LogItem, LogLine, LogsQuery } from '@trireme/records';
+import type { LogItem, LogLine, LogsQuery } from '@trireme/telemetry';
 import { useEffect, useState } from 'preact/hooks';
 import { readLogs } from '../api/logs.ts';
 import { asRequestError, type RequestError } from '../api/request.ts';

@@ -1,4 +1,4 @@
-import { type Usage, type UsageSeries, usagePath } from '@trireme/records';
+import { type Usage, type UsageSeries, usagePath } from '@trireme/telemetry';
 import { read } from '../api/request.ts';
 import { minuteMs } from '../model/format.ts';
 import { isoTime } from '../model/route.ts';

@@ -1,4 +1,4 @@
-import { compareMoments, type ObjectDifference } from '@trireme/past';
+import { compareMoments, type ObjectDifference } from '@trireme/history-client';
 import { ArrowRight, GitCompareArrows } from 'lucide';
 import { useMemo, useState } from 'preact/hooks';
 import { readChanges } from '../api/changes.ts';

@@ -1,4 +1,4 @@
-import type { Change } from '@trireme/records';
+import type { Change } from '@trireme/history-client/wire';
 import { ChartNoAxesGantt, History } from 'lucide';
 import { useMemo } from 'preact/hooks';
 import { readChanges, withObjects } from '../api/changes.ts';

@@ -1,7 +1,7 @@
 import { X509Certificate } from 'node:crypto';
 import { chmodSync, mkdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { writeFileAtomically } from '@trireme/adapter-machine';
+import { writeFileAtomically } from '@trireme/adapter-system';
 import type { AlternativeNames, Issued } from '@trireme/pki';
 
 /** Lifetime of issued certificates. The variable is for tests of renewal. */

@@ -4,7 +4,7 @@
 
 export { certificateDays, certificateServes, renewalMs, writeCertificate } from './certificates.ts';
 export { pluginCredentials } from './credential-plugin.ts';
-export { readContext } from './kubeconfig-context.ts';
+export { readContext, readUser, type UserCredentials } from './kubeconfig-context.ts';
 export {
   type AdminAccess,
   accessTo,
@@ -14,4 +14,3 @@ export {
   withoutCluster,
 } from './kubeconfig-entries.ts';
 export { changeKubeconfig, ensureAccess, ensureKubeconfig, loadKubeconfig, readKubeconfig } from './kubeconfig-file.ts';
-export { readWebhookKubeconfig, readWebhookUsers } from './webhook-kubeconfig.ts';

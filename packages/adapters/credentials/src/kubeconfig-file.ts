@@ -1,6 +1,6 @@
 import { chownSync, closeSync, mkdirSync, openSync, realpathSync, rmSync, statSync } from 'node:fs';
 import { dirname } from 'node:path';
-import { writeFileAtomically } from '@trireme/adapter-machine';
+import { writeFileAtomically } from '@trireme/adapter-system';
 import { readUserConfiguration, readUserText } from '@trireme/adapter-terminal';
 import { CodedError, type JsonValue } from '@trireme/base';
 import type { Ca } from '@trireme/pki';

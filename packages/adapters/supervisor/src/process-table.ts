@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import { writeFileAtomically } from '@trireme/adapter-machine';
+import { writeFileAtomically } from '@trireme/adapter-system';
 import type { Life } from './restart-delay.ts';
 
 /** A process that a supervisor keeps running. */

@@ -2,7 +2,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { closeSync, mkdirSync, mkdtempSync, openSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { homeOf } from '@trireme/local-cluster';
+import { homeOf } from '@trireme/dev-cluster';
 import { bundledProgram } from '@trireme/programs';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { rotateLog } from './rotate-log.ts';

@@ -1,4 +1,4 @@
-import { fromUtf8 } from '@trireme/base';
+import { CodedError, fromUtf8 } from '@trireme/base';
 import { type CancelSignal, readBody } from '@trireme/ports';
 import type { ApiObject, ResourceRef } from '@trireme/schema';
 import type { ApiClient } from './api-client.ts';
@@ -95,5 +95,25 @@ function resourcesIn({ items = [] }: DiscoveryDocument): readonly DiscoveredReso
         return { ref, verbs, shortNames };
       }),
     ),
+  );
+}
+
+/** Finds a resource by any of its names in kubectl: 'deploy', 'Deployment', 'deployments.apps', 'deployments.v1.apps'. */
+export function findResource(
+  served: readonly DiscoveredResource[],
+  kind: string,
+  action = 'explain',
+): ResourceRef<ApiObject> {
+  const [name = '', ...rest] = kind.toLowerCase().split('.');
+  const candidates = served.filter(({ ref }) =>
+    ['', ref.group, `${ref.version}.${ref.group}`].includes(rest.join('.')),
+  );
+  const found =
+    candidates.find(({ ref }) => ref.resource === name || ref.kind.toLowerCase() === name) ??
+    candidates.find(({ shortNames }) => shortNames?.includes(name));
+  if (found) return found.ref;
+  throw new CodedError(
+    'unknown-kind',
+    `${action} "${kind}": the cluster has no such kind. List its kinds with: kubectl api-resources`,
   );
 }

@@ -18,7 +18,13 @@ export { actingAs } from './acting-as.ts';
 export type { ApiClient, MergePatch, ResourceClient, Target, WatchEvent, WatchOptions } from './api-client.ts';
 export { createBackoff } from './backoff.ts';
 export { createApiClient } from './create-api-client.ts';
-export { createDiscovery, type DiscoveredResource, type Discovery, type DiscoveryDocument } from './discovery.ts';
+export {
+  createDiscovery,
+  type DiscoveredResource,
+  type Discovery,
+  type DiscoveryDocument,
+  findResource,
+} from './discovery.ts';
 export { createEventRecorder, type EventRecorder, referenceTo } from './event-recorder.ts';
 export type { Informer, InformerFactory, InformerHandler, Lister } from './informer.ts';
 export { createInformerFactory, type InformerFactoryDeps } from './informer-factory.ts';

@@ -1,5 +1,5 @@
 import type { TaskGroup } from '@trireme/async';
-import type { History } from '@trireme/history';
+import type { History } from '@trireme/history-recorder';
 import type { Kv, Logger, Random, Time } from '@trireme/ports';
 import type { TypeTable } from '@trireme/schema';
 import type { ForeignTokens } from './auth/foreign-tokens.ts';

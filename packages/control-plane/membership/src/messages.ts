@@ -1,4 +1,4 @@
-import type { CloudNode } from '@trireme/node-rules';
+import type { CloudNode } from '@trireme/rules/nodes';
 import type { Taint } from '@trireme/schema/types/core/v1';
 import type { Egress } from './egress.ts';
 import type { ClusterSecrets } from './secrets/cluster-secrets.ts';

@@ -1,5 +1,5 @@
 import { networkInterfaces } from 'node:os';
-import { isSingleAddress } from '@trireme/adapter-machine';
+import { isSingleAddress } from '@trireme/adapter-system';
 import { CodedError, cidrContains, parseCidr, parseIp } from '@trireme/base';
 
 /**

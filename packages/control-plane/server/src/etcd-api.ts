@@ -1,5 +1,5 @@
-import type { World } from '@trireme/adapter-machine';
-import { httpsUrl, parseAddress } from '@trireme/adapter-machine';
+import type { World } from '@trireme/adapter-system';
+import { httpsUrl, parseAddress } from '@trireme/adapter-system';
 import { createEtcdServer, type RpcServer } from '@trireme/etcd-api';
 import { etcdServices } from '@trireme/etcd-server';
 import { subjects } from '@trireme/member';

@@ -1,6 +1,5 @@
 import { join } from 'node:path';
-import { checkRanges, dnsOrdinal, serviceAddress, type World } from '@trireme/adapter-machine';
-import { systemCiphers } from '@trireme/adapter-system';
+import { checkRanges, dnsOrdinal, serviceAddress, systemCiphers, type World } from '@trireme/adapter-system';
 import type { ClusterSettings, MemberRecord } from '@trireme/membership';
 import {
   type CertificateDeps,

@@ -1,4 +1,11 @@
-import { answerLogRequest, type LogSource, logFileIn, type MemberPart, memberLogsPath, ownLog } from '@trireme/logs';
+import {
+  answerLogRequest,
+  type LogSource,
+  logFileIn,
+  type MemberPart,
+  memberLogsPath,
+  ownLog,
+} from '@trireme/adapter-installation/logs';
 import { type MemberRoute, text } from '@trireme/membership/host';
 import type { ServerOptions } from './server-options.ts';
 

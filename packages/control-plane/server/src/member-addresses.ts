@@ -1,4 +1,4 @@
-import { firstAddress, httpsUrl, parseAddress } from '@trireme/adapter-machine';
+import { firstAddress, httpsUrl, parseAddress } from '@trireme/adapter-system';
 import { isIpv6 } from '@trireme/base';
 import type { ServerOptions } from './server-options.ts';
 

@@ -1,6 +1,7 @@
 import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { createVirtualAddresses } from '@trireme/adapter-host-network';
+import { createSupervisor, thisProgram } from '@trireme/adapter-supervisor';
 import {
   createProcessTasks,
   createSystemWorld,
@@ -8,8 +9,7 @@ import {
   type ProcessTasks,
   untilAddressChanges,
   type World,
-} from '@trireme/adapter-machine';
-import { createSupervisor, thisProgram } from '@trireme/adapter-supervisor';
+} from '@trireme/adapter-system';
 import { CodedError, hasCode, ipFamilyOf, messageOf } from '@trireme/base';
 import type { ApiClient } from '@trireme/client';
 import { explainFullDisk, publishMember, retryUntilDone } from '@trireme/etcd-server';

@@ -1,6 +1,6 @@
 import { createHttpsServer } from '@trireme/adapter-http';
-import { httpsUrl, metricsSocket, readMetrics, type World, withNeighbourMetrics } from '@trireme/adapter-machine';
 import { thisVersion } from '@trireme/adapter-supervisor';
+import { httpsUrl, metricsSocket, readMetrics, type World, withNeighbourMetrics } from '@trireme/adapter-system';
 import { livingMembers } from '@trireme/apiserver';
 import { type ApiHosts, apiNames, type ClusterSecrets, type MemberReport, statusPath } from '@trireme/membership';
 import {

@@ -1,7 +1,6 @@
 import { createRemoteConnector, startTls } from '@trireme/adapter-http';
-import { addProcessMetrics, askWorker, type World } from '@trireme/adapter-machine';
 import { thisProgram, thisVersion } from '@trireme/adapter-supervisor';
-import { systemCiphers, verifySignature } from '@trireme/adapter-system';
+import { addProcessMetrics, askWorker, systemCiphers, verifySignature, type World } from '@trireme/adapter-system';
 import type { AdmissionControl, FlowControlOptions, NodeDialer } from '@trireme/apiserver';
 import { messageOf } from '@trireme/base';
 import { createMetrics, type Metrics } from '@trireme/base/metrics';

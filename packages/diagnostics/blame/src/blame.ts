@@ -1,5 +1,5 @@
-import type { Hunk } from '@trireme/past';
-import type { Change } from '@trireme/records';
+import type { Hunk } from '@trireme/history-client';
+import type { Change } from '@trireme/history-client/wire';
 import type { Explanation, Finding } from '@trireme/why';
 
 /** The write behind the trouble of an object. */

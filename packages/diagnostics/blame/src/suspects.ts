@@ -1,5 +1,5 @@
-import { changedFields } from '@trireme/past';
-import type { Change } from '@trireme/records';
+import { changedFields } from '@trireme/history-client';
+import type { Change } from '@trireme/history-client/wire';
 import type { Explanation } from '@trireme/why';
 import { chainOf } from './complaint.ts';
 

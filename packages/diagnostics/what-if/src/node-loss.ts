@@ -1,5 +1,5 @@
 import { controllerOf, matchesNodeSelector } from '@trireme/api-machinery';
-import { isPodReady, isPodTerminal } from '@trireme/pod-rules';
+import { isPodReady, isPodTerminal } from '@trireme/rules/pods';
 import { nodes, persistentvolumes, pods } from '@trireme/schema/resources';
 import type { Pod } from '@trireme/schema/types/core/v1';
 import { indexCluster, labelOf } from './difference/cluster-index.ts';

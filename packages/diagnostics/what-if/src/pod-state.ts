@@ -1,5 +1,5 @@
 import { getCondition } from '@trireme/api-machinery';
-import { isPodReady } from '@trireme/pod-rules';
+import { isPodReady } from '@trireme/rules/pods';
 import type { Node, Pod } from '@trireme/schema/types/core/v1';
 
 /**

@@ -1,5 +1,5 @@
 import { boundedSeconds, controllerOf, parseTime, tolerates } from '@trireme/api-machinery';
-import { containersOf, isPodTerminal } from '@trireme/pod-rules';
+import { containersOf, isPodTerminal } from '@trireme/rules/pods';
 import { daemonsets, deployments, events, nodes, pods, statefulsets } from '@trireme/schema/resources';
 import type { Node, Pod } from '@trireme/schema/types/core/v1';
 import { indexCluster } from './difference/cluster-index.ts';

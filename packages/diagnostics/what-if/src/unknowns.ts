@@ -1,3 +1,4 @@
+import { bindingAnnotations, localPathProvisioner } from '@trireme/rules/volumes';
 import { type ApiObject, isKind } from '@trireme/schema';
 import {
   cronjobs,
@@ -9,7 +10,6 @@ import {
   pods,
   secrets,
 } from '@trireme/schema/resources';
-import { bindingAnnotations, localPathProvisioner } from '@trireme/volume-rules';
 import { isWebhookConfiguration } from './copy/isolate.ts';
 import { podChanges } from './difference/pod-changes.ts';
 import { keyUses, managedKeys } from './key-uses.ts';

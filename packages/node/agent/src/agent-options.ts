@@ -1,7 +1,7 @@
 import type { PathChoice } from '@trireme/adapter-containerd';
 import type { Egress } from '@trireme/membership';
 import type { TokenSource } from '@trireme/membership/node';
-import type { CloudNode } from '@trireme/node-rules';
+import type { CloudNode } from '@trireme/rules/nodes';
 import type { RouteMode } from '@trireme/service-proxy';
 import type { EvictionOptions } from './eviction-policy.ts';
 import type { RegistrationOptions } from './registration.ts';

@@ -1,10 +1,10 @@
 import { existsSync, realpathSync } from 'node:fs';
 import { importArchive, type NodePaths, streamImage } from '@trireme/adapter-containerd';
+import { releaseFiles } from '@trireme/adapter-installation';
 import { programRoot } from '@trireme/adapter-supervisor';
 import { CodedError } from '@trireme/base';
-import { dashboardImage, dashboardImageRoot } from '@trireme/node-rules';
 import type { ContainerRuntime } from '@trireme/ports';
-import { releaseFiles } from '@trireme/service';
+import { dashboardImage, dashboardImageRoot } from '@trireme/rules/nodes';
 
 /** Answers a pull of the dashboard's image by building it from this program and its Node.js, once for each start of the agent. */
 export function withDashboardImage(runtime: ContainerRuntime, paths: NodePaths): ContainerRuntime {

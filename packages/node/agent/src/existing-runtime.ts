@@ -1,5 +1,5 @@
 import { type CriRuntime, createCriRuntime } from '@trireme/adapter-cri';
-import type { World } from '@trireme/adapter-machine';
+import type { World } from '@trireme/adapter-system';
 import { CodedError, messageOf } from '@trireme/base';
 import { sleep } from '@trireme/ports';
 

@@ -1,5 +1,5 @@
-import { isInRanges } from '@trireme/adapter-machine';
 import { type ResolvConf, readResolvConf } from '@trireme/adapter-node-os';
+import { isInRanges } from '@trireme/adapter-system';
 
 /** systemd-resolved lists the upstream servers here; /etc/resolv.conf has only its own address, 127.0.0.53. */
 const systemdFile = '/run/systemd/resolve/resolv.conf';

@@ -1,7 +1,7 @@
 import { readMachineLink, readPodMtu } from '@trireme/adapter-host-network';
 import { ipFamilyOf, splitRanges } from '@trireme/base';
-import { networkPoliciesAnnotation } from '@trireme/node-rules';
 import type { Logger } from '@trireme/ports';
+import { networkPoliciesAnnotation } from '@trireme/rules/nodes';
 import { type NodeLink, nftFamily, nodeLinkAnnotation, podMtu } from '@trireme/service-proxy';
 import type { NetworkOptions, NetworkParts } from './agent-options.ts';
 

@@ -1,7 +1,14 @@
 import { Readable } from 'node:stream';
 import { importArchive, type NodePaths } from '@trireme/adapter-containerd';
+import {
+  answerLogRequest,
+  type LogSource,
+  logFileIn,
+  type NodePart,
+  nodeLogsRoot,
+  ownLog,
+} from '@trireme/adapter-installation/logs';
 import { utf8 } from '@trireme/base';
-import { answerLogRequest, type LogSource, logFileIn, type NodePart, nodeLogsRoot, ownLog } from '@trireme/logs';
 import type { HttpRequest, HttpResponse } from '@trireme/ports';
 import { imagesRoot } from './agent-options.ts';
 import { type NodeRuntime, simulatedText } from './node-runtime.ts';

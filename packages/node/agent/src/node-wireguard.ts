@@ -7,8 +7,7 @@ import {
   newWireGuardKey,
   wireGuardPublicKey,
 } from '@trireme/adapter-host-network';
-import { writeFileDurably } from '@trireme/adapter-machine';
-import { runCommand } from '@trireme/adapter-system';
+import { runCommand, writeFileDurably } from '@trireme/adapter-system';
 import { CodedError } from '@trireme/base';
 import type { Logger } from '@trireme/ports';
 import { renderNft, wireGuard, wireGuardRules } from '@trireme/service-proxy';

@@ -1,7 +1,7 @@
 import { isStatus } from '@trireme/api-machinery';
 import type { ApiClient } from '@trireme/client';
-import { type CloudNode, cloudNodeSpec } from '@trireme/node-rules';
 import { type Logger, sleep, type Time } from '@trireme/ports';
+import { type CloudNode, cloudNodeSpec } from '@trireme/rules/nodes';
 import { nodes } from '@trireme/schema/resources';
 import type { Taint } from '@trireme/schema/types/core/v1';
 

@@ -3,6 +3,8 @@ import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { defaultSandboxImage, localImages, type NodePaths, nodePaths } from '@trireme/adapter-containerd';
 import { createHttpsServer, type ServerTls } from '@trireme/adapter-http';
+import { readMachineFacts } from '@trireme/adapter-node-os';
+import { createSupervisor, revisionOf, type Supervisor, thisProgram, thisVersion } from '@trireme/adapter-supervisor';
 import {
   addProcessMetrics,
   createProcessTasks,
@@ -14,9 +16,7 @@ import {
   untilAddressChanges,
   type World,
   withNeighbourMetrics,
-} from '@trireme/adapter-machine';
-import { readMachineFacts } from '@trireme/adapter-node-os';
-import { createSupervisor, revisionOf, type Supervisor, thisProgram, thisVersion } from '@trireme/adapter-supervisor';
+} from '@trireme/adapter-system';
 import { hasCode, ipFamilyOf, messageOf, splitRanges } from '@trireme/base';
 import { kubernetesVersion } from '@trireme/base/kubernetes-release';
 import { createMetrics, type Metrics } from '@trireme/base/metrics';
@@ -25,8 +25,8 @@ import { durationText, type EvictionPolicy, type ImageDiskLimits, persistentVolu
 import { createNodeAgent, type NodeAgent } from '@trireme/kubelet/host';
 import { caAnnotation, caMark, nodeKeyAnnotation, removedText } from '@trireme/membership';
 import { connectToMembers, hideToken, nodeKeyOf, readOptionalToken, readToken } from '@trireme/membership/node';
-import type { CloudNode } from '@trireme/node-rules';
 import type { HttpHandler } from '@trireme/ports';
+import type { CloudNode } from '@trireme/rules/nodes';
 import type { Taint } from '@trireme/schema/types/core/v1';
 import { kubeletVersionOf } from '@trireme/upgrade-api';
 import { addVersionMetric, withUpgradeRoutes } from '@trireme/upgrade-api/node';

@@ -1,4 +1,4 @@
-import { isSidecar } from '@trireme/pod-rules';
+import { isSidecar } from '@trireme/rules/pods';
 import type { Container, EphemeralContainer, ObjectReference, Pod } from '@trireme/schema/types/core/v1';
 
 /**

@@ -1,6 +1,6 @@
+import { pendingResizeStatus } from '@trireme/rules/volumes';
 import { persistentvolumeclaims, persistentvolumes } from '@trireme/schema/resources';
 import type { PersistentVolumeClaim } from '@trireme/schema/types/core/v1';
-import { pendingResizeStatus } from '@trireme/volume-rules';
 import { expect, it } from 'vitest';
 import { container, createTestNode } from './test-node.ts';
 

@@ -1,5 +1,5 @@
-import { fencingAnnotation, fencingOf, nodeLeaseNamespace, withFencing } from '@trireme/node-rules';
 import { sleep } from '@trireme/ports';
+import { fencingAnnotation, fencingOf, nodeLeaseNamespace, withFencing } from '@trireme/rules/nodes';
 import { leases, pods } from '@trireme/schema/resources';
 import { expect, it } from 'vitest';
 import { container, createTestNode } from './test-node.ts';

@@ -11,8 +11,8 @@ import {
 import { tmpdir } from 'node:os';
 import { createNodeFiles } from '@trireme/adapter-node-os';
 import { type ContainerRuntime, NodeFilesError, silentLogger } from '@trireme/ports';
-import { logTimeAt, type NodeLogItem, readLogFilter, readPodFilter } from '@trireme/record-queries';
-import type { UsageSeries } from '@trireme/records';
+import type { UsageSeries } from '@trireme/telemetry';
+import { logTimeAt, type NodeLogItem, readLogFilter, readPodFilter } from '@trireme/telemetry/queries';
 import { createVirtualTime } from '@trireme/testkit';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { rotateLog } from '../src/host/periodic/log-rotation.ts';

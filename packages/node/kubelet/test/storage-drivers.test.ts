@@ -1,5 +1,6 @@
 import { fromUtf8, utf8 } from '@trireme/base';
 import { readBody } from '@trireme/ports';
+import { attachmentName, attachmentVolumeName } from '@trireme/rules/volumes';
 import {
   csidrivers,
   csinodes,
@@ -12,7 +13,6 @@ import {
 } from '@trireme/schema/resources';
 import type { PersistentVolume, PersistentVolumeClaim } from '@trireme/schema/types/core/v1';
 import type { CSIDriver } from '@trireme/schema/types/storage/v1';
-import { attachmentName, attachmentVolumeName } from '@trireme/volume-rules';
 import { expect, it } from 'vitest';
 import { container, createTestNode, type TestNode } from './test-node.ts';
 

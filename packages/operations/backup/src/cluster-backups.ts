@@ -1,6 +1,7 @@
 import { accessSync, constants } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { askMember, type Cluster, homeOf, transportTo } from '@trireme/local-cluster';
+import { configuredPath } from '@trireme/adapter-installation';
+import { askMember, type Cluster, homeOf, transportTo } from '@trireme/dev-cluster';
 import { requestJson } from '@trireme/membership/host';
 import {
   type BackupFile,
@@ -10,7 +11,6 @@ import {
   defaultBackupDirectory,
   type Passphrase,
 } from '@trireme/server';
-import { configuredPath } from '@trireme/service';
 import { type BackupFacts, saveBackup } from './save-backup.ts';
 
 const askMs = 15_000;

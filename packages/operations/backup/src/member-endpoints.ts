@@ -1,5 +1,5 @@
 import { CodedError } from '@trireme/base';
-import { homeOf, requireSpec } from '@trireme/local-cluster';
+import { homeOf, requireSpec } from '@trireme/dev-cluster';
 import type { EndpointOptions } from './snapshot-options.ts';
 
 /** The members of a cluster that `up` created on this machine, and the administrator's certificate files for them. */

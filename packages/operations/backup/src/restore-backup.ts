@@ -1,13 +1,13 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
+import { type Config, dataDirectoryOf, defaultConfigFile, readConfig } from '@trireme/adapter-installation';
 import { CodedError, messageOf } from '@trireme/base';
+import { homeOf, readClusterSecrets, requireSpec } from '@trireme/dev-cluster';
 import { requireUnused } from '@trireme/etcd-server';
-import { homeOf, readClusterSecrets, requireSpec } from '@trireme/local-cluster';
 import type { ClusterSecrets, ClusterSettings } from '@trireme/membership';
 import { readSecrets } from '@trireme/membership/node';
 import type { Clock } from '@trireme/ports';
 import { checkVirtualAddress, generatedPassphrase, inspectDirectory, type Passphrase } from '@trireme/server';
-import { type Config, dataDirectoryOf, defaultConfigFile, readConfig } from '@trireme/service';
 import { type OpenedBackup, withBackup } from './archive/open-backup.ts';
 import { scratchDirectory } from './cluster-backups.ts';
 import { restoreCluster } from './restore-cluster.ts';

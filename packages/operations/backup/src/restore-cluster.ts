@@ -1,12 +1,11 @@
 import { existsSync, mkdirSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { timeInName } from '@trireme/adapter-machine';
-import { createSystemRandom } from '@trireme/adapter-system';
+import { createSystemRandom, timeInName } from '@trireme/adapter-system';
 import { withCommandName } from '@trireme/adapter-terminal';
 import { CodedError } from '@trireme/base';
+import type { ClusterSpec } from '@trireme/dev-cluster';
+import { type Home, homeOf, readClusterSecrets, requireSpec, withStoppedCluster } from '@trireme/dev-cluster';
 import { withMemberData } from '@trireme/etcd-server';
-import type { ClusterSpec } from '@trireme/local-cluster';
-import { type Home, homeOf, readClusterSecrets, requireSpec, withStoppedCluster } from '@trireme/local-cluster';
 import type { MemberRecord } from '@trireme/membership';
 import { clearNextStart, writeMemberRecord, writeSecrets } from '@trireme/membership/node';
 import type { Clock } from '@trireme/ports';

@@ -1,8 +1,8 @@
 import { mkdirSync, rmSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { join, relative } from 'node:path';
-import { moveDurably, pathsIn } from '@trireme/adapter-machine';
-import { createSystemRandom } from '@trireme/adapter-system';
+import { dataDirectoryOf } from '@trireme/adapter-installation';
+import { createSystemRandom, moveDurably, pathsIn } from '@trireme/adapter-system';
 import { withCommandName } from '@trireme/adapter-terminal';
 import { CodedError } from '@trireme/base';
 import { requireUnused, withMemberData } from '@trireme/etcd-server';
@@ -10,7 +10,6 @@ import type { ClusterSecrets, ClusterSettings } from '@trireme/membership';
 import { readMemberRecord, readSecrets, writeNextStart, writeSecrets } from '@trireme/membership/node';
 import type { Clock } from '@trireme/ports';
 import { setAside } from '@trireme/server';
-import { dataDirectoryOf } from '@trireme/service';
 import { drawMemberId, type OpenedSnapshot, type RestoreReport, restoreSnapshot } from '@trireme/store';
 import type { PointRequest, RestoreDone } from './restore-request.ts';
 import { keyOfSnapshot, readGivenSecrets, secretsWithKey, settingsOfSnapshot } from './snapshot-key.ts';

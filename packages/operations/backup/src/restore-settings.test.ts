@@ -1,4 +1,4 @@
-import type { ConfigEntry } from '@trireme/service';
+import type { ConfigEntry } from '@trireme/adapter-installation';
 import { expect, it } from 'vitest';
 import { restoredEntries } from './restore-settings.ts';
 

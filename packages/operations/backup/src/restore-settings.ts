@@ -1,10 +1,10 @@
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { timeInName } from '@trireme/adapter-machine';
+import { type Config, type ConfigEntry, readConfig, withChanges, writeConfig } from '@trireme/adapter-installation';
+import { timeInName } from '@trireme/adapter-system';
 import { CodedError, messageOf } from '@trireme/base';
 import type { MemberSettings, SettingsFile } from '@trireme/server';
-import { type Config, type ConfigEntry, readConfig, withChanges, writeConfig } from '@trireme/service';
 
 /** Keys of the configuration file that describe one machine or one start. The record of the member has the virtual address. */
 const ofMachine =

@@ -1,9 +1,9 @@
 import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
+import { dataDirectoryOf } from '@trireme/adapter-installation';
 import { CodedError } from '@trireme/base';
-import { type ClusterChoice, defaultClusterName, findLocalCluster, homeOf } from '@trireme/local-cluster';
+import { type ClusterChoice, defaultClusterName, findLocalCluster, homeOf } from '@trireme/dev-cluster';
 import { memberRecordFile } from '@trireme/membership/node';
-import { dataDirectoryOf } from '@trireme/service';
 import type { RestoreOptions } from './snapshot-options.ts';
 
 /** The command that will start on the restored data. `server` and `store serve` lay out their directories differently. */

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { type FileHandle, open, rename, rm } from 'node:fs/promises';
 import { dirname } from 'node:path';
-import { syncDirectory } from '@trireme/adapter-machine';
+import { syncDirectory } from '@trireme/adapter-system';
 import { type Bytes, CodedError, concatBytes, equalBytes } from '@trireme/base';
 
 const sumBytes = 32;

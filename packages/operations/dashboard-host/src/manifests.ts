@@ -1,5 +1,5 @@
 import { hash } from 'node:crypto';
-import { dashboardImage, dashboardImageRoot } from '@trireme/node-rules';
+import { dashboardImage, dashboardImageRoot } from '@trireme/rules/nodes';
 import type { ApiObject } from '@trireme/schema';
 import type { Deployment } from '@trireme/schema/types/apps/v1';
 import type { Namespace, Secret, Service } from '@trireme/schema/types/core/v1';

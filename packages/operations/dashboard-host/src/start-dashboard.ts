@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { createHttpServer } from '@trireme/adapter-http';
 import { programRoot } from '@trireme/adapter-supervisor';
 import { createSystemTime } from '@trireme/adapter-system';
-import { type ClusterChoice, connectCluster, defaultClusterName, preferUserKubeconfig } from '@trireme/local-cluster';
+import { type ClusterChoice, connectCluster, defaultClusterName, preferUserKubeconfig } from '@trireme/dev-cluster';
 import { silentLogger } from '@trireme/ports';
 import { collectStatus } from '@trireme/status';
 import { guardLoopback } from './loopback-guard.ts';

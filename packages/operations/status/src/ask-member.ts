@@ -1,4 +1,4 @@
-import { clockOffsetOfDate } from '@trireme/adapter-machine';
+import { clockOffsetOfDate } from '@trireme/adapter-system';
 import { type MemberReport, statusPath } from '@trireme/membership';
 import type { HttpTransport } from '@trireme/ports';
 import { versionText } from '@trireme/upgrade-api';

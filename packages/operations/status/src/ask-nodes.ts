@@ -1,6 +1,6 @@
-import { clockOffset } from '@trireme/adapter-machine';
-import { isNodeReady } from '@trireme/node-rules';
+import { clockOffset } from '@trireme/adapter-system';
 import type { HttpTransport } from '@trireme/ports';
+import { isNodeReady } from '@trireme/rules/nodes';
 import type { Node, Pod } from '@trireme/schema/types/core/v1';
 import { countPaths } from '@trireme/service-proxy';
 import { versionOfKubelet, versionText } from '@trireme/upgrade-api';

@@ -1,4 +1,4 @@
-import type { RoundTrip } from '@trireme/adapter-machine';
+import type { RoundTrip } from '@trireme/adapter-system';
 import { fromUtf8, messageOf } from '@trireme/base';
 import { type HttpTransport, readBody } from '@trireme/ports';
 

@@ -1,4 +1,4 @@
-import type { ProcessStatus } from '@trireme/local-cluster';
+import type { ProcessStatus } from '@trireme/dev-cluster';
 import type { Egress } from '@trireme/membership';
 import type { PathCounts } from '@trireme/service-proxy';
 import type { MemberHealth } from './member-health.ts';

@@ -5,7 +5,7 @@ import {
   serverOf,
   transportTo,
   transportToMembers,
-} from '@trireme/local-cluster';
+} from '@trireme/dev-cluster';
 import { membersPath } from '@trireme/membership';
 import { readMemberRecord } from '@trireme/membership/node';
 import { answerTimeoutMs, ask, patientTimeoutMs } from './ask.ts';

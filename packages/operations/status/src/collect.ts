@@ -12,7 +12,7 @@ import {
   type MemberSpec,
   presentNodes,
   processStatuses,
-} from '@trireme/local-cluster';
+} from '@trireme/dev-cluster';
 import { patientTimeoutMs } from './ask.ts';
 import { askMember } from './ask-member.ts';
 import { askNodes } from './ask-nodes.ts';

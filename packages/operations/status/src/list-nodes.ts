@@ -1,5 +1,5 @@
 import { CodedError } from '@trireme/base';
-import { type Cluster, transportTo } from '@trireme/local-cluster';
+import { type Cluster, transportTo } from '@trireme/dev-cluster';
 import type { Node } from '@trireme/schema/types/core/v1';
 import { ask, jsonOf } from './ask.ts';
 

@@ -3,7 +3,6 @@ import { type Bytes, CodedError, hostPort } from '@trireme/base';
 import { type ApiClient, createApiClient } from '@trireme/client';
 import { standardStorageClass } from '@trireme/kinds';
 import { peerOf, subjects } from '@trireme/member';
-import { isNodeReady } from '@trireme/node-rules';
 import {
   type ConnectRemoteServer,
   type ContainerRuntime,
@@ -14,6 +13,7 @@ import {
   sleep,
   type Time,
 } from '@trireme/ports';
+import { isNodeReady } from '@trireme/rules/nodes';
 import type { ApiObject } from '@trireme/schema';
 import { nodes as nodeResource, serviceaccounts, storageclasses } from '@trireme/schema/resources';
 import { type ClusterSnapshot, objectsOf } from '@trireme/what-if';

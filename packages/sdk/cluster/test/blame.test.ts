@@ -1,7 +1,7 @@
 import type { JsonObject } from '@trireme/base';
 import { revertWrite } from '@trireme/blame/host';
+import { historyPath } from '@trireme/history-client/wire';
 import type { HttpTransport } from '@trireme/ports';
-import { historyPath } from '@trireme/records';
 import type { ApiObject, ResourceRef } from '@trireme/schema';
 import * as api from '@trireme/schema/resources';
 import { afterAll, beforeAll, expect, it } from 'vitest';

@@ -1,5 +1,4 @@
 import { emptyBytes, fromUtf8, utf8 } from '@trireme/base';
-import { readBody } from '@trireme/ports';
 import {
   activityPath,
   atHeader,
@@ -9,7 +8,8 @@ import {
   forgetSecretPath,
   historyPath,
   pathAt,
-} from '@trireme/records';
+} from '@trireme/history-client/wire';
+import { readBody } from '@trireme/ports';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { createDrive } from '../src/node/drive.ts';
 import { createCluster, createVirtualTime, type SimulatedCluster } from '../src/node/index.ts';

@@ -1,4 +1,4 @@
-import { performUndelete, prepareUndelete, readHistoryStatus, transportAt } from '@trireme/past/host';
+import { performUndelete, prepareUndelete, readHistoryStatus, transportAt } from '@trireme/history-client/host';
 import type { ApiObject, ResourceRef } from '@trireme/schema';
 import {
   configmaps,

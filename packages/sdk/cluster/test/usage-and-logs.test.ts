@@ -1,18 +1,11 @@
 import { fromUtf8, utf8 } from '@trireme/base';
+import { recordsRoot } from '@trireme/history-client/wire';
 import { type HttpTransport, readBody } from '@trireme/ports';
-import { readLines } from '@trireme/record-queries';
-import {
-  type LogItem,
-  type LogsQuery,
-  logsPath,
-  recordsRoot,
-  type Usage,
-  type UsageQuery,
-  usagePath,
-} from '@trireme/records';
 import { namespaces, pods } from '@trireme/schema/resources';
 import type { ImageBehaviour } from '@trireme/simulated-runtime';
-import { choosePods, readLogs, readUsage } from '@trireme/workload-records';
+import { type LogItem, type LogsQuery, logsPath, type Usage, type UsageQuery, usagePath } from '@trireme/telemetry';
+import { choosePods, readLogs, readUsage } from '@trireme/telemetry/client';
+import { readLines } from '@trireme/telemetry/queries';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { createCluster, type SimulatedCluster } from '../src/node/index.ts';
 

@@ -1,13 +1,11 @@
 import { mkdirSync } from 'node:fs';
-import type { World } from '@trireme/adapter-machine';
-import { createProcessTasks } from '@trireme/adapter-machine';
 import { thisProgram } from '@trireme/adapter-supervisor';
-import { createLineLogger, createSystemRandom, createSystemTime } from '@trireme/adapter-system';
+import type { World } from '@trireme/adapter-system';
+import { createLineLogger, createProcessTasks, createSystemRandom, createSystemTime } from '@trireme/adapter-system';
 import { readUserConfiguration } from '@trireme/adapter-terminal';
 import { withTimeout } from '@trireme/async';
 import { CodedError, isJsonObject, messageOf } from '@trireme/base';
 import { createEtcdPages, createEtcdServer, type EtcdServerTls, runAutoCompaction } from '@trireme/etcd-api';
-import { clearNextStart, writeNextStart } from '@trireme/membership/node';
 import { sleep } from '@trireme/ports';
 import type { Member } from '@trireme/store';
 import { signedTokensOf } from './auth-token.ts';
@@ -19,6 +17,7 @@ import { readFlags } from './read-flags.ts';
 import { serveHelp } from './serve-help.ts';
 import { type ServeOptions, serveOptions } from './serve-options.ts';
 import { servePages } from './serve-pages.ts';
+import { clearStartNote, writeStartNote } from './start-note.ts';
 import { requireLog, startStore } from './start-store.ts';
 import { etcdServices } from './store/etcd-services.ts';
 import { explainFullDisk } from './store/full-disk.ts';
@@ -59,12 +58,12 @@ async function start(world: World, options: ServeOptions) {
   const directory = memberDirectory(dataDir);
   if (known) await requireLog(options, known);
   else {
-    writeNextStart(directory, { type: record.joined ? 'join' : 'found' });
+    writeStartNote(directory, { type: record.joined ? 'join' : 'found' });
     writeStoreRecord(dataDir, record);
   }
   const alone = options.forceNewCluster && known ? await forceNewCluster(world, options, known) : record;
   const store = await startStore(world, options, alone, forPeers);
-  clearNextStart(directory);
+  clearStartNote(directory);
   return { store, forClients };
 }
 

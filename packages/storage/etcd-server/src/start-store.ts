@@ -1,12 +1,12 @@
 import { join } from 'node:path';
-import type { World } from '@trireme/adapter-machine';
 import { createTlsPeerTransport, type PeerTls } from '@trireme/adapter-peer';
+import type { World } from '@trireme/adapter-system';
 import { CodedError } from '@trireme/base';
 import type { Metrics } from '@trireme/base/metrics';
-import { readNextStart } from '@trireme/membership/node';
 import { createMember, type Member } from '@trireme/store';
 import { answerMembers, membersQuestion } from './identify-member.ts';
 import type { ServeOptions } from './serve-options.ts';
+import { readStartNote } from './start-note.ts';
 import { createStoreMetrics } from './store/store-metrics.ts';
 import { hasLogIn, storeOnDisk } from './store/store-on-disk.ts';
 import { logDirectory, memberDirectory, type StoreRecord } from './store-record.ts';
@@ -83,7 +83,7 @@ export async function startStore(
 /** Throws if a member that has run before lacks its log. It would create its cluster again, or vote without its promises. */
 export async function requireLog(options: ServeOptions, record: StoreRecord): Promise<void> {
   const log = logDirectory(options);
-  if (readNextStart(memberDirectory(options.dataDir)) || (await hasLogIn(log))) return;
+  if (readStartNote(memberDirectory(options.dataDir)) || (await hasLogIn(log))) return;
   const id = BigInt(record.id);
   throw new CodedError(
     'data-lost',

@@ -1,6 +1,6 @@
 import { existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { writeFileDurably } from '@trireme/adapter-machine';
+import { writeFileDurably } from '@trireme/adapter-system';
 import { CodedError } from '@trireme/base';
 
 /** The identity of a store's member, kept beside its data for later starts. Ids are decimal text. */

@@ -4,7 +4,7 @@ import { dirname, join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { keepersOf, readProcessTable, signal } from '@trireme/adapter-supervisor';
-import { homeOf } from '@trireme/local-cluster';
+import { homeOf } from '@trireme/dev-cluster';
 import { bundledProgram, freePorts } from '@trireme/programs';
 import { childrenCpuUs, cpuUs, memoryMb, preciseCpuUs } from '../load/process-sample.ts';
 import { openWorkshop, type Workshop } from '../run/processes.ts';

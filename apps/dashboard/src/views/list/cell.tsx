@@ -1,5 +1,5 @@
-import type { UsageSeries } from '@trireme/records';
 import type { Pod } from '@trireme/schema/types/core/v1';
+import type { UsageSeries } from '@trireme/telemetry';
 import { type Column, cellText } from '../../model/columns.ts';
 import { visibleText } from '../../model/format.ts';
 import { severity } from '../../model/health.ts';

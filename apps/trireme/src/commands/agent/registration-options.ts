@@ -1,5 +1,5 @@
 import { labelValueErrors, qualifiedNameErrors } from '@trireme/api-machinery';
-import { forbiddenLabelChanges } from '@trireme/node-rules';
+import { forbiddenLabelChanges } from '@trireme/rules/nodes';
 import type { Taint } from '@trireme/schema/types/core/v1';
 import { type Command, InvalidArgumentError } from 'commander';
 import { integerIn } from '../options/index.ts';

@@ -1,6 +1,6 @@
+import { defaultConfigFile } from '@trireme/adapter-installation';
 import type { ClaimName } from '@trireme/backup';
 import { backupJobCommand } from '@trireme/server';
-import { defaultConfigFile } from '@trireme/service';
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import { withRepository } from '../options/backup-options.ts';
 import { examples, file, newFile, nonEmpty, withCluster, withLocalCluster } from '../options/index.ts';

@@ -1,5 +1,6 @@
 import { resolve } from 'node:path';
 import { text as readText } from 'node:stream/consumers';
+import { defaultConfigFile } from '@trireme/adapter-installation';
 import { createRestic, type Snapshot } from '@trireme/adapter-restic';
 import { createSystemTime } from '@trireme/adapter-system';
 import { createProgress, formatBytes, formatDuration, formatTable, withCommandName } from '@trireme/adapter-terminal';
@@ -20,10 +21,9 @@ import {
   withDownload,
 } from '@trireme/backup';
 import { CodedError, hasCode, messageOf } from '@trireme/base';
-import { type Cluster, findCluster, findClusterToChange, transportTo } from '@trireme/local-cluster';
+import { type Cluster, findCluster, findClusterToChange, transportTo } from '@trireme/dev-cluster';
 import type { HttpTransport } from '@trireme/ports';
 import { type BackupFile, type Passphrase, readPassphraseFile, readRepository } from '@trireme/server';
-import { defaultConfigFile } from '@trireme/service';
 import type { BackupCommandOptions as Options } from './command-options.ts';
 
 export async function save(file: string, options: Options): Promise<void> {

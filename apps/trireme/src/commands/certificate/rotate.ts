@@ -1,5 +1,5 @@
 import { withCommandName } from '@trireme/adapter-terminal';
-import { askMember, type ClusterChoice, findCluster, findClusterToChange } from '@trireme/local-cluster';
+import { askMember, type ClusterChoice, findCluster, findClusterToChange } from '@trireme/dev-cluster';
 import { type BeginRotationRequest, type RotationStatus, rotationPath } from '@trireme/membership';
 import type { RotateOptions } from './command-options.ts';
 

@@ -1,5 +1,5 @@
 import { withCommandName } from '@trireme/adapter-terminal';
-import { checkHost, formatFindings, portsOfRoles } from '@trireme/host';
+import { checkHost, formatFindings, portsOfRoles } from '@trireme/machine/host-check';
 import type { CheckHostOptions } from './command-options.ts';
 
 /** Prints the result of every check. Exits with 1 if there is an obstacle. */

@@ -1,6 +1,6 @@
 import { createSystemTime } from '@trireme/adapter-system';
 import { checkResilience, takeSnapshot } from '@trireme/cluster/node';
-import { connectCluster, preferUserKubeconfig } from '@trireme/local-cluster';
+import { connectCluster, preferUserKubeconfig } from '@trireme/dev-cluster';
 import { formatJson } from '@trireme/schema';
 import { formatResilience } from '../what-if/format-outcome.ts';
 import type { CheckClusterOptions } from './command-options.ts';

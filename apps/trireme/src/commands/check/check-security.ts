@@ -1,6 +1,6 @@
-import { createSystemWorld } from '@trireme/adapter-machine';
+import { createSystemWorld } from '@trireme/adapter-system';
 import { withCommandName } from '@trireme/adapter-terminal';
-import { findCluster } from '@trireme/local-cluster';
+import { findCluster } from '@trireme/dev-cluster';
 import { countResults, gatherFacts, renderReport, rules } from '@trireme/security-check';
 import type { CheckClusterOptions } from './command-options.ts';
 

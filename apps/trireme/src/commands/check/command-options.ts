@@ -1,4 +1,4 @@
-import type { ClusterChoice } from '@trireme/local-cluster';
+import type { ClusterChoice } from '@trireme/dev-cluster';
 
 export interface CheckClusterOptions extends ClusterChoice {
   readonly json?: boolean;

@@ -1,5 +1,4 @@
 import { dirname } from 'node:path';
-import { CodedError, messageOf, nearNames } from '@trireme/base';
 import {
   type Config,
   type ConfigEntry,
@@ -7,7 +6,8 @@ import {
   entriesFor,
   readConfig,
   type ServicePart,
-} from '@trireme/service';
+} from '@trireme/adapter-installation';
+import { CodedError, messageOf, nearNames } from '@trireme/base';
 import type { Command, Option } from 'commander';
 import { file } from '../options/index.ts';
 import { keyOf, parseValue } from './flag-values.ts';

@@ -1,7 +1,7 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { readConfig, type ServicePart, withChanges, writeConfig } from '@trireme/service';
+import { readConfig, type ServicePart, withChanges, writeConfig } from '@trireme/adapter-installation';
 import { afterAll, expect, it, vi } from 'vitest';
 import { createParts, flagReader, importConfig } from './flag-reader.ts';
 

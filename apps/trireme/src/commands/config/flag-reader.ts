@@ -1,7 +1,13 @@
 import { dirname, resolve } from 'node:path';
+import {
+  type ConfigEntry,
+  type ConfigSection,
+  entriesFor,
+  readConfig,
+  type ServicePart,
+} from '@trireme/adapter-installation';
 import { CodedError, messageOf } from '@trireme/base';
-import { type ConfigEntry, type ConfigSection, entriesFor, readConfig, type ServicePart } from '@trireme/service';
-import type { FlagReader } from '@trireme/setup';
+import type { FlagReader } from '@trireme/machine';
 import { Command, Option } from 'commander';
 import { registerAgent } from '../agent/command.ts';
 import { registerServer } from '../server/command.ts';

@@ -1,6 +1,6 @@
 import { resolve } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
-import type { ConfigValue } from '@trireme/service';
+import type { ConfigValue } from '@trireme/adapter-installation';
 import { InvalidArgumentError, type Option } from 'commander';
 
 /** The key of an option in the configuration file. */

@@ -1,4 +1,4 @@
-import type { DaemonOptions } from '@trireme/local-cluster';
+import type { DaemonOptions } from '@trireme/dev-cluster';
 import type { Command } from 'commander';
 import { integerIn, withName } from '../options/index.ts';
 
@@ -11,7 +11,7 @@ export function registerDaemon(program: Command): void {
       .option('--successor', 'replace a keeper that died', false)
       .option('--lock-descriptor <n>', 'the open lock file of the keeper', integerIn(0, 1000)),
   ).action(async (options: DaemonOptions) => {
-    const { runDaemon } = await import('@trireme/local-cluster/daemon');
+    const { runDaemon } = await import('@trireme/dev-cluster/daemon');
     await runDaemon(options);
   });
 }

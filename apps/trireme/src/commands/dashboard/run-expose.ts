@@ -4,7 +4,7 @@ import { isStatus } from '@trireme/api-machinery';
 import { CodedError, type JsonObject } from '@trireme/base';
 import { type ApiClient, createApiClient } from '@trireme/client';
 import { dashboardManifests, dashboardNamespace, proxyPath } from '@trireme/dashboard-host';
-import { connectCluster, preferUserKubeconfig } from '@trireme/local-cluster';
+import { connectCluster, preferUserKubeconfig } from '@trireme/dev-cluster';
 import { statusPath } from '@trireme/membership';
 import { readBody } from '@trireme/ports';
 import type { ApiObject, ResourceRef } from '@trireme/schema';

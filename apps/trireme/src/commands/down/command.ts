@@ -1,4 +1,4 @@
-import { type DownOptions, podLimitsMs } from '@trireme/local-cluster';
+import { type DownOptions, podLimitsMs } from '@trireme/dev-cluster';
 import type { Command } from 'commander';
 import { examples, timeout, withName } from '../options/index.ts';
 
@@ -15,7 +15,7 @@ export function registerDown(program: Command): void {
       )
       .addHelpText('after', examples('down', 'down --grace-period 5m', 'down --purge', 'down --name other')),
   ).action(async (options: DownOptions) => {
-    const { runDown } = await import('@trireme/local-cluster/down');
+    const { runDown } = await import('@trireme/dev-cluster/down');
     await runDown(options);
   });
 }

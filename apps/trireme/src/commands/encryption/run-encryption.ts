@@ -1,6 +1,6 @@
 import { createProgress, formatTable, withCommandName } from '@trireme/adapter-terminal';
 import type { EncryptionStatus } from '@trireme/apiserver';
-import { askMember, type Cluster, type ClusterChoice, findCluster, findClusterToChange } from '@trireme/local-cluster';
+import { askMember, type Cluster, type ClusterChoice, findCluster, findClusterToChange } from '@trireme/dev-cluster';
 import { type EncryptionRequest, encryptionPath } from '@trireme/membership';
 
 const pollMs = 500;

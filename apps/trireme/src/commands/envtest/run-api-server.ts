@@ -1,7 +1,7 @@
 import { createPublicKey } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { createSystemWorld, untilEndSignal, type World } from '@trireme/adapter-machine';
+import { createSystemWorld, untilEndSignal, type World } from '@trireme/adapter-system';
 import { CodedError } from '@trireme/base';
 import { createMetrics } from '@trireme/base/metrics';
 import { type CreateClusterOptions, createCluster, type HttpsOptions } from '@trireme/cluster/node';

@@ -1,8 +1,8 @@
 import { hash } from 'node:crypto';
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { writeFileAtomically } from '@trireme/adapter-machine';
 import { cacheDirectory, programRoot, thisProgram } from '@trireme/adapter-supervisor';
+import { writeFileAtomically } from '@trireme/adapter-system';
 import { messageOf } from '@trireme/base';
 import { findKubectl } from '../../installation/find-kubectl.ts';
 import { quote } from '../completion/shell-text.ts';

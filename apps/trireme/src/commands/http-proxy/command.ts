@@ -1,4 +1,4 @@
-import { answerQuestions } from '@trireme/adapter-machine';
+import { answerQuestions } from '@trireme/adapter-system';
 import { checkPasswordsCommand, type HttpProxyOptions } from '@trireme/agent';
 import type { Command } from 'commander';
 import { httpThreadsOption } from '../options/http-threads.ts';

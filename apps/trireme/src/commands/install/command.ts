@@ -1,6 +1,6 @@
 import { createProgress } from '@trireme/adapter-terminal';
 import { messageOf } from '@trireme/base';
-import { checkContainerHost, installPackages, installRclone, installTestPackages } from '@trireme/host';
+import { checkContainerHost, installPackages, installRclone, installTestPackages } from '@trireme/machine/host-check';
 import type { Command } from 'commander';
 import { examples } from '../options/index.ts';
 

@@ -7,7 +7,7 @@ import {
   mergeKubeconfig,
   rememberMerged,
   userKubeconfig,
-} from '@trireme/local-cluster';
+} from '@trireme/dev-cluster';
 import type { KubeconfigOptions } from './command-options.ts';
 
 export async function runKubeconfig(options: KubeconfigOptions): Promise<void> {

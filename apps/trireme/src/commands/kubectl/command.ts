@@ -1,6 +1,6 @@
 import { spawn } from 'node:child_process';
 import { loadKubeconfig, otherContext } from '@trireme/adapter-credentials';
-import { type ClusterChoice, findLocalCluster } from '@trireme/local-cluster';
+import { type ClusterChoice, findLocalCluster } from '@trireme/dev-cluster';
 import type { Command } from 'commander';
 import { findKubectl } from '../../installation/find-kubectl.ts';
 import { examples, withLocalCluster } from '../options/index.ts';

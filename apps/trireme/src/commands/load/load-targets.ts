@@ -2,9 +2,9 @@ import type { Readable } from 'node:stream';
 import { importArchive } from '@trireme/adapter-containerd';
 import { imagesRoot } from '@trireme/agent';
 import { CodedError, fromUtf8, messageOf } from '@trireme/base';
-import { type Cluster, homeOf, pathsOfNode, presentNodes, transportTo } from '@trireme/local-cluster';
-import { awaitsNetworkPlugin, isNodeReady } from '@trireme/node-rules';
+import { type Cluster, homeOf, pathsOfNode, presentNodes, transportTo } from '@trireme/dev-cluster';
 import { readBody } from '@trireme/ports';
+import { awaitsNetworkPlugin, isNodeReady } from '@trireme/rules/nodes';
 import { listNodes } from '@trireme/status';
 
 /** A node that can get images. */

@@ -3,7 +3,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { createProgress } from '@trireme/adapter-terminal';
 import { CodedError, withDefaultTag } from '@trireme/base';
-import { findClusterToChange } from '@trireme/local-cluster';
+import { findClusterToChange } from '@trireme/dev-cluster';
 import type { LoadOptions } from './command-options.ts';
 import { imageNames, openArchive } from './image-archive.ts';
 import { type LoadTarget, loadTargets } from './load-targets.ts';

@@ -1,4 +1,4 @@
-import type { ClusterChoice } from '@trireme/local-cluster';
+import type { ClusterChoice } from '@trireme/dev-cluster';
 import type { PodChoiceOptions } from '../options/index.ts';
 
 export const logParts = [

@@ -1,4 +1,4 @@
-import { mostLines } from '@trireme/logs';
+import { mostLines } from '@trireme/adapter-installation/logs';
 import { Argument, type Command, Option } from 'commander';
 import { examples, integerIn, nonEmpty, withCluster, withPodChoice } from '../options/index.ts';
 import { type LogsOptions, logParts, type PodLogsOptions } from './command-options.ts';

@@ -1,11 +1,11 @@
 import { existsSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { pathsIn } from '@trireme/adapter-machine';
+import { dataDirectoryOf, serviceFiles } from '@trireme/adapter-installation';
+import { type LogSource, logFileIn, type MemberPart, type NodePart } from '@trireme/adapter-installation/logs';
+import { pathsIn } from '@trireme/adapter-system';
 import { CodedError } from '@trireme/base';
-import { type ClusterSpec, givenAuditLog, homeOf } from '@trireme/local-cluster';
-import { type LogSource, logFileIn, type MemberPart, type NodePart } from '@trireme/logs';
+import { type ClusterSpec, givenAuditLog, homeOf } from '@trireme/dev-cluster';
 import { readMemberRecord } from '@trireme/membership/node';
-import { dataDirectoryOf, serviceFiles } from '@trireme/service';
 import type { LogsOptions } from './command-options.ts';
 import { pick } from './pick.ts';
 

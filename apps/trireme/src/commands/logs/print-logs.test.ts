@@ -1,6 +1,6 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { homeOf, portsOf } from '@trireme/local-cluster';
+import { homeOf, portsOf } from '@trireme/dev-cluster';
 import { afterAll, beforeAll, expect, it, vi } from 'vitest';
 import { printLogs } from './print-logs.ts';
 

@@ -1,7 +1,14 @@
 import { once } from 'node:events';
+import {
+  type LogSource,
+  type MemberPart,
+  memberParts,
+  type NodePart,
+  nodeParts,
+  openLog,
+} from '@trireme/adapter-installation/logs';
 import { type Bytes, CodedError, hasCode, messageOf } from '@trireme/base';
-import { findCluster, meansLocalCluster } from '@trireme/local-cluster';
-import { type LogSource, type MemberPart, memberParts, type NodePart, nodeParts, openLog } from '@trireme/logs';
+import { findCluster, meansLocalCluster } from '@trireme/dev-cluster';
 import { type LogsOptions, logParts } from './command-options.ts';
 import { logOfOwnMember, logOfOwnNode, logOfUp } from './local-log.ts';
 import { logOfMember, logOfNode } from './remote-log.ts';

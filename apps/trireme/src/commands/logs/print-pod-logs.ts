@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { escapeControls } from '@trireme/base';
-import type { LogLine } from '@trireme/records';
-import { createLineFormat, readLogs } from '@trireme/workload-records';
+import type { LogLine } from '@trireme/telemetry';
+import { createLineFormat, readLogs } from '@trireme/telemetry/client';
 import type { PodLogsOptions } from './command-options.ts';
 import { withPods } from './with-pods.ts';
 

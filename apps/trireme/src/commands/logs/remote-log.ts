@@ -1,6 +1,12 @@
+import {
+  logQuery,
+  type MemberPart,
+  memberLogsPath,
+  type NodePart,
+  nodeLogsRoot,
+} from '@trireme/adapter-installation/logs';
 import { type Bytes, CodedError, fromUtf8, messageOf } from '@trireme/base';
-import { type Cluster, transportTo, transportToMembers } from '@trireme/local-cluster';
-import { logQuery, type MemberPart, memberLogsPath, type NodePart, nodeLogsRoot } from '@trireme/logs';
+import { type Cluster, transportTo, transportToMembers } from '@trireme/dev-cluster';
 import { readMemberRecord } from '@trireme/membership/node';
 import { type HttpTransport, readBody } from '@trireme/ports';
 import { findMembers, listNodes } from '@trireme/status';

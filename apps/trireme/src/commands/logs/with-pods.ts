@@ -1,7 +1,7 @@
 import { createSystemTime } from '@trireme/adapter-system';
 import { CodedError, escapeControls, messageOf } from '@trireme/base';
-import { connectCluster, preferUserKubeconfig } from '@trireme/local-cluster';
-import { choosePods, type PodChoice, type ReaderDeps } from '@trireme/workload-records';
+import { connectCluster, preferUserKubeconfig } from '@trireme/dev-cluster';
+import { choosePods, type PodChoice, type ReaderDeps } from '@trireme/telemetry/client';
 import type { PodChoiceOptions } from '../options/index.ts';
 
 export interface ChosenPods {

@@ -1,4 +1,4 @@
-import type { ClusterChoice } from '@trireme/local-cluster';
+import type { ClusterChoice } from '@trireme/dev-cluster';
 import type { Command } from 'commander';
 import { examples, nonEmpty, withCluster } from '../options/index.ts';
 

@@ -7,7 +7,7 @@ import {
   createMemberSurvey,
   findCluster,
   findClusterToChange,
-} from '@trireme/local-cluster';
+} from '@trireme/dev-cluster';
 import { addressesPath, type ListedMember, membersPath } from '@trireme/membership';
 import { versionText } from '@trireme/upgrade-api';
 

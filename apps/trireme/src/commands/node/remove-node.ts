@@ -1,5 +1,5 @@
 import { withCommandName } from '@trireme/adapter-terminal';
-import { askMember, type ClusterChoice, changeSpec, findClusterToChange } from '@trireme/local-cluster';
+import { askMember, type ClusterChoice, changeSpec, findClusterToChange } from '@trireme/dev-cluster';
 import { nodesPath } from '@trireme/membership';
 
 export async function removeNode(name: string, choice: ClusterChoice): Promise<void> {

@@ -1,5 +1,5 @@
 import { isIP } from 'node:net';
-import { memberUrl } from '@trireme/adapter-machine';
+import { memberUrl } from '@trireme/adapter-system';
 import { formatCidr, type IpFamily, ipFamilyOf, isCidr, messageOf, parseAddressRange, parseCidr } from '@trireme/base';
 import { InvalidArgumentError } from 'commander';
 import { isSubdomain } from './names.ts';

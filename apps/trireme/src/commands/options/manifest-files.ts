@@ -1,7 +1,6 @@
 import { existsSync, globSync, readFileSync } from 'node:fs';
 import { buffer } from 'node:stream/consumers';
-import { isDirectory } from '@trireme/adapter-machine';
-import { manifestFilesIn } from '@trireme/adapter-system';
+import { isDirectory, manifestFilesIn } from '@trireme/adapter-system';
 import { type Bytes, CodedError, messageOf } from '@trireme/base';
 import { readManifest } from '@trireme/cluster';
 

@@ -1,4 +1,4 @@
-import { parseMoment } from '@trireme/past/moment';
+import { parseMoment } from '@trireme/history-client/parse-moment';
 import { InvalidArgumentError } from 'commander';
 
 /** Parses a past moment in the local time zone. Returns milliseconds since the epoch. */

@@ -1,6 +1,6 @@
 import { statSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
-import { isDirectory } from '@trireme/adapter-machine';
+import { isDirectory } from '@trireme/adapter-system';
 import { InvalidArgumentError } from 'commander';
 
 /** A directory that exists or can be created later. Returned as an absolute path, because other processes use it. */

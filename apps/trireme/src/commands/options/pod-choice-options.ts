@@ -1,4 +1,4 @@
-import type { ClusterChoice } from '@trireme/local-cluster';
+import type { ClusterChoice } from '@trireme/dev-cluster';
 import type { Command } from 'commander';
 import { moment } from './moment.ts';
 import { nonEmpty } from './repeated.ts';

@@ -1,4 +1,4 @@
-import { defaultClusterName } from '@trireme/local-cluster';
+import { defaultClusterName } from '@trireme/dev-cluster';
 import { defaultMemberDirectory } from '@trireme/membership/node';
 import { type Command, Option } from 'commander';
 import { clusterName } from './names.ts';

@@ -1,4 +1,4 @@
-import type { ClusterChoice } from '@trireme/local-cluster';
+import type { ClusterChoice } from '@trireme/dev-cluster';
 
 /** Moments are milliseconds since the epoch. */
 export interface PastOptions extends ClusterChoice {

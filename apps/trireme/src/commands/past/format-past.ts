@@ -1,7 +1,7 @@
 import { styleText } from 'node:util';
 import { escapeControls } from '@trireme/base';
-import type { Hunk } from '@trireme/past';
-import type { Author, Change } from '@trireme/records';
+import type { Hunk } from '@trireme/history-client';
+import type { Author, Change } from '@trireme/history-client/wire';
 import { formatJson } from '@trireme/schema';
 
 const colors = { '+': 'green', '-': 'red' } as const;

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createCluster, type ServedCluster } from '@trireme/cluster/node';
-import { readHistoryStatus } from '@trireme/past/host';
+import { readHistoryStatus } from '@trireme/history-client/host';
 import { configmaps, secrets } from '@trireme/schema/resources';
 import { afterAll, beforeAll, expect, it, vi } from 'vitest';
 import { createProgram } from '../../program.ts';

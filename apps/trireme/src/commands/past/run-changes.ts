@@ -1,8 +1,14 @@
 import { formatTable } from '@trireme/adapter-terminal';
 import { CodedError, escapeControls } from '@trireme/base';
-import { changedFields, compareMoments, diffObjects, formatField, type ObjectDifference } from '@trireme/past';
-import { readChanges, readHistoryStatus, requestJson } from '@trireme/past/host';
-import { type Change, type ChangeQuery, forgetSecretPath } from '@trireme/records';
+import {
+  changedFields,
+  compareMoments,
+  diffObjects,
+  formatField,
+  type ObjectDifference,
+} from '@trireme/history-client';
+import { readChanges, readHistoryStatus, requestJson } from '@trireme/history-client/host';
+import { type Change, type ChangeQuery, forgetSecretPath } from '@trireme/history-client/wire';
 import { confirm } from '../../terminal/confirm.ts';
 import type { ChangesOptions, ConfirmedOptions, HistoryOptions } from './command-options.ts';
 import { formatAuthor, formatDiff, formatMoment, labelOf, printJson } from './format-past.ts';

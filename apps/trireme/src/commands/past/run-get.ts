@@ -1,7 +1,7 @@
 import { formatTable } from '@trireme/adapter-terminal';
 import { CodedError, escapeControls, type JsonValue } from '@trireme/base';
 import { resourcePath, withQuery } from '@trireme/client';
-import { requestJson, transportAt } from '@trireme/past/host';
+import { requestJson, transportAt } from '@trireme/history-client/host';
 import type { HttpTransport } from '@trireme/ports';
 import { type ApiObject, apiVersionOf, type ObjectList } from '@trireme/schema';
 import { formatYaml } from '@trireme/schema/yaml';

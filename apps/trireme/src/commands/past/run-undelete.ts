@@ -1,6 +1,6 @@
 import { CodedError, escapeControls } from '@trireme/base';
-import type { UndeletePlan } from '@trireme/past';
-import { performUndelete, prepareUndelete, readHistoryStatus, type StepResult } from '@trireme/past/host';
+import type { UndeletePlan } from '@trireme/history-client';
+import { performUndelete, prepareUndelete, readHistoryStatus, type StepResult } from '@trireme/history-client/host';
 import { confirm } from '../../terminal/confirm.ts';
 import type { ConfirmedOptions } from './command-options.ts';
 import { formatAuthor, formatMoment, printJson } from './format-past.ts';

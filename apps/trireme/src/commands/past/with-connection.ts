@@ -1,11 +1,10 @@
 import { createSystemTime } from '@trireme/adapter-system';
 import { StatusError } from '@trireme/api-machinery';
 import { CodedError } from '@trireme/base';
-import { createApiClient, createDiscovery } from '@trireme/client';
-import { connectCluster, preferUserKubeconfig } from '@trireme/local-cluster';
+import { createApiClient, createDiscovery, findResource } from '@trireme/client';
+import { connectCluster, preferUserKubeconfig } from '@trireme/dev-cluster';
 import type { HttpTransport, Time } from '@trireme/ports';
 import type { ApiObject, ResourceRef } from '@trireme/schema';
-import { findResource } from '@trireme/why/host';
 import type { PastOptions } from './command-options.ts';
 
 export interface Subject {

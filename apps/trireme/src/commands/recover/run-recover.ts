@@ -1,9 +1,9 @@
+import { setupLine } from '@trireme/adapter-installation';
 import { createSystemTime } from '@trireme/adapter-system';
 import { withCommandName } from '@trireme/adapter-terminal';
 import { recoverFromLastMember } from '@trireme/backup';
 import { CodedError } from '@trireme/base';
-import { type ClusterChoice, findLocalCluster, serverOf } from '@trireme/local-cluster';
-import { setupLine } from '@trireme/service';
+import { type ClusterChoice, findLocalCluster, serverOf } from '@trireme/dev-cluster';
 import { confirm } from '../../terminal/confirm.ts';
 import { createToken } from '../token/token-client.ts';
 

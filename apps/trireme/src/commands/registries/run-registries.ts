@@ -3,16 +3,10 @@ import { createProgress, formatTable } from '@trireme/adapter-terminal';
 import { isStatus } from '@trireme/api-machinery';
 import { CodedError, escapeControls, messageOf } from '@trireme/base';
 import { type ApiClient, createApiClient } from '@trireme/client';
-import {
-  type Cluster,
-  type ClusterChoice,
-  findCluster,
-  findClusterToChange,
-  transportTo,
-} from '@trireme/local-cluster';
-import { isNodeReady, registriesSecret } from '@trireme/node-rules';
+import { type Cluster, type ClusterChoice, findCluster, findClusterToChange, transportTo } from '@trireme/dev-cluster';
 import { sleep } from '@trireme/ports';
 import { pullOrder, type Registries, registriesIn, registriesReportOf } from '@trireme/registries';
+import { isNodeReady, registriesSecret } from '@trireme/rules/nodes';
 import { nodes, secrets } from '@trireme/schema/resources';
 import type { Node, Secret } from '@trireme/schema/types/core/v1';
 import { readRegistriesFile } from './registries-file.ts';

@@ -1,6 +1,6 @@
+import { defaultManifestsDirectory } from '@trireme/adapter-installation';
 import { defaultMemberDirectory } from '@trireme/membership/node';
 import type { ServerOptions } from '@trireme/server';
-import { defaultManifestsDirectory } from '@trireme/service';
 import { type Command, Option } from 'commander';
 import { withConfig } from '../config/apply-config.ts';
 import { cloudProviderOption } from '../options/cloud-provider.ts';

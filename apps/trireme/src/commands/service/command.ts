@@ -1,4 +1,4 @@
-import type { ServicePart } from '@trireme/service';
+import type { ServicePart } from '@trireme/adapter-installation';
 import { Argument, type Command } from 'commander';
 import { examples } from '../options/index.ts';
 import type { InstallOptions } from './command-options.ts';

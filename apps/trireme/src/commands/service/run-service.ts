@@ -1,8 +1,5 @@
 import { existsSync } from 'node:fs';
-import { programRoot, thisProgram } from '@trireme/adapter-supervisor';
-import { withCommandName } from '@trireme/adapter-terminal';
-import { CodedError } from '@trireme/base';
-import type { ServicePart } from '@trireme/service';
+import type { ServicePart } from '@trireme/adapter-installation';
 import {
   environmentText,
   hasSystemd,
@@ -13,7 +10,10 @@ import {
   systemctl,
   unitFile,
   writeService,
-} from '@trireme/service';
+} from '@trireme/adapter-installation';
+import { programRoot, thisProgram } from '@trireme/adapter-supervisor';
+import { withCommandName } from '@trireme/adapter-terminal';
+import { CodedError } from '@trireme/base';
 import type { Command } from 'commander';
 import type { InstallOptions } from './command-options.ts';
 import { serviceFlags } from './service-flags.ts';

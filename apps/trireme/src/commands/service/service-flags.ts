@@ -1,5 +1,5 @@
+import type { ServicePart } from '@trireme/adapter-installation';
 import { readToken, type TokenSource } from '@trireme/membership/node';
-import type { ServicePart } from '@trireme/service';
 import type { Command } from 'commander';
 import { absolute } from '../config/flag-values.ts';
 

@@ -1,7 +1,7 @@
 import { existsSync, mkdtempSync, readFileSync, readlinkSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join, relative, resolve } from 'node:path';
-import { unitFile } from '@trireme/service';
+import { unitFile } from '@trireme/adapter-installation';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { createProgram } from '../../program.ts';
 import { installService, type ServiceHost, uninstallService } from './run-service.ts';

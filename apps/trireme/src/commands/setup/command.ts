@@ -1,5 +1,5 @@
+import { defaultConfigFile } from '@trireme/adapter-installation';
 import { readToken, type TokenSource } from '@trireme/membership/node';
-import { defaultConfigFile } from '@trireme/service';
 import { type Command, Option } from 'commander';
 import { optionsInFile } from '../config/apply-config.ts';
 import { collectFlags, flagReader, importConfig } from '../config/flag-reader.ts';
@@ -39,7 +39,7 @@ accepted, and kept in ${defaultConfigFile}. Run setup again to change them, or a
   const flags = collectFlags(command, [...optionsInFile(program, 'server'), ...optionsInFile(program, 'agent')], '.');
   command.action(async (options: SetupOptions) => {
     const given = [...(options.config ? importConfig(options.config) : []), ...flags('shared')];
-    const { runSetup } = await import('@trireme/setup/setup');
+    const { runSetup } = await import('@trireme/machine/setup');
     await runSetup(flagReader, {
       given,
       isFromFile: options.config !== undefined,

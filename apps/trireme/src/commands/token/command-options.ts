@@ -1,4 +1,4 @@
-import type { ClusterChoice } from '@trireme/local-cluster';
+import type { ClusterChoice } from '@trireme/dev-cluster';
 import type { JoinRole } from '@trireme/membership';
 
 interface NewTokenOptions extends ClusterChoice {

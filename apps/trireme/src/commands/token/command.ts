@@ -1,4 +1,4 @@
-import type { ClusterChoice } from '@trireme/local-cluster';
+import type { ClusterChoice } from '@trireme/dev-cluster';
 import { type Command, Option } from 'commander';
 import { duration, examples, memberAddress, nonEmpty, withCluster } from '../options/index.ts';
 import type { CreateTokenOptions, ListTokenOptions, TokenOptions } from './command-options.ts';

@@ -1,5 +1,5 @@
 import { formatDuration, formatTable } from '@trireme/adapter-terminal';
-import { type ClusterChoice, findCluster, findClusterToChange } from '@trireme/local-cluster';
+import { type ClusterChoice, findCluster, findClusterToChange } from '@trireme/dev-cluster';
 import type { ListedToken } from '@trireme/membership';
 import type { CreateTokenOptions, ListTokenOptions } from './command-options.ts';
 import { createToken, listTokens, revokeToken } from './token-client.ts';

@@ -1,10 +1,10 @@
 import { lookup } from 'node:dns/promises';
-import { memberUrl } from '@trireme/adapter-machine';
+import { currentRelease, setupLine } from '@trireme/adapter-installation';
+import { memberUrl } from '@trireme/adapter-system';
 import { withCommandName } from '@trireme/adapter-terminal';
 import { bareHost, CodedError } from '@trireme/base';
-import { type Cluster, findClusterToChange, serverOf } from '@trireme/local-cluster';
+import { type Cluster, findClusterToChange, serverOf } from '@trireme/dev-cluster';
 import type { JoinRole } from '@trireme/membership';
-import { currentRelease, setupLine } from '@trireme/service';
 import type { TokenOptions } from './command-options.ts';
 import { createToken, listTokens } from './token-client.ts';
 

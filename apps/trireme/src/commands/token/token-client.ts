@@ -1,5 +1,5 @@
-import type { Cluster } from '@trireme/local-cluster';
-import { askMember } from '@trireme/local-cluster';
+import type { Cluster } from '@trireme/dev-cluster';
+import { askMember } from '@trireme/dev-cluster';
 import { type CreateTokenRequest, type ListedToken, tokensPath } from '@trireme/membership';
 
 export async function createToken(cluster: Cluster, body: CreateTokenRequest): Promise<string> {

@@ -1,6 +1,6 @@
 import { formatDuration, formatTable } from '@trireme/adapter-terminal';
-import type { Usage, UsageSeries } from '@trireme/records';
-import { meanOf, peakOf, type Suggestion, sparkline } from '@trireme/workload-records';
+import type { Usage, UsageSeries } from '@trireme/telemetry';
+import { meanOf, peakOf, type Suggestion, sparkline } from '@trireme/telemetry/client';
 import type { TopOptions } from './command-options.ts';
 
 type Column = readonly [title: string, cell: (series: UsageSeries) => string];

@@ -1,9 +1,9 @@
 import { CodedError, escapeControls } from '@trireme/base';
 import { createApiClient } from '@trireme/client';
-import { isNodeSimulated, simulatedUsageNote } from '@trireme/node-rules';
-import type { Usage, UsageQuery } from '@trireme/records';
+import { isNodeSimulated, simulatedUsageNote } from '@trireme/rules/nodes';
 import { nodes } from '@trireme/schema/resources';
-import { type ReaderDeps, readUsage, type Suggestion, suggestRequests } from '@trireme/workload-records';
+import type { Usage, UsageQuery } from '@trireme/telemetry';
+import { type ReaderDeps, readUsage, type Suggestion, suggestRequests } from '@trireme/telemetry/client';
 import { withPods } from '../logs/with-pods.ts';
 import type { TopOptions } from './command-options.ts';
 import { formatSuggestions, formatUsage } from './format-usage.ts';

@@ -1,4 +1,4 @@
-import type { UninstallOptions } from '@trireme/setup';
+import type { UninstallOptions } from '@trireme/machine';
 import { type Command, Option } from 'commander';
 import { flagReader } from '../config/flag-reader.ts';
 import { directory, examples } from '../options/index.ts';
@@ -21,7 +21,7 @@ export function registerUninstall(program: Command): void {
 Without a terminal and without a flag, the data is kept. System packages stay installed.`,
     )
     .action(async (options: UninstallOptions) => {
-      const { runUninstall } = await import('@trireme/setup/uninstall');
+      const { runUninstall } = await import('@trireme/machine/uninstall');
       await runUninstall(flagReader, options);
     });
 }

@@ -1,4 +1,4 @@
-import type { UpOptions } from '@trireme/local-cluster';
+import type { UpOptions } from '@trireme/dev-cluster';
 import { type Command, Option } from 'commander';
 import { egressOption } from '../options/egress.ts';
 import {
@@ -70,7 +70,7 @@ export function registerUp(program: Command): void {
       ),
     ),
   ).action(async (options: UpOptions) => {
-    const { runUp } = await import('@trireme/local-cluster/up');
+    const { runUp } = await import('@trireme/dev-cluster/up');
     await runUp(options);
   });
 }

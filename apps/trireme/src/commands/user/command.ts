@@ -1,4 +1,4 @@
-import type { ClusterChoice } from '@trireme/local-cluster';
+import type { ClusterChoice } from '@trireme/dev-cluster';
 import { type Command, InvalidArgumentError } from 'commander';
 import { examples, integerIn, memberAddress, newFile, nonEmpty, withLocalCluster } from '../options/index.ts';
 import type { CreateUserOptions } from './command-options.ts';

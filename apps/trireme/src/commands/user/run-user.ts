@@ -1,11 +1,11 @@
 import { existsSync, writeFileSync } from 'node:fs';
 import { type AdminAccess, readKubeconfig, withCluster } from '@trireme/adapter-credentials';
 import { createHttpsTransport } from '@trireme/adapter-http';
-import { createSystemWorld, memberUrl } from '@trireme/adapter-machine';
+import { createSystemWorld, memberUrl } from '@trireme/adapter-system';
 import { formatTable, withCommandName } from '@trireme/adapter-terminal';
 import { CodedError } from '@trireme/base';
 import { createApiClient } from '@trireme/client';
-import { type ClusterChoice, findLocalCluster, mergedNames } from '@trireme/local-cluster';
+import { type ClusterChoice, findLocalCluster, mergedNames } from '@trireme/dev-cluster';
 import type { CreateUserOptions } from './command-options.ts';
 import type { CertificateDeps } from './request-certificate.ts';
 import { createUser, listUsers, removeUser } from './users.ts';

@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { createSystemTime } from '@trireme/adapter-system';
 import { takeSnapshot, whatIf } from '@trireme/cluster/node';
-import { connectCluster, preferUserKubeconfig } from '@trireme/local-cluster';
+import { connectCluster, preferUserKubeconfig } from '@trireme/dev-cluster';
 import { formatJson } from '@trireme/schema';
 import type { WhatIfOptions } from './command-options.ts';
 import { formatOutcome } from './format-outcome.ts';

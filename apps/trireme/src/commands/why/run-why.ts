@@ -1,8 +1,8 @@
 import { createSystemTime } from '@trireme/adapter-system';
 import { StatusError } from '@trireme/api-machinery';
 import { CodedError, escapeControls, hasCode, messageOf } from '@trireme/base';
-import { connectCluster, preferUserKubeconfig } from '@trireme/local-cluster';
-import { readAt, readHistoryStatus } from '@trireme/past/host';
+import { connectCluster, preferUserKubeconfig } from '@trireme/dev-cluster';
+import { readAt, readHistoryStatus } from '@trireme/history-client/host';
 import { type Explanation, formatExplanation, formatProblems } from '@trireme/why';
 import { askWhy, parseSubject, scanForProblems, watchWhy } from '@trireme/why/host';
 import type { ProblemReport } from '@trireme/why/problems';

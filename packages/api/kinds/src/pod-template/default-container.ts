@@ -1,4 +1,4 @@
-import { defaultPullPolicy } from '@trireme/pod-rules';
+import { defaultPullPolicy } from '@trireme/rules/pods';
 import type {
   Container,
   ContainerPort,

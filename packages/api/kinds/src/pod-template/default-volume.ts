@@ -1,4 +1,4 @@
-import { defaultPullPolicy } from '@trireme/pod-rules';
+import { defaultPullPolicy } from '@trireme/rules/pods';
 import type { DownwardAPIVolumeFile, Volume, VolumeProjection } from '@trireme/schema/types/core/v1';
 import { defaultClaimSpec } from '../core/persistent-volume-claim/defaults.ts';
 import { chain, each, fill, over } from '../fill.ts';

@@ -1,5 +1,5 @@
 import { type FieldPath, fieldErrors } from '@trireme/api-machinery';
-import { containersOf, isSidecar } from '@trireme/pod-rules';
+import { containersOf, isSidecar } from '@trireme/rules/pods';
 import type { Container, EphemeralContainer, PodSpec } from '@trireme/schema/types/core/v1';
 import type { Findings } from '../field-rules.ts';
 import { type PodFacts, probeUses, validateAnyContainer, validateRunning } from './validate-container.ts';

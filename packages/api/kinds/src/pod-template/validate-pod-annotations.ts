@@ -1,5 +1,5 @@
 import { type FieldPath, fieldErrors } from '@trireme/api-machinery';
-import { mirrorPodAnnotation } from '@trireme/pod-rules';
+import { mirrorPodAnnotation } from '@trireme/rules/pods';
 import type { PodSpec } from '@trireme/schema/types/core/v1';
 import type { Findings } from '../field-rules.ts';
 

@@ -1,5 +1,5 @@
 import { type FieldPath, fieldErrors } from '@trireme/api-machinery';
-import { compileSelector } from '@trireme/device-rules';
+import { compileSelector } from '@trireme/rules/devices';
 import type { Findings } from '../field-rules.ts';
 
 const maxExpressionBytes = 10 * 1024;

@@ -2,8 +2,8 @@ import {
   defaultPodSecurity,
   type PodSecurityConfiguration,
   parsePodSecurityConfiguration,
-} from '@trireme/pod-security';
-import { type LimitedResource, parseLimitedResources } from '@trireme/quota';
+} from '@trireme/rules/pod-security';
+import { type LimitedResource, parseLimitedResources } from '@trireme/rules/quota';
 import type { AdmissionControl } from './admission-control.ts';
 import { type EventLimit, parseEventLimits } from './plugins/event-rate-limit/event-limits.ts';
 

@@ -1,6 +1,6 @@
 import { parseFieldSelector } from '@trireme/api-machinery';
-import { nodeLeaseNamespace, registriesSecret } from '@trireme/node-rules';
-import { isMirrorPod, podReferences } from '@trireme/pod-rules';
+import { nodeLeaseNamespace, registriesSecret } from '@trireme/rules/nodes';
+import { isMirrorPod, podReferences } from '@trireme/rules/pods';
 import type { PersistentVolume, Pod } from '@trireme/schema/types/core/v1';
 import type { UserInfo } from '../auth/user-info.ts';
 import { objectKey } from '../store/keys.ts';

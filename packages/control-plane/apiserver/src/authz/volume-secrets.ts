@@ -1,4 +1,4 @@
-import { claimNamesOf } from '@trireme/pod-rules';
+import { claimNamesOf } from '@trireme/rules/pods';
 import type { ApiObject, ResourceRef } from '@trireme/schema';
 import { persistentvolumeclaims, persistentvolumes } from '@trireme/schema/resources';
 import type { Pod } from '@trireme/schema/types/core/v1';

@@ -1,7 +1,7 @@
 import { systemCiphers } from '@trireme/adapter-system';
 import { type Bytes, toBase64 } from '@trireme/base';
-import { defaultHistoryLimits } from '@trireme/history';
-import { changesPath, historyPath } from '@trireme/records';
+import { changesPath, historyPath } from '@trireme/history-client/wire';
+import { defaultHistoryLimits } from '@trireme/history-recorder';
 import { createMemoryDisk, createMemoryKv, createVirtualTime } from '@trireme/testkit';
 import { expect, it, vi } from 'vitest';
 import type { ClusterKeyRing } from '../encryption/cluster-keys.ts';

@@ -1,5 +1,5 @@
 import { statusErrors } from '@trireme/api-machinery';
-import type { History } from '@trireme/history';
+import type { History } from '@trireme/history-recorder';
 import type { HttpResponse } from '@trireme/ports';
 import { mastersGroup } from '../auth/user-info.ts';
 import { attributesOf, demand, forbidden, noOpinion } from '../authz/authorizer.ts';

@@ -1,8 +1,8 @@
 import { goQuote, parseTime, StatusError, statusErrors } from '@trireme/api-machinery';
 import { hasCode, messageOf } from '@trireme/base';
-import type { History } from '@trireme/history';
+import type { HistoryStatus } from '@trireme/history-client/wire';
+import type { History } from '@trireme/history-recorder';
 import type { Kind } from '@trireme/kinds';
-import type { HistoryStatus } from '@trireme/records';
 import { storageRef } from '../registry/stored-form.ts';
 import { wholeNumber } from '../request/query-values.ts';
 import { registryPrefix, resourcePrefix, type StorageRef } from '../store/keys.ts';

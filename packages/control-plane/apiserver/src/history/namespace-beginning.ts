@@ -1,6 +1,6 @@
 import { parseTime } from '@trireme/api-machinery';
 import { utf8 } from '@trireme/base';
-import type { Beginning } from '@trireme/history';
+import type { Beginning } from '@trireme/history-recorder';
 import type { ServerCore } from '../server-core.ts';
 import { objectKey } from '../store/keys.ts';
 import { StoredObject } from '../store/stored-object.ts';

@@ -1,5 +1,6 @@
 import { withTimeout } from '@trireme/async';
 import { type Bytes, concatBytes, fromUtf8, utf8 } from '@trireme/base';
+import { historyPath } from '@trireme/history-client/wire';
 import {
   createHistory,
   type History,
@@ -8,9 +9,8 @@ import {
   type HistoryLimits,
   type HistoryPeer,
   type SegmentInfo,
-} from '@trireme/history';
+} from '@trireme/history-recorder';
 import { type HttpTransport, type Kv, type Logger, readBody, type Time } from '@trireme/ports';
-import { historyPath } from '@trireme/records';
 import { livingMembers, type MemberAddress } from '../bootstrap/member-endpoints.ts';
 import { decryptValue, loadKeys } from '../encryption/decrypt-value.ts';
 import type { EncryptedStore } from '../encryption/encrypt-store.ts';

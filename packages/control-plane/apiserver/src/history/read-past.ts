@@ -1,5 +1,6 @@
 import { decodeContinue, encodeContinue, StatusError, statusErrors } from '@trireme/api-machinery';
 import { hasCode } from '@trireme/base';
+import { atHeader } from '@trireme/history-client/wire';
 import {
   type Beginning,
   type History,
@@ -8,10 +9,9 @@ import {
   type PastMoment,
   type PastState,
   type Row,
-} from '@trireme/history';
+} from '@trireme/history-recorder';
 import type { Kind } from '@trireme/kinds';
 import type { HttpResponse, Timer } from '@trireme/ports';
-import { atHeader } from '@trireme/records';
 import { attributesOf } from '../authz/authorizer.ts';
 import type { Endpoint } from '../handlers/endpoint.ts';
 import { createPause } from '../handlers/pause.ts';

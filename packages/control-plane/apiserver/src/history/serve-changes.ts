@@ -1,7 +1,7 @@
 import { goQuote, statusErrors } from '@trireme/api-machinery';
 import { type Bytes, fromUtf8, type JsonObject } from '@trireme/base';
-import type { Beginning, ChangeFilter, FoundChange, History } from '@trireme/history';
-import type { Activity, Change, ChangeList } from '@trireme/records';
+import type { Activity, Change, ChangeList } from '@trireme/history-client/wire';
+import type { Beginning, ChangeFilter, FoundChange, History } from '@trireme/history-recorder';
 import { parseExactJson } from '@trireme/schema';
 import { type Attributes, demand } from '../authz/authorizer.ts';
 import { createPause } from '../handlers/pause.ts';

@@ -2,8 +2,8 @@ import { getCondition } from '@trireme/api-machinery';
 import { withTimeout } from '@trireme/async';
 import { fromUtf8, messageOf } from '@trireme/base';
 import { type CancelSignal, readBody, type Time } from '@trireme/ports';
-import { readLines } from '@trireme/record-queries';
 import type { Node } from '@trireme/schema/types/core/v1';
+import { readLines } from '@trireme/telemetry/queries';
 import { type NodeAccess, sendToKubelet } from '../handlers/proxy/kubelet.ts';
 
 const answerMs = 5000;

@@ -1,5 +1,7 @@
 import { messageOf } from '@trireme/base';
 import { type CancelSignal, sleep, type Time } from '@trireme/ports';
+import type { Node } from '@trireme/schema/types/core/v1';
+import type { LogItem, LogLine } from '@trireme/telemetry';
 import {
   byTime,
   createLastLines,
@@ -7,9 +9,7 @@ import {
   logTimeAt,
   mergeLogs,
   type NodeLogItem,
-} from '@trireme/record-queries';
-import type { LogItem, LogLine } from '@trireme/records';
-import type { Node } from '@trireme/schema/types/core/v1';
+} from '@trireme/telemetry/queries';
 import type { NodeAnswer } from './ask-node.ts';
 
 export interface MergedLogsDeps {

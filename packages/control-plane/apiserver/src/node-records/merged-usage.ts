@@ -1,7 +1,7 @@
 import { timeText } from '@trireme/api-machinery';
 import { type Bytes, messageOf, utf8 } from '@trireme/base';
-import type { NodeUsageItem, UsageGrid } from '@trireme/record-queries';
-import type { Unread } from '@trireme/records';
+import type { Unread } from '@trireme/telemetry';
+import type { NodeUsageItem, UsageGrid } from '@trireme/telemetry/queries';
 import type { NodeAnswer } from './ask-node.ts';
 
 /** The nodes that work on a query at the same time. */

@@ -1,6 +1,8 @@
 import { parseLabelSelector, statusErrors } from '@trireme/api-machinery';
 import { type Bytes, utf8 } from '@trireme/base';
 import type { CancelSignal, HttpResponse } from '@trireme/ports';
+import { namespaces, nodes } from '@trireme/schema/resources';
+import type { Node } from '@trireme/schema/types/core/v1';
 import {
   gridOf,
   jsonLines,
@@ -9,9 +11,7 @@ import {
   readLogFilter,
   readPodFilter,
   readUsageLevel,
-} from '@trireme/record-queries';
-import { namespaces, nodes } from '@trireme/schema/resources';
-import type { Node } from '@trireme/schema/types/core/v1';
+} from '@trireme/telemetry/queries';
 import type { Endpoint } from '../handlers/endpoint.ts';
 import { createPause } from '../handlers/pause.ts';
 import type { RequestContext } from '../request/context.ts';

@@ -1,5 +1,5 @@
 import { parseFieldSelector } from '@trireme/api-machinery';
-import { recordsRoot } from '@trireme/records';
+import { recordsRoot } from '@trireme/history-client/wire';
 import { isTrue } from './query-values.ts';
 
 /** The meaning of a request for routing and authorization, read from its method, path and query alone. */

@@ -1,6 +1,6 @@
 import { joinObjectKey, statusErrors } from '@trireme/api-machinery';
 import type { Kind } from '@trireme/kinds';
-import { isNodeSimulated, simulatedUsageNote } from '@trireme/node-rules';
+import { isNodeSimulated, simulatedUsageNote } from '@trireme/rules/nodes';
 import type { ApiObject, ResourceRef } from '@trireme/schema';
 import { nodes, pods } from '@trireme/schema/resources';
 import type { Node, Pod } from '@trireme/schema/types/core/v1';

@@ -1,7 +1,7 @@
 import { statusErrors } from '@trireme/api-machinery';
 import { KeyedMutex } from '@trireme/async';
 import { equalBytes, equalJson, utf8 } from '@trireme/base';
-import type { History } from '@trireme/history';
+import type { History } from '@trireme/history-recorder';
 import { type Compare, type KeyValue, type Kv, KvError, type Op, type Time } from '@trireme/ports';
 import type { ApiObject } from '@trireme/schema';
 import { contendedKey, type WriteSet } from './guarded-writes.ts';

@@ -1,9 +1,9 @@
 import { semanticEqual } from '@trireme/api-machinery';
-import { isNodeReady } from '@trireme/node-rules';
-import { claimNamesOf } from '@trireme/pod-rules';
+import { isNodeReady } from '@trireme/rules/nodes';
+import { claimNamesOf } from '@trireme/rules/pods';
+import { attachmentName } from '@trireme/rules/volumes';
 import { nodes, persistentvolumeclaims } from '@trireme/schema/resources';
 import type { AttachedVolume, Node, Pod } from '@trireme/schema/types/core/v1';
-import { attachmentName } from '@trireme/volume-rules';
 import { unchangedTargetOf } from '../actions.ts';
 import type { Action, View } from '../controller.ts';
 

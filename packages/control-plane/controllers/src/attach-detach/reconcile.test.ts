@@ -1,8 +1,8 @@
-import { withFencing } from '@trireme/node-rules';
+import { withFencing } from '@trireme/rules/nodes';
+import { attachmentName, attachmentVolumeName } from '@trireme/rules/volumes';
 import type { ApiObject } from '@trireme/schema';
 import type { Node, PersistentVolume, PersistentVolumeClaim, Pod } from '@trireme/schema/types/core/v1';
 import type { CSIDriver, VolumeAttachment } from '@trireme/schema/types/storage/v1';
-import { attachmentName, attachmentVolumeName } from '@trireme/volume-rules';
 import { expect, it } from 'vitest';
 import { createView, describePlan } from '../testing/index.ts';
 import { createAttachDetachController } from './reconcile.ts';

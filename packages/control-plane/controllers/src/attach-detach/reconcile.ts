@@ -1,5 +1,6 @@
-import { fencingOf, isNodeReady, nodeLeaseNamespace } from '@trireme/node-rules';
-import { claimNamesOf, isPodTerminal } from '@trireme/pod-rules';
+import { fencingOf, isNodeReady, nodeLeaseNamespace } from '@trireme/rules/nodes';
+import { claimNamesOf, isPodTerminal } from '@trireme/rules/pods';
+import { attachmentName, attachmentVolumeName } from '@trireme/rules/volumes';
 import {
   csidrivers,
   leases,
@@ -12,7 +13,6 @@ import {
 import type { Lease } from '@trireme/schema/types/coordination/v1';
 import type { PersistentVolume, Pod } from '@trireme/schema/types/core/v1';
 import type { VolumeAttachment } from '@trireme/schema/types/storage/v1';
-import { attachmentName, attachmentVolumeName } from '@trireme/volume-rules';
 import { createAction, eventAction, inOrder, targetOf } from '../actions.ts';
 import { type Action, type Controller, type Plan, type View, watchOf, watchSelf } from '../controller.ts';
 import { isOutOfService } from '../pod-gc/reconcile.ts';

@@ -1,4 +1,4 @@
-import { cloudNodeSpec } from '@trireme/node-rules';
+import { cloudNodeSpec } from '@trireme/rules/nodes';
 import type { Node, NodeSpec } from '@trireme/schema/types/core/v1';
 import { expect, it } from 'vitest';
 import { createView } from '../testing/index.ts';

@@ -1,5 +1,5 @@
 import { semanticEqual } from '@trireme/api-machinery';
-import { isNodeReady, providedNodeIpAnnotation, uninitializedTaint } from '@trireme/node-rules';
+import { isNodeReady, providedNodeIpAnnotation, uninitializedTaint } from '@trireme/rules/nodes';
 import { nodes } from '@trireme/schema/resources';
 import type { Node, NodeAddress, Taint } from '@trireme/schema/types/core/v1';
 import { eventAction, unchangedTargetOf, updateAction, updateStatusAction } from '../actions.ts';

@@ -1,4 +1,4 @@
-import { isPodAvailable, isPodReady, isPodTerminal } from '@trireme/pod-rules';
+import { isPodAvailable, isPodReady, isPodTerminal } from '@trireme/rules/pods';
 import type { Pod } from '@trireme/schema/types/core/v1';
 import { eventAction } from '../actions.ts';
 import type { Action } from '../controller.ts';

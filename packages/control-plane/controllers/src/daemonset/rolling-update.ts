@@ -1,4 +1,4 @@
-import { isPodAvailable } from '@trireme/pod-rules';
+import { isPodAvailable } from '@trireme/rules/pods';
 import type { Pod } from '@trireme/schema/types/core/v1';
 import { type DaemonFacts, isUpdated } from './daemon-facts.ts';
 import type { PodChanges } from './place-pods.ts';

@@ -1,4 +1,4 @@
-import { isPodAvailable, isPodReady } from '@trireme/pod-rules';
+import { isPodAvailable, isPodReady } from '@trireme/rules/pods';
 import type { DaemonSetStatus } from '@trireme/schema/types/apps/v1';
 import { type DaemonFacts, isUpdated } from './daemon-facts.ts';
 import { compareDaemonPods } from './daemon-pod.ts';

@@ -1,4 +1,4 @@
-import { isPodTerminal } from '@trireme/pod-rules';
+import { isPodTerminal } from '@trireme/rules/pods';
 import { pods } from '@trireme/schema/resources';
 import type { View } from '../controller.ts';
 import { desiredReplicas } from './fencepost.ts';

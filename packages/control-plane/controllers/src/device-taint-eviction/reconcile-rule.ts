@@ -1,5 +1,5 @@
 import { getCondition, objectKey, semanticEqual, setCondition, timeText } from '@trireme/api-machinery';
-import { deviceClaimsOf, ruleSelects } from '@trireme/device-rules';
+import { deviceClaimsOf, ruleSelects } from '@trireme/rules/devices';
 import { devicetaintrules, pods, resourceclaims, resourceslices } from '@trireme/schema/resources';
 import type { Condition } from '@trireme/schema/types/meta/v1';
 import type { DeviceTaintRule } from '@trireme/schema/types/resource/v1';

@@ -1,5 +1,5 @@
 import { joinObjectKey, objectKey, splitObjectKey } from '@trireme/api-machinery';
-import { deviceClaimsOf, ruleSelects } from '@trireme/device-rules';
+import { deviceClaimsOf, ruleSelects } from '@trireme/rules/devices';
 import { devicetaintrules, pods, resourceclaims, resourceslices } from '@trireme/schema/resources';
 import type { DeviceRequestAllocationResult } from '@trireme/schema/types/resource/v1';
 import { eventAction, targetOf } from '../actions.ts';

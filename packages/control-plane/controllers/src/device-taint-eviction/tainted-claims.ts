@@ -1,6 +1,6 @@
 import { remember } from '@trireme/base';
-import { createInventory, deviceEvictionMs, deviceIdOf, type Inventory, ruleSelects } from '@trireme/device-rules';
-import { isPodTerminal } from '@trireme/pod-rules';
+import { createInventory, deviceEvictionMs, deviceIdOf, type Inventory, ruleSelects } from '@trireme/rules/devices';
+import { isPodTerminal } from '@trireme/rules/pods';
 import { pods } from '@trireme/schema/resources';
 import type { Pod } from '@trireme/schema/types/core/v1';
 import type { DeviceTaintRule, ResourceClaim, ResourceSlice } from '@trireme/schema/types/resource/v1';

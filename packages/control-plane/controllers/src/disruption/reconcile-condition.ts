@@ -7,7 +7,7 @@ import {
   splitObjectKey,
   timeText,
 } from '@trireme/api-machinery';
-import { isPodTerminal } from '@trireme/pod-rules';
+import { isPodTerminal } from '@trireme/rules/pods';
 import { pods } from '@trireme/schema/resources';
 import type { Pod } from '@trireme/schema/types/core/v1';
 import { updateStatusAction } from '../actions.ts';

@@ -9,7 +9,7 @@ import {
   timeText,
 } from '@trireme/api-machinery';
 import { getOwn } from '@trireme/base';
-import { disruptionAllowedCondition, isPodReady, withAllowedDisruptions } from '@trireme/pod-rules';
+import { disruptionAllowedCondition, isPodReady, withAllowedDisruptions } from '@trireme/rules/pods';
 import {
   deployments,
   poddisruptionbudgets,

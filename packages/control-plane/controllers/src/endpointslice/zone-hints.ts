@@ -1,5 +1,5 @@
 import { quantityMilliValue, tryParseQuantity } from '@trireme/api-machinery';
-import { isNodeReady } from '@trireme/node-rules';
+import { isNodeReady } from '@trireme/rules/nodes';
 import type { Node, Service } from '@trireme/schema/types/core/v1';
 import type { Endpoint } from '@trireme/schema/types/discovery/v1';
 

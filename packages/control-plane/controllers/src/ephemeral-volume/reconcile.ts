@@ -1,5 +1,5 @@
 import { isControlledBy, joinObjectKey, newControllerRef, objectKey, splitObjectKey } from '@trireme/api-machinery';
-import { claimNameOf, isPodTerminal } from '@trireme/pod-rules';
+import { claimNameOf, isPodTerminal } from '@trireme/rules/pods';
 import { persistentvolumeclaims, pods } from '@trireme/schema/resources';
 import type { PersistentVolumeClaim, Pod, Volume } from '@trireme/schema/types/core/v1';
 import { createAction, eventAction } from '../actions.ts';

@@ -1,4 +1,4 @@
-import { type Fencing, fencingAnnotation, withFencing } from '@trireme/node-rules';
+import { type Fencing, fencingAnnotation, withFencing } from '@trireme/rules/nodes';
 import type { ApiObject } from '@trireme/schema';
 import { expect, it } from 'vitest';
 import { createView, describePlan } from '../testing/index.ts';

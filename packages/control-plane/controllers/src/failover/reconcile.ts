@@ -7,7 +7,8 @@ import {
   isNodeReady,
   nodeLeaseNamespace,
   withFencing,
-} from '@trireme/node-rules';
+} from '@trireme/rules/nodes';
+import { isUsableOn } from '@trireme/rules/volumes';
 import type { ApiObject, ResourceRef } from '@trireme/schema';
 import {
   deployments,
@@ -21,7 +22,6 @@ import {
 } from '@trireme/schema/resources';
 import type { Lease } from '@trireme/schema/types/coordination/v1';
 import type { Node, Pod } from '@trireme/schema/types/core/v1';
-import { isUsableOn } from '@trireme/volume-rules';
 import { eventAction, inOrder, unchangedTargetOf, updateAction } from '../actions.ts';
 import { volumesOf } from '../attach-detach/attachments.ts';
 import { type Action, type Controller, nothing, type Plan, type View, watchOf } from '../controller.ts';

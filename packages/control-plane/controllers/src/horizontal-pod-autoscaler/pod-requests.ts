@@ -1,5 +1,5 @@
 import { parseQuantity, quantityMilliValue } from '@trireme/api-machinery';
-import { sidecarsOf } from '@trireme/pod-rules';
+import { sidecarsOf } from '@trireme/rules/pods';
 import type { Pod } from '@trireme/schema/types/core/v1';
 import { NoCountError } from './replica-count.ts';
 

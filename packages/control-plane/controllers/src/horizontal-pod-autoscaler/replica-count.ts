@@ -1,4 +1,4 @@
-import { isPodReady } from '@trireme/pod-rules';
+import { isPodReady } from '@trireme/rules/pods';
 import type { Pod } from '@trireme/schema/types/core/v1';
 import { groupPods, type PodValues } from './pod-groups.ts';
 

@@ -1,4 +1,4 @@
-import { isPodActive } from '@trireme/pod-rules';
+import { isPodActive } from '@trireme/rules/pods';
 import type { Job, JobStatus } from '@trireme/schema/types/batch/v1';
 import type { Pod } from '@trireme/schema/types/core/v1';
 import { judgeFailure } from './failure-policy.ts';

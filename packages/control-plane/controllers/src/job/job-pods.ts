@@ -1,5 +1,5 @@
 import { boundedSeconds, getCondition, hasFinalizer, parseTime } from '@trireme/api-machinery';
-import { isPodTerminal, sidecarsOf } from '@trireme/pod-rules';
+import { isPodTerminal, sidecarsOf } from '@trireme/rules/pods';
 import { pods } from '@trireme/schema/resources';
 import type { Job } from '@trireme/schema/types/batch/v1';
 import type { Pod } from '@trireme/schema/types/core/v1';

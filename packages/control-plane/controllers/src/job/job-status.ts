@@ -1,5 +1,5 @@
 import { getCondition, timeText } from '@trireme/api-machinery';
-import { isPodActive } from '@trireme/pod-rules';
+import { isPodActive } from '@trireme/rules/pods';
 import type { JobCondition, JobStatus } from '@trireme/schema/types/batch/v1';
 import type { Pod } from '@trireme/schema/types/core/v1';
 import { judgeFailure } from './failure-policy.ts';

@@ -1,4 +1,4 @@
-import { isPodReady } from '@trireme/pod-rules';
+import { isPodReady } from '@trireme/rules/pods';
 import { jobs } from '@trireme/schema/resources';
 import type { Job } from '@trireme/schema/types/batch/v1';
 import type { Container, Pod } from '@trireme/schema/types/core/v1';

@@ -1,5 +1,5 @@
 import { boundedSeconds, getCondition, parseTime } from '@trireme/api-machinery';
-import { containerStatusesOf } from '@trireme/pod-rules';
+import { containerStatusesOf } from '@trireme/rules/pods';
 import type { SuccessPolicy } from '@trireme/schema/types/batch/v1';
 import { judgeFailure } from './failure-policy.ts';
 import { parseIndexSet } from './index-set.ts';

@@ -1,6 +1,6 @@
+import { bindingAnnotations, enforceSizeAnnotation, localPathProvisioner, reserveVolume } from '@trireme/rules/volumes';
 import type { Node, PersistentVolume, PersistentVolumeClaim } from '@trireme/schema/types/core/v1';
 import type { StorageClass } from '@trireme/schema/types/storage/v1';
-import { bindingAnnotations, enforceSizeAnnotation, localPathProvisioner, reserveVolume } from '@trireme/volume-rules';
 
 /** Why a directory cannot be what the claim asks for. */
 export function provisioningProblem(

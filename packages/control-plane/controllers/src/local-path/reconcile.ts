@@ -6,15 +6,15 @@ import {
   withFinalizer,
   withoutFinalizer,
 } from '@trireme/api-machinery';
-import { nodes, persistentvolumeclaims, persistentvolumes, storageclasses } from '@trireme/schema/resources';
-import type { PersistentVolume, PersistentVolumeClaim } from '@trireme/schema/types/core/v1';
 import {
   bindingAnnotations,
   isUsableOn,
   localPathProvisioner,
   storageClassName,
   volumesDirectoryAnnotation,
-} from '@trireme/volume-rules';
+} from '@trireme/rules/volumes';
+import { nodes, persistentvolumeclaims, persistentvolumes, storageclasses } from '@trireme/schema/resources';
+import type { PersistentVolume, PersistentVolumeClaim } from '@trireme/schema/types/core/v1';
 import { createAction, eventAction, inOrder, targetOf, updateAction } from '../actions.ts';
 import { type Action, type Controller, nothing, type Plan, type View, watchOf, watchSelf } from '../controller.ts';
 import { localVolume, provisioningProblem } from './local-volume.ts';

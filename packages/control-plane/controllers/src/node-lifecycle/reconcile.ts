@@ -1,7 +1,7 @@
 import { getCondition, semanticEqual, setCondition, timeText } from '@trireme/api-machinery';
 import type { JsonObject } from '@trireme/base';
-import { isNodeReady, nodeLeaseNamespace } from '@trireme/node-rules';
-import { isPodReady } from '@trireme/pod-rules';
+import { isNodeReady, nodeLeaseNamespace } from '@trireme/rules/nodes';
+import { isPodReady } from '@trireme/rules/pods';
 import { leases, nodes, pods } from '@trireme/schema/resources';
 import type { Node, NodeCondition, Pod } from '@trireme/schema/types/core/v1';
 import { eventAction, unchangedTargetOf, updateStatusAction } from '../actions.ts';

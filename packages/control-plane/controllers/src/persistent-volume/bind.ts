@@ -1,7 +1,7 @@
 import { semanticEqual, withAnnotations } from '@trireme/api-machinery';
+import { bindingAnnotations, reserveVolume } from '@trireme/rules/volumes';
 import { persistentvolumeclaims, persistentvolumes } from '@trireme/schema/resources';
 import type { PersistentVolume, PersistentVolumeClaim } from '@trireme/schema/types/core/v1';
-import { bindingAnnotations, reserveVolume } from '@trireme/volume-rules';
 import { inOrder, updateAction, updateStatusAction } from '../actions.ts';
 import type { Action } from '../controller.ts';
 

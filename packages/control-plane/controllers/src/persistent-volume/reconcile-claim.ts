@@ -1,8 +1,5 @@
 import { newestFirst, withAnnotations } from '@trireme/api-machinery';
-import { claimNamesOf, isPodTerminal } from '@trireme/pod-rules';
-import { nodes, persistentvolumeclaims, persistentvolumes, pods, storageclasses } from '@trireme/schema/resources';
-import type { PersistentVolumeClaim, Pod } from '@trireme/schema/types/core/v1';
-import type { StorageClass } from '@trireme/schema/types/storage/v1';
+import { claimNamesOf, isPodTerminal } from '@trireme/rules/pods';
 import {
   bindingAnnotations,
   findVolume,
@@ -10,7 +7,10 @@ import {
   isReservedFor,
   storageClassName,
   volumeMismatch,
-} from '@trireme/volume-rules';
+} from '@trireme/rules/volumes';
+import { nodes, persistentvolumeclaims, persistentvolumes, pods, storageclasses } from '@trireme/schema/resources';
+import type { PersistentVolumeClaim, Pod } from '@trireme/schema/types/core/v1';
+import type { StorageClass } from '@trireme/schema/types/storage/v1';
 import { eventAction, unchangedTargetOf, updateAction } from '../actions.ts';
 import { type Action, type Gone, nothing, type Plan, type View } from '../controller.ts';
 import { bindActions } from './bind.ts';

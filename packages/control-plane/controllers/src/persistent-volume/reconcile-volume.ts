@@ -1,7 +1,7 @@
 import { withAnnotations } from '@trireme/api-machinery';
+import { bindingAnnotations, hasSameMode } from '@trireme/rules/volumes';
 import { persistentvolumeclaims, persistentvolumes } from '@trireme/schema/resources';
 import type { ObjectReference, PersistentVolume } from '@trireme/schema/types/core/v1';
-import { bindingAnnotations, hasSameMode } from '@trireme/volume-rules';
 import { eventAction, unchangedTargetOf, updateAction } from '../actions.ts';
 import { type Action, type Gone, nothing, type Plan, type View } from '../controller.ts';
 import { phaseActions } from './bind.ts';

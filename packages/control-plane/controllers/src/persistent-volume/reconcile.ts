@@ -1,8 +1,8 @@
 import { joinObjectKey, objectKey, splitObjectKey } from '@trireme/api-machinery';
-import { claimNamesOf } from '@trireme/pod-rules';
+import { claimNamesOf } from '@trireme/rules/pods';
+import { isReservedFor, storageClassName } from '@trireme/rules/volumes';
 import { nodes, persistentvolumeclaims, persistentvolumes, pods, storageclasses } from '@trireme/schema/resources';
 import type { PersistentVolume, PersistentVolumeClaim } from '@trireme/schema/types/core/v1';
-import { isReservedFor, storageClassName } from '@trireme/volume-rules';
 import { type Controller, nothing, type View, watchOf, watchSelf } from '../controller.ts';
 import { reconcileClaim } from './reconcile-claim.ts';
 import { reconcileVolume } from './reconcile-volume.ts';

@@ -1,6 +1,6 @@
 import { objectKey, parseTime, splitObjectKey } from '@trireme/api-machinery';
-import { isNodeReady } from '@trireme/node-rules';
-import { isPodTerminal } from '@trireme/pod-rules';
+import { isNodeReady } from '@trireme/rules/nodes';
+import { isPodTerminal } from '@trireme/rules/pods';
 import { nodes, pods } from '@trireme/schema/resources';
 import type { Node, Pod } from '@trireme/schema/types/core/v1';
 import { targetOf } from '../actions.ts';

@@ -1,5 +1,5 @@
 import { controllerOf, semanticEqual, splitObjectKey } from '@trireme/api-machinery';
-import { isPodActive, isPodAvailable } from '@trireme/pod-rules';
+import { isPodActive, isPodAvailable } from '@trireme/rules/pods';
 import { pods } from '@trireme/schema/resources';
 import type { Pod } from '@trireme/schema/types/core/v1';
 import { after, updateStatusAction } from '../actions.ts';

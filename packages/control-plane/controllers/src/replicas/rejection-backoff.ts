@@ -1,6 +1,6 @@
 import { parseTime } from '@trireme/api-machinery';
 import { backoffMs } from '@trireme/base';
-import { containerStatusesOf } from '@trireme/pod-rules';
+import { containerStatusesOf } from '@trireme/rules/pods';
 import type { Pod } from '@trireme/schema/types/core/v1';
 
 /** So many rejections can be chance, such as a race between the scheduler and a static pod. */

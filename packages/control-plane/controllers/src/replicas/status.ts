@@ -1,5 +1,5 @@
 import { getCondition, removeCondition, selectorOfLabels, timeText } from '@trireme/api-machinery';
-import { isPodActive, isPodAvailable, isPodReady, isPodTerminal } from '@trireme/pod-rules';
+import { isPodActive, isPodAvailable, isPodReady, isPodTerminal } from '@trireme/rules/pods';
 import type { ReplicaSetStatus } from '@trireme/schema/types/apps/v1';
 import type { Pod } from '@trireme/schema/types/core/v1';
 import type { Failure } from '../controller.ts';

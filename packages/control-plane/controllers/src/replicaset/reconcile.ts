@@ -1,5 +1,5 @@
 import { selectorOf, withAnnotations } from '@trireme/api-machinery';
-import { fencingAnnotation } from '@trireme/node-rules';
+import { fencingAnnotation } from '@trireme/rules/nodes';
 import { deployments, replicasets } from '@trireme/schema/resources';
 import type { ReplicaSet } from '@trireme/schema/types/apps/v1';
 import type { Controller } from '../controller.ts';

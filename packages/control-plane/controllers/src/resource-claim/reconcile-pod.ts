@@ -5,8 +5,8 @@ import {
   maxConsumers,
   podClaimAnnotation,
   withConsumer,
-} from '@trireme/device-rules';
-import { isPodTerminal } from '@trireme/pod-rules';
+} from '@trireme/rules/devices';
+import { isPodTerminal } from '@trireme/rules/pods';
 import { pods, resourceclaims, resourceclaimtemplates } from '@trireme/schema/resources';
 import type { Pod, PodResourceClaim } from '@trireme/schema/types/core/v1';
 import type { ResourceClaim } from '@trireme/schema/types/resource/v1';

@@ -6,8 +6,8 @@ import {
   splitObjectKey,
   withoutFinalizer,
 } from '@trireme/api-machinery';
-import { allocationFinalizer, deviceClaimsOf, isExtendedClaim, withoutConsumers } from '@trireme/device-rules';
-import { isPodTerminal } from '@trireme/pod-rules';
+import { allocationFinalizer, deviceClaimsOf, isExtendedClaim, withoutConsumers } from '@trireme/rules/devices';
+import { isPodTerminal } from '@trireme/rules/pods';
 import { pods, resourceclaims } from '@trireme/schema/resources';
 import type { Pod } from '@trireme/schema/types/core/v1';
 import type { ResourceClaim } from '@trireme/schema/types/resource/v1';

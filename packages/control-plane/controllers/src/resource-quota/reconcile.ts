@@ -1,5 +1,5 @@
 import { formatResources, objectKey, semanticEqual, splitObjectKey } from '@trireme/api-machinery';
-import { measureUsage, meterOf } from '@trireme/quota';
+import { measureUsage, meterOf } from '@trireme/rules/quota';
 import { type ApiObject, apiVersionOf, type ResourceRef } from '@trireme/schema';
 import { deviceclasses, pods, resourcequotas } from '@trireme/schema/resources';
 import { updateStatusAction } from '../actions.ts';

@@ -1,4 +1,4 @@
-import { isNodeReady } from '@trireme/node-rules';
+import { isNodeReady } from '@trireme/rules/nodes';
 import { endpointslices, nodes } from '@trireme/schema/resources';
 import type { Node, Service } from '@trireme/schema/types/core/v1';
 import type { View } from '../controller.ts';

@@ -1,6 +1,6 @@
 import { objectKey, selectorOfLabels } from '@trireme/api-machinery';
-import { portsOfNodes } from '@trireme/node-rules';
-import { hostPortsOf, isPodTerminal } from '@trireme/pod-rules';
+import { portsOfNodes } from '@trireme/rules/nodes';
+import { hostPortsOf, isPodTerminal } from '@trireme/rules/pods';
 import { pods, services } from '@trireme/schema/resources';
 import type { Node, Pod, PortStatus, Service } from '@trireme/schema/types/core/v1';
 import type { View } from '../controller.ts';

@@ -1,4 +1,4 @@
-import { nodeLeaseNamespace } from '@trireme/node-rules';
+import { nodeLeaseNamespace } from '@trireme/rules/nodes';
 import { leases } from '@trireme/schema/resources';
 import type { View } from '../controller.ts';
 

@@ -1,6 +1,6 @@
 import { hasFinalizer } from '@trireme/api-machinery';
 import { parseAddressRange } from '@trireme/base';
-import { hostPortsOf } from '@trireme/pod-rules';
+import { hostPortsOf } from '@trireme/rules/pods';
 import { endpointslices, leases, nodes, pods, services } from '@trireme/schema/resources';
 import type { Node, Service } from '@trireme/schema/types/core/v1';
 import { eventAction } from '../actions.ts';

@@ -1,5 +1,5 @@
 import { getCondition, objectKey, selectorOfLabels } from '@trireme/api-machinery';
-import { isPodReady, isPodTerminal, sidecarsOf } from '@trireme/pod-rules';
+import { isPodReady, isPodTerminal, sidecarsOf } from '@trireme/rules/pods';
 import { pods, services } from '@trireme/schema/resources';
 import type { Pod, Service, ServicePort } from '@trireme/schema/types/core/v1';
 import { type View, type Watch, watchOf } from '../controller.ts';

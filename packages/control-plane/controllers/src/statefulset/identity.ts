@@ -1,5 +1,5 @@
 import { selectorOf } from '@trireme/api-machinery';
-import { fencingAnnotation } from '@trireme/node-rules';
+import { fencingAnnotation } from '@trireme/rules/nodes';
 import { statefulsets } from '@trireme/schema/resources';
 import type { StatefulSet } from '@trireme/schema/types/apps/v1';
 import type { Pod, PodTemplateSpec } from '@trireme/schema/types/core/v1';

@@ -1,4 +1,4 @@
-import { isPodTerminal } from '@trireme/pod-rules';
+import { isPodTerminal } from '@trireme/rules/pods';
 import { persistentvolumeclaims, pods } from '@trireme/schema/resources';
 import type { ControllerRevision } from '@trireme/schema/types/apps/v1';
 import type { PersistentVolumeClaim, PodTemplateSpec } from '@trireme/schema/types/core/v1';

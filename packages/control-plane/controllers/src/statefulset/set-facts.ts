@@ -1,4 +1,4 @@
-import { isPodAvailable } from '@trireme/pod-rules';
+import { isPodAvailable } from '@trireme/rules/pods';
 import type { ControllerRevision, StatefulSet } from '@trireme/schema/types/apps/v1';
 import type { Pod } from '@trireme/schema/types/core/v1';
 import type { View } from '../controller.ts';

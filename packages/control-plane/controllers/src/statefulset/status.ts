@@ -1,4 +1,4 @@
-import { isPodAvailable, isPodReady } from '@trireme/pod-rules';
+import { isPodAvailable, isPodReady } from '@trireme/rules/pods';
 import type { StatefulSetStatus } from '@trireme/schema/types/apps/v1';
 import type { Pod } from '@trireme/schema/types/core/v1';
 import { revisionOf } from './identity.ts';

@@ -1,5 +1,5 @@
 import { joinObjectKey, setCondition, splitObjectKey, timeText } from '@trireme/api-machinery';
-import { claimNamesOf, isPodTerminal } from '@trireme/pod-rules';
+import { claimNamesOf, isPodTerminal } from '@trireme/rules/pods';
 import { persistentvolumeclaims, pods } from '@trireme/schema/resources';
 import { updateStatusAction } from '../actions.ts';
 import { type Controller, nothing, watchFacts, watchSelf } from '../controller.ts';

@@ -7,7 +7,7 @@ import {
   withFinalizer,
   withoutFinalizer,
 } from '@trireme/api-machinery';
-import { claimNameOf, claimNamesOf } from '@trireme/pod-rules';
+import { claimNameOf, claimNamesOf } from '@trireme/rules/pods';
 import type { ApiObject, ResourceRef } from '@trireme/schema';
 import { persistentvolumeclaims, persistentvolumes, pods, volumeattributesclasses } from '@trireme/schema/resources';
 import type { PersistentVolumeClaim, Pod } from '@trireme/schema/types/core/v1';

@@ -1,6 +1,6 @@
 import { getCondition, objectKey, parseTime, setCondition, splitObjectKey, timeText } from '@trireme/api-machinery';
 import type { JsonObject } from '@trireme/base';
-import { isPodTerminal } from '@trireme/pod-rules';
+import { isPodTerminal } from '@trireme/rules/pods';
 import { nodes, pods } from '@trireme/schema/resources';
 import type { Pod, PodCondition } from '@trireme/schema/types/core/v1';
 import { eventAction, targetOf } from '../actions.ts';

@@ -1,5 +1,5 @@
 import { dayText, joinObjectKey, objectKey, parseTime, splitObjectKey, tokenTracking } from '@trireme/api-machinery';
-import { podReferences } from '@trireme/pod-rules';
+import { podReferences } from '@trireme/rules/pods';
 import { configmaps, pods, secrets, serviceaccounts } from '@trireme/schema/resources';
 import type { Secret } from '@trireme/schema/types/core/v1';
 import { unchangedTargetOf } from '../actions.ts';

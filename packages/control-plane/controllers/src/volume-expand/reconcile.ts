@@ -1,6 +1,4 @@
 import { compareQuantities, splitObjectKey, timeText, tryParseQuantity } from '@trireme/api-machinery';
-import { persistentvolumeclaims, persistentvolumes } from '@trireme/schema/resources';
-import type { PersistentVolume, PersistentVolumeClaim } from '@trireme/schema/types/core/v1';
 import {
   awaitsNodeResize,
   bindingAnnotations,
@@ -8,7 +6,9 @@ import {
   pendingResizeStatus,
   resizedStatus,
   sizeEnforcedCondition,
-} from '@trireme/volume-rules';
+} from '@trireme/rules/volumes';
+import { persistentvolumeclaims, persistentvolumes } from '@trireme/schema/resources';
+import type { PersistentVolume, PersistentVolumeClaim } from '@trireme/schema/types/core/v1';
 import { eventAction, inOrder, updateAction, updateStatusAction } from '../actions.ts';
 import { type Controller, nothing, type Plan, type View, watchSelf } from '../controller.ts';
 

@@ -1,4 +1,4 @@
-import { isPodActive, isPodAvailable, isPodReady } from '@trireme/pod-rules';
+import { isPodActive, isPodAvailable, isPodReady } from '@trireme/rules/pods';
 import type { Pod } from '@trireme/schema/types/core/v1';
 
 /**

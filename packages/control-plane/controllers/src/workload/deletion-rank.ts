@@ -1,5 +1,5 @@
 import { parseTime } from '@trireme/api-machinery';
-import { isPodReady, readySinceMs } from '@trireme/pod-rules';
+import { isPodReady, readySinceMs } from '@trireme/rules/pods';
 import type { Pod } from '@trireme/schema/types/core/v1';
 
 export interface RankedPod {

@@ -1,5 +1,5 @@
 import { selectorOf, splitObjectKey } from '@trireme/api-machinery';
-import { isPodActive, isPodReady } from '@trireme/pod-rules';
+import { isPodActive, isPodReady } from '@trireme/rules/pods';
 import type { ApiObject } from '@trireme/schema';
 import { controllerrevisions, pods, statefulsets } from '@trireme/schema/resources';
 import type { ControllerRevision, StatefulSet } from '@trireme/schema/types/apps/v1';

@@ -1,5 +1,5 @@
 import { CodedError, splitRanges } from '@trireme/base';
-import { type CloudNode, cloudNodeSpec, providedNodeIpAnnotation } from '@trireme/node-rules';
+import { type CloudNode, cloudNodeSpec, providedNodeIpAnnotation } from '@trireme/rules/nodes';
 import type { Node, Taint } from '@trireme/schema/types/core/v1';
 
 /** Annotation of a Node: the fingerprint of the public key of the machine that owns the node's name. */

@@ -1,5 +1,5 @@
 import { createHttpsTransport } from '@trireme/adapter-http';
-import { memberUrl } from '@trireme/adapter-machine';
+import { memberUrl } from '@trireme/adapter-system';
 import { fromUtf8 } from '@trireme/base';
 import { type HttpTransport, readBody } from '@trireme/ports';
 import type { ConnectToMembers } from '../host/ports.ts';

@@ -1,10 +1,10 @@
 /** The ports of membership on a real machine: a member's files, X.509, HTTPS, and tokens from files. */
 
+export { clearStartNote as clearNextStart } from '@trireme/etcd-server/start-note';
 export { certificateIssuer } from './certificate-issuer.ts';
 export { connectToMembers, getJson } from './connect.ts';
 export {
   certificateFiles,
-  clearNextStart,
   defaultMemberDirectory,
   memberKubeconfig,
   memberProcessTable,

@@ -1,11 +1,11 @@
-import { chmodSync, existsSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
+import { chmodSync, existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { readJsonFile, syncDirectory, writeFileAtomically, writeFileDurably } from '@trireme/adapter-machine';
+import { readJsonFile, writeFileAtomically, writeFileDurably } from '@trireme/adapter-system';
+import { readStartNote, writeStartNote } from '@trireme/etcd-server/start-note';
 import type { CertificateFiles } from '../host/ports.ts';
 import { type ClusterSecrets, type FirstSecrets, upgradeSecrets } from '../secrets/cluster-secrets.ts';
 import type { MemberRecord, NextStart } from '../start/member-record.ts';
 
-const nextStartName = 'next-start.json';
 const secretsName = 'cluster-secrets.json';
 
 /** The default of `server --data-dir`. */
@@ -34,22 +34,8 @@ export function writeMemberRecord(dataDirectory: string, record: MemberRecord): 
   writeFileDurably(memberRecordFile(dataDirectory), `${JSON.stringify(record, null, 2)}\n`, 0o600);
 }
 
-export function readNextStart(directory: string): NextStart | undefined {
-  return readJsonFile<NextStart>(join(directory, nextStartName));
-}
-
-export function writeNextStart(directory: string, note: NextStart): void {
-  mkdirSync(directory, { recursive: true, mode: 0o700 });
-  writeFileDurably(join(directory, nextStartName), `${JSON.stringify(note)}\n`, 0o600);
-}
-
-/** Call this when the log exists, and before the member serves a client. */
-export function clearNextStart(directory: string): void {
-  const file = join(directory, nextStartName);
-  if (!existsSync(file)) return;
-  rmSync(file);
-  syncDirectory(directory);
-}
+export const readNextStart = readStartNote<NextStart>;
+export const writeNextStart = writeStartNote<NextStart>;
 
 /** Undefined if the secrets are missing or damaged. */
 export function readSecrets(pkiDirectory: string): ClusterSecrets | undefined {

@@ -1,5 +1,5 @@
 import { remember } from '@trireme/base';
-import { hostPortKeys } from '@trireme/pod-rules';
+import { hostPortKeys } from '@trireme/rules/pods';
 import type { Node, Pod } from '@trireme/schema/types/core/v1';
 import { affinityTermsOf } from './affinity-term.ts';
 import { imageBytesOf } from './node-images.ts';

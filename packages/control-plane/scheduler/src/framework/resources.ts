@@ -1,5 +1,5 @@
 import { parseResources, type Resources, resourceUnits } from '@trireme/api-machinery';
-import { heldRequests } from '@trireme/pod-rules';
+import { heldRequests } from '@trireme/rules/pods';
 import type { Pod } from '@trireme/schema/types/core/v1';
 
 /** Amounts by resource name: 'cpu' in thousandths, everything else in its own unit (bytes, counts). */

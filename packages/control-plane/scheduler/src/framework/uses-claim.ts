@@ -1,4 +1,4 @@
-import { claimNamesOf } from '@trireme/pod-rules';
+import { claimNamesOf } from '@trireme/rules/pods';
 import type { PersistentVolumeClaim, Pod } from '@trireme/schema/types/core/v1';
 
 export function usesClaim(pod: Pod, { metadata }: PersistentVolumeClaim): boolean {

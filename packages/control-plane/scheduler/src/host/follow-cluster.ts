@@ -1,6 +1,6 @@
 import { semanticEqual } from '@trireme/api-machinery';
 import type { InformerFactory } from '@trireme/client';
-import { isPodTerminal, mayBeResizing } from '@trireme/pod-rules';
+import { isPodTerminal, mayBeResizing } from '@trireme/rules/pods';
 import type { ApiObject, ResourceRef } from '@trireme/schema';
 import { nodes, pods } from '@trireme/schema/resources';
 import type { Node, Pod } from '@trireme/schema/types/core/v1';

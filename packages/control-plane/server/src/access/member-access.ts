@@ -1,6 +1,5 @@
 import { createHash } from 'node:crypto';
-import { readWebhookKubeconfig } from '@trireme/adapter-credentials';
-import type { World } from '@trireme/adapter-machine';
+import type { World } from '@trireme/adapter-system';
 import { parseDurationMs } from '@trireme/base';
 import type { Metrics } from '@trireme/base/metrics';
 import type { MemberAccess } from '@trireme/member';
@@ -9,6 +8,7 @@ import { followSettings } from './follow-settings.ts';
 import { readAuthentication } from './read-authentication.ts';
 import { readAuthorization } from './read-authorization.ts';
 import { readRequestHeader } from './read-request-header.ts';
+import { readWebhookKubeconfig } from './webhook-kubeconfig.ts';
 
 /** Who may use the API, by the flags of the server. Throws an error for each wrong flag or file. */
 export function memberAccess(world: World, memberName: string, metrics: Metrics, options: AccessOptions): MemberAccess {

@@ -1,4 +1,3 @@
-import { readWebhookKubeconfig } from '@trireme/adapter-credentials';
 import {
   type AuthorizationConfiguration,
   type AuthorizationSettings,
@@ -10,6 +9,7 @@ import {
 import { CodedError } from '@trireme/base';
 import type { AccessOptions } from './access-options.ts';
 import { readConfiguration } from './read-configuration.ts';
+import { readWebhookKubeconfig } from './webhook-kubeconfig.ts';
 
 /** The authorizers of the flags and of the files that they name. */
 export function readAuthorization(options: AccessOptions): AuthorizationSettings {

@@ -1,6 +1,5 @@
 import { readFileSync } from 'node:fs';
-import { readWebhookKubeconfig } from '@trireme/adapter-credentials';
-import type { World } from '@trireme/adapter-machine';
+import type { World } from '@trireme/adapter-system';
 import {
   type Audit,
   type AuditPolicy,
@@ -15,6 +14,7 @@ import {
 import { CodedError, messageOf } from '@trireme/base';
 import type { Metrics } from '@trireme/base/metrics';
 import type { ConnectRemoteServer } from '@trireme/ports';
+import { readWebhookKubeconfig } from '../access/webhook-kubeconfig.ts';
 import type { AuditBackend, AuditOptions } from './audit-options.ts';
 import { defaultAuditLog } from './audit-options.ts';
 import { deliveryLimits } from './delivery-limits.ts';

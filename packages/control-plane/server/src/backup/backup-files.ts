@@ -1,6 +1,6 @@
 import { type Stats, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { namesIn } from '@trireme/adapter-machine';
+import { namesIn } from '@trireme/adapter-system';
 
 /** A backup that a member took on its schedule. */
 export interface BackupFile {

@@ -1,7 +1,7 @@
 import { mkdir, rm, statfs } from 'node:fs/promises';
 import { join } from 'node:path';
-import { namesIn, readJsonFile, type World, writeFileAtomically } from '@trireme/adapter-machine';
 import { createRestic } from '@trireme/adapter-restic';
+import { namesIn, readJsonFile, type World, writeFileAtomically } from '@trireme/adapter-system';
 import { formatBytes } from '@trireme/adapter-terminal';
 import { CodedError, invariant, messageOf } from '@trireme/base';
 import type { Metrics } from '@trireme/base/metrics';

@@ -1,9 +1,9 @@
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { dirname, isAbsolute, join, resolve } from 'node:path';
-import { isDirectory } from '@trireme/adapter-machine';
+import { defaultConfigFile, defaultManifestsDirectory } from '@trireme/adapter-installation';
+import { isDirectory } from '@trireme/adapter-system';
 import { readUserConfiguration } from '@trireme/adapter-terminal';
 import { CodedError } from '@trireme/base';
-import { defaultConfigFile, defaultManifestsDirectory } from '@trireme/service';
 import type { ServerOptions } from '../server-options.ts';
 
 type FlagValue = string | number | boolean | readonly string[];

@@ -1,9 +1,9 @@
 import { isStatus } from '@trireme/api-machinery';
 import type { ApiClient } from '@trireme/client';
 import { type BackedUpVolume, restoreOnNodeAnnotation } from '@trireme/membership';
+import { bindingAnnotations, isUsableOn, localPathProvisioner } from '@trireme/rules/volumes';
 import { nodes, persistentvolumeclaims, persistentvolumes } from '@trireme/schema/resources';
 import type { Node, PersistentVolume, PersistentVolumeClaim } from '@trireme/schema/types/core/v1';
-import { bindingAnnotations, isUsableOn, localPathProvisioner } from '@trireme/volume-rules';
 
 export async function listNodeVolumes(client: ApiClient, name: string): Promise<readonly BackedUpVolume[]> {
   const [node, volumes, claims] = await Promise.all([

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { createHttpsTransport } from '@trireme/adapter-http';
-import { createProcessTasks, createSystemWorld, metricsSocket, serveMetrics } from '@trireme/adapter-machine';
+import { createProcessTasks, createSystemWorld, metricsSocket, serveMetrics } from '@trireme/adapter-system';
 import { CodedError } from '@trireme/base';
 import { createMetrics } from '@trireme/base/metrics';
 import { createApiClient, createRequestMetrics } from '@trireme/client';

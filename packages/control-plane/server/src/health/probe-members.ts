@@ -1,5 +1,5 @@
 import { createHttpsTransport } from '@trireme/adapter-http';
-import { clockOffsetOfDate, httpsUrl } from '@trireme/adapter-machine';
+import { clockOffsetOfDate, httpsUrl } from '@trireme/adapter-system';
 import { livingMembers } from '@trireme/apiserver';
 import { type Clock, type Kv, readBody } from '@trireme/ports';
 

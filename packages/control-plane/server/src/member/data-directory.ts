@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import { basename, join, relative } from 'node:path';
-import { moveDurably, pathsIn, timeInName } from '@trireme/adapter-machine';
+import { moveDurably, pathsIn, timeInName } from '@trireme/adapter-system';
 import { hasLogIn } from '@trireme/etcd-server';
 import type { DirectoryFacts } from '@trireme/membership';
 import type { MemberFiles } from '@trireme/membership/host';

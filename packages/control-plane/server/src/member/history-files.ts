@@ -2,10 +2,10 @@ import { rm, statfs } from 'node:fs/promises';
 import { join } from 'node:path';
 import { createNodeDisk } from '@trireme/adapter-disk';
 import { type ClientTls, createHttpsTransport } from '@trireme/adapter-http';
-import { httpsUrl } from '@trireme/adapter-machine';
+import { httpsUrl } from '@trireme/adapter-system';
 import type { HistoryOptions } from '@trireme/apiserver';
-import { defaultHistoryLimits } from '@trireme/history';
-import { zlibCodec } from '@trireme/history/node';
+import { defaultHistoryLimits } from '@trireme/history-recorder';
+import { zlibCodec } from '@trireme/history-recorder/node';
 import { readNextStart } from '@trireme/membership/node';
 
 export interface HistoryFlags {

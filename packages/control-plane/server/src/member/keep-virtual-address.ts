@@ -1,4 +1,4 @@
-import type { World } from '@trireme/adapter-machine';
+import type { World } from '@trireme/adapter-system';
 import { messageOf } from '@trireme/base';
 import { type ApiClient, createLeaderElector } from '@trireme/client';
 import { type CancelSignal, sleep, type VirtualAddresses } from '@trireme/ports';

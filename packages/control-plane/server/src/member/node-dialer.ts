@@ -1,5 +1,5 @@
 import { type ClientTls, createHttpsTransport } from '@trireme/adapter-http';
-import { httpsUrl } from '@trireme/adapter-machine';
+import { httpsUrl } from '@trireme/adapter-system';
 import { statusErrors } from '@trireme/api-machinery';
 import type { NodeDialer } from '@trireme/apiserver';
 import type { ApiClient } from '@trireme/client';

@@ -1,8 +1,8 @@
 import { dirname, isAbsolute, resolve } from 'node:path';
-import { readWebhookUsers } from '@trireme/adapter-credentials';
 import { readUserConfiguration } from '@trireme/adapter-terminal';
 import { type AdmissionControl, parsePluginConfigurations, type WebhookUsers } from '@trireme/apiserver';
 import { CodedError, isJsonObject, type JsonValue, messageOf } from '@trireme/base';
+import { readWebhookUsers } from '../access/webhook-kubeconfig.ts';
 
 /** The choice and the configuration of admission plugins. Absent: the plugins that are on by default. */
 export interface AdmissionOptions {

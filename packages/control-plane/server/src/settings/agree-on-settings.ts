@@ -1,6 +1,6 @@
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { readJsonFile, type World, writeFileDurably } from '@trireme/adapter-machine';
+import { readJsonFile, type World, writeFileDurably } from '@trireme/adapter-system';
 import { CodedError, fromUtf8, utf8 } from '@trireme/base';
 import type { Metrics } from '@trireme/base/metrics';
 import { BadRequest, type MemberRecord, type SettingsOffer, type SettingValues } from '@trireme/membership';

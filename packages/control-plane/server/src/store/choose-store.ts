@@ -1,4 +1,4 @@
-import type { World } from '@trireme/adapter-machine';
+import type { World } from '@trireme/adapter-system';
 import { CodedError } from '@trireme/base';
 import { readMemberRecord } from '@trireme/membership/node';
 import { inspectDirectory } from '../member/data-directory.ts';

@@ -1,5 +1,5 @@
 import { createSecureContext } from 'node:tls';
-import { httpsUrl, type World } from '@trireme/adapter-machine';
+import { httpsUrl, type World } from '@trireme/adapter-system';
 import { readUserText } from '@trireme/adapter-terminal';
 import { CodedError, messageOf, utf8 } from '@trireme/base';
 import { createMetrics, type Reading } from '@trireme/base/metrics';

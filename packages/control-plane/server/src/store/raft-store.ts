@@ -1,6 +1,6 @@
 import { join } from 'node:path';
-import { httpsUrl, parseAddress, type World } from '@trireme/adapter-machine';
 import { createTlsPeerTransport } from '@trireme/adapter-peer';
+import { httpsUrl, parseAddress, type World } from '@trireme/adapter-system';
 import type { Reading } from '@trireme/base/metrics';
 import { createStoreMetrics, storeOnDisk } from '@trireme/etcd-server';
 import { lostDataRemedy } from '@trireme/membership';

@@ -1,10 +1,10 @@
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { pathsIn, readJsonFile, writeFileDurably } from '@trireme/adapter-machine';
+import { installationPaths } from '@trireme/adapter-installation';
 import { isRunning, readVersion, spawnDetached, startMarkOf, thisProgram } from '@trireme/adapter-supervisor';
+import { pathsIn, readJsonFile, writeFileDurably } from '@trireme/adapter-system';
 import { CodedError } from '@trireme/base';
 import type { Time } from '@trireme/ports';
-import { installationPaths } from '@trireme/service';
 import type { Change, Goal, Job, Order, PartPlace, PartState } from '../messages.ts';
 
 /** The files of upgrades in the directory of a member or node. */

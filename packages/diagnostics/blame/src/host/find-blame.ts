@@ -1,9 +1,9 @@
 import { isStatus } from '@trireme/api-machinery';
 import { hasCode } from '@trireme/base';
 import { createApiClient, createDiscovery, objectPath } from '@trireme/client';
-import { type PastDeps, readAt, readChanges, readHistoryStatus } from '@trireme/past/host';
+import { type PastDeps, readAt, readChanges, readHistoryStatus } from '@trireme/history-client/host';
+import type { Change } from '@trireme/history-client/wire';
 import type { HttpTransport } from '@trireme/ports';
-import type { Change } from '@trireme/records';
 import { apiVersionOf } from '@trireme/schema';
 import type { Explanation } from '@trireme/why';
 import { askWhy } from '@trireme/why/host';

@@ -1,7 +1,7 @@
 import { isStatus } from '@trireme/api-machinery';
-import { readChanges } from '@trireme/past/host';
+import { readChanges } from '@trireme/history-client/host';
+import type { Change } from '@trireme/history-client/wire';
 import type { HttpTransport } from '@trireme/ports';
-import type { Change } from '@trireme/records';
 import type { Explanation } from '@trireme/why';
 import { complaintsOf, hasComplaint } from '../complaint.ts';
 

@@ -1,10 +1,10 @@
 import { messageOf } from '@trireme/base';
 import { createApiClient } from '@trireme/client';
-import { changedFields, diffObjects, formatField } from '@trireme/past';
-import { type PastDeps, readChanges } from '@trireme/past/host';
-import { podReferences } from '@trireme/pod-rules';
+import { changedFields, diffObjects, formatField } from '@trireme/history-client';
+import { type PastDeps, readChanges } from '@trireme/history-client/host';
+import type { Change } from '@trireme/history-client/wire';
 import type { HttpTransport } from '@trireme/ports';
-import type { Change } from '@trireme/records';
+import { podReferences } from '@trireme/rules/pods';
 import { pods } from '@trireme/schema/resources';
 import type { Pod } from '@trireme/schema/types/core/v1';
 import type { Explanation } from '@trireme/why';

@@ -1,8 +1,8 @@
 import { isStatus } from '@trireme/api-machinery';
 import { CodedError, isJsonObject, type JsonObject } from '@trireme/base';
 import { type ApiClient, createApiClient } from '@trireme/client';
-import { type PastDeps, performUndelete, prepareUndelete, transportAt } from '@trireme/past/host';
-import type { Change } from '@trireme/records';
+import { type PastDeps, performUndelete, prepareUndelete, transportAt } from '@trireme/history-client/host';
+import type { Change } from '@trireme/history-client/wire';
 import type { ApiObject, ResourceRef } from '@trireme/schema';
 import { reverted } from '../reverted.ts';
 

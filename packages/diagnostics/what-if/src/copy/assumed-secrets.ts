@@ -1,5 +1,5 @@
 import { joinObjectKey, objectKey } from '@trireme/api-machinery';
-import { containerStatusesOf } from '@trireme/pod-rules';
+import { containerStatusesOf } from '@trireme/rules/pods';
 import { type ApiObject, isKind } from '@trireme/schema';
 import { pods, secrets } from '@trireme/schema/resources';
 import type { Secret } from '@trireme/schema/types/core/v1';

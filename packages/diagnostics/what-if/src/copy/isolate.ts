@@ -1,5 +1,5 @@
 import { withAnnotations } from '@trireme/api-machinery';
-import { mirrorPodAnnotation } from '@trireme/pod-rules';
+import { mirrorPodAnnotation } from '@trireme/rules/pods';
 import { type ApiObject, isKind } from '@trireme/schema';
 import {
   apiservices,

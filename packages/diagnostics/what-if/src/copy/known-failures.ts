@@ -1,5 +1,5 @@
 import { joinObjectKey, objectKey, parseTime } from '@trireme/api-machinery';
-import { containerStatusesOf, containersOf, isPodTerminal, podReferences } from '@trireme/pod-rules';
+import { containerStatusesOf, containersOf, isPodTerminal, podReferences } from '@trireme/rules/pods';
 import { configmaps, pods, secrets } from '@trireme/schema/resources';
 import type { ContainerStatus, Pod } from '@trireme/schema/types/core/v1';
 import { type ClusterSnapshot, objectsOf } from '../snapshot.ts';

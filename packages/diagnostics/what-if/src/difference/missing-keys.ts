@@ -1,4 +1,4 @@
-import { isPodTerminal } from '@trireme/pod-rules';
+import { isPodTerminal } from '@trireme/rules/pods';
 import type { ApiObject } from '@trireme/schema';
 import { configmaps, cronjobs, pods, secrets } from '@trireme/schema/resources';
 import { keyUses, managedKeys } from '../key-uses.ts';

@@ -1,6 +1,6 @@
 import { addResources, parseResources, resourceCount } from '@trireme/api-machinery';
-import { isNodeReady } from '@trireme/node-rules';
-import { isPodTerminal, podRequests } from '@trireme/pod-rules';
+import { isNodeReady } from '@trireme/rules/nodes';
+import { isPodTerminal, podRequests } from '@trireme/rules/pods';
 import { nodes, pods } from '@trireme/schema/resources';
 import type { Node, Pod } from '@trireme/schema/types/core/v1';
 import type { NodeChange, NodeRoom } from '../outcome.ts';

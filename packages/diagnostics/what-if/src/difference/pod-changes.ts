@@ -1,5 +1,5 @@
 import { controllerOf, getCondition } from '@trireme/api-machinery';
-import { containerStatusesOf, isPodTerminal } from '@trireme/pod-rules';
+import { containerStatusesOf, isPodTerminal } from '@trireme/rules/pods';
 import { pods } from '@trireme/schema/resources';
 import type { Pod } from '@trireme/schema/types/core/v1';
 import type { Difference, PodChange, PodPlace } from '../outcome.ts';

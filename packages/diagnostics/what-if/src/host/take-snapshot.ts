@@ -1,8 +1,8 @@
 import { isStatus } from '@trireme/api-machinery';
 import { CodedError, messageOf } from '@trireme/base';
 import { type ApiClient, createApiClient } from '@trireme/client';
-import { nodeLeaseNamespace } from '@trireme/node-rules';
 import type { HttpTransport, Time } from '@trireme/ports';
+import { nodeLeaseNamespace } from '@trireme/rules/nodes';
 import { type ApiObject, apiVersionOf, type ResourceRef } from '@trireme/schema';
 import { customresourcedefinitions, leases, secrets } from '@trireme/schema/resources';
 import { type ClusterSnapshot, objectsOf, type ResourceObjects, resourceName } from '../snapshot.ts';

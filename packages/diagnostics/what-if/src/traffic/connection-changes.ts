@@ -1,4 +1,4 @@
-import { isPodReady } from '@trireme/pod-rules';
+import { isPodReady } from '@trireme/rules/pods';
 import { namespaces, networkpolicies, pods } from '@trireme/schema/resources';
 import type { Pod } from '@trireme/schema/types/core/v1';
 import { type Connection, type ConnectionEnd, connectionDenials } from '@trireme/service-proxy';

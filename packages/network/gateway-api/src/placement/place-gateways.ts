@@ -1,6 +1,6 @@
 import { objectKey } from '@trireme/api-machinery';
 import { httpService, isOurs, type RoutingView } from '@trireme/http-routing';
-import { portsOfNodes } from '@trireme/node-rules';
+import { portsOfNodes } from '@trireme/rules/nodes';
 import { ingresses, services } from '@trireme/schema/resources';
 import type { Service } from '@trireme/schema/types/core/v1';
 import { intersection } from '../hosts.ts';

@@ -1,7 +1,7 @@
 import { equalJson, ipFamilyOf, messageOf } from '@trireme/base';
 import type { Informer, InformerFactory } from '@trireme/client';
-import { isPodTerminal } from '@trireme/pod-rules';
 import type { Logger, Time, VirtualAddresses } from '@trireme/ports';
+import { isPodTerminal } from '@trireme/rules/pods';
 import type { ApiObject } from '@trireme/schema';
 import { namespaces, networkpolicies, nodes, pods } from '@trireme/schema/resources';
 import type { Pod } from '@trireme/schema/types/core/v1';

@@ -1,8 +1,8 @@
 import { objectKey } from '@trireme/api-machinery';
 import { equalJson, ipFamilyOf, splitRanges } from '@trireme/base';
 import type { Informer, InformerFactory } from '@trireme/client';
-import { isPodTerminal } from '@trireme/pod-rules';
 import type { Logger, PacketFilter, Time } from '@trireme/ports';
+import { isPodTerminal } from '@trireme/rules/pods';
 import type { ApiObject } from '@trireme/schema';
 import { namespaces, networkpolicies, nodes, pods } from '@trireme/schema/resources';
 import type { Namespace, Node, Pod } from '@trireme/schema/types/core/v1';

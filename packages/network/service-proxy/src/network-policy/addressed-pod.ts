@@ -1,5 +1,5 @@
 import type { Labels } from '@trireme/api-machinery';
-import { isPodTerminal } from '@trireme/pod-rules';
+import { isPodTerminal } from '@trireme/rules/pods';
 import type { ContainerPort, Pod } from '@trireme/schema/types/core/v1';
 import { type Family, isOfFamily } from '../rule-set.ts';
 

@@ -4,9 +4,15 @@ import { createServer, type Socket } from 'node:net';
 import { dirname } from 'node:path';
 import { parentPort, Worker } from 'node:worker_threads';
 import { createThreadedHttpProxy, serveInWorker } from '@trireme/adapter-http-proxy';
-import { askWorker, createSystemWorld, metricsSocket, serveMetrics, untilEndSignal } from '@trireme/adapter-machine';
 import { thisProgram } from '@trireme/adapter-supervisor';
-import { saveMemoryAtRest } from '@trireme/adapter-system';
+import {
+  askWorker,
+  createSystemWorld,
+  metricsSocket,
+  saveMemoryAtRest,
+  serveMetrics,
+  untilEndSignal,
+} from '@trireme/adapter-system';
 import { createDeferred, messageOf } from '@trireme/base';
 import { checkPasswordsCommand, type HttpProxyOptions } from './http-proxy-options.ts';
 import { type HttpProxyRequest, readMessages, writeMessage } from './messages.ts';

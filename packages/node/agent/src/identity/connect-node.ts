@@ -1,4 +1,4 @@
-import { httpsUrl, memberUrl, type ProcessTasks } from '@trireme/adapter-machine';
+import { httpsUrl, memberUrl, type ProcessTasks } from '@trireme/adapter-system';
 import type { Metrics } from '@trireme/base/metrics';
 import { followMembers } from '@trireme/membership/host';
 import type { HttpTransport, Logger, Time } from '@trireme/ports';

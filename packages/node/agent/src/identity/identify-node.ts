@@ -1,7 +1,7 @@
 import { existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { join as joinPath } from 'node:path';
 import { certificateServes } from '@trireme/adapter-credentials';
-import { writeFileDurably } from '@trireme/adapter-machine';
+import { writeFileDurably } from '@trireme/adapter-system';
 import { CodedError, hasCode, messageOf } from '@trireme/base';
 import { type AgentJoinAnswer, type AgentJoinRequest, joinPaths } from '@trireme/membership';
 import { checkSameCluster, type JoinDeps, join } from '@trireme/membership/host';

@@ -1,6 +1,6 @@
 import { existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { writeFileDurably } from '@trireme/adapter-machine';
+import { writeFileDurably } from '@trireme/adapter-system';
 import type { AgentJoinAnswer } from '@trireme/membership';
 import type { NodeKeys } from './node-keys.ts';
 

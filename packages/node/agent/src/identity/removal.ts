@@ -1,6 +1,6 @@
 import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { writeFileDurably } from '@trireme/adapter-machine';
+import { writeFileDurably } from '@trireme/adapter-system';
 import { hasSignedForm, machineRemoved, parseJoinToken, tokenIdOf } from '@trireme/membership';
 import { nodeFileName, nodeKeyFileName } from './node-identity.ts';
 

@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { createSystemWorld, metricsSocket, readMetrics } from '@trireme/adapter-machine';
+import { createSystemWorld, metricsSocket, readMetrics } from '@trireme/adapter-system';
 import { type HttpRouting, nodePortOf } from '@trireme/http-routing';
 import { bundledProgram, freePorts, start } from '@trireme/programs';
 import { expect, it, onTestFinished } from 'vitest';

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
-import type { World } from '@trireme/adapter-machine';
 import { createSupervisor, type ProgramCommand, revisionOf } from '@trireme/adapter-supervisor';
+import type { World } from '@trireme/adapter-system';
 import type { DataPathProcess } from '@trireme/http-routing/host';
 import type { HttpProxyOptions } from '../http-proxy/http-proxy-options.ts';
 import { connectDataPath, type DataPathTarget } from './connect-data-path.ts';

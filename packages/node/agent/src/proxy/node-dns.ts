@@ -1,6 +1,6 @@
 import { networkInterfaces } from 'node:os';
 import { createDnsForwarder, createDnsServer, type Upstream } from '@trireme/adapter-dns';
-import { isInRanges, parseAddress } from '@trireme/adapter-machine';
+import { isInRanges, parseAddress } from '@trireme/adapter-system';
 import { ipFamilyOf } from '@trireme/base';
 import { createDnsHost, publishClusterDns } from '@trireme/dns/host';
 import { readMachineResolvConf } from '../machine-resolv-conf.ts';

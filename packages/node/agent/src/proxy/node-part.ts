@@ -1,4 +1,4 @@
-import type { World } from '@trireme/adapter-machine';
+import type { World } from '@trireme/adapter-system';
 import type { Metrics } from '@trireme/base/metrics';
 import type { ApiClient, InformerFactory } from '@trireme/client';
 import type { NodeIdentity } from '../identity/node-identity.ts';

@@ -1,5 +1,5 @@
 import { createHttpsTransport } from '@trireme/adapter-http';
-import { createProcessTasks, createSystemWorld, metricsSocket, serveMetrics } from '@trireme/adapter-machine';
+import { createProcessTasks, createSystemWorld, metricsSocket, serveMetrics } from '@trireme/adapter-system';
 import { CodedError } from '@trireme/base';
 import { createMetrics } from '@trireme/base/metrics';
 import { createApiClient, createInformerFactory, createRequestMetrics } from '@trireme/client';

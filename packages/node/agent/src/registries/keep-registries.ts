@@ -1,7 +1,6 @@
 import { RetryLoop, type TaskGroup, untilAborted } from '@trireme/async';
 import { messageOf } from '@trireme/base';
 import { type ApiClient, createEventRecorder, createInformerFactory } from '@trireme/client';
-import { registriesSecret } from '@trireme/node-rules';
 import { type Logger, type NodeFiles, type Random, sleep, type Time } from '@trireme/ports';
 import {
   loopbackAddresses,
@@ -11,6 +10,7 @@ import {
   registriesAnnotation,
   registriesIn,
 } from '@trireme/registries';
+import { registriesSecret } from '@trireme/rules/nodes';
 import { nodes, secrets } from '@trireme/schema/resources';
 import type { Secret } from '@trireme/schema/types/core/v1';
 import { createLoopbackRelays } from './loopback-relays.ts';

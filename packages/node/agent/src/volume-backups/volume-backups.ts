@@ -1,11 +1,11 @@
-import type { World } from '@trireme/adapter-machine';
+import type { World } from '@trireme/adapter-system';
 import { KeyedMutex } from '@trireme/async';
 import { CodedError, messageOf } from '@trireme/base';
 import type { Metrics } from '@trireme/base/metrics';
 import type { ApiClient } from '@trireme/client';
 import type { BackedUpVolume, VolumeBackupWork, VolumeCommand, VolumeCommandAnswer } from '@trireme/membership';
-import { claimNamesOf, isPodTerminal } from '@trireme/pod-rules';
 import { type HttpTransport, sleep } from '@trireme/ports';
+import { claimNamesOf, isPodTerminal } from '@trireme/rules/pods';
 import { pods } from '@trireme/schema/resources';
 import { createMissingVolumes, type MissingVolumes } from './missing-volumes.ts';
 import { createVolumeCopies, type VolumeCopies, type VolumePlace } from './volume-copies.ts';

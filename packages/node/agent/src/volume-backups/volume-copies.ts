@@ -1,8 +1,8 @@
 import { existsSync, mkdirSync, renameSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { moveDurably, pathsIn, readJsonFile, timeInName, writeFileDurably } from '@trireme/adapter-machine';
 import { createRestic, type Snapshot } from '@trireme/adapter-restic';
+import { moveDurably, pathsIn, readJsonFile, timeInName, writeFileDurably } from '@trireme/adapter-system';
 import { CodedError } from '@trireme/base';
 import type { BackedUpVolume, VolumeBackupWork } from '@trireme/membership';
 import type { Clock } from '@trireme/ports';

@@ -1,5 +1,5 @@
-import { createSystemWorld } from '@trireme/adapter-machine';
 import { killCgroup, readCgroupHierarchies } from '@trireme/adapter-node-os';
+import { createSystemWorld } from '@trireme/adapter-system';
 import { sleep } from '@trireme/ports';
 import { readOrder, uptimeMs } from './watchdog-order.ts';
 

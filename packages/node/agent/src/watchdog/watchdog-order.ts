@@ -1,6 +1,6 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { uptime } from 'node:os';
-import { writeFileAtomically } from '@trireme/adapter-machine';
+import { writeFileAtomically } from '@trireme/adapter-system';
 
 /** The agent's order to its watchdog. */
 export interface WatchdogOrder {

@@ -1,5 +1,5 @@
-import { isSidecar } from '@trireme/pod-rules';
 import type { ContainerConfig, DeviceAccess, ImageInfo, RuntimeMount, UserMappings } from '@trireme/ports';
+import { isSidecar } from '@trireme/rules/pods';
 import { formatJson } from '@trireme/schema';
 import type { Container, Pod } from '@trireme/schema/types/core/v1';
 import { firstOfEachPath } from '../devices/device-access.ts';

@@ -1,5 +1,5 @@
-import { containersOf } from '@trireme/pod-rules';
 import type { AppArmorProfile, HostProtection } from '@trireme/ports';
+import { containersOf } from '@trireme/rules/pods';
 import type { AppArmorProfile as ApiProfile, Container, Pod } from '@trireme/schema/types/core/v1';
 
 /** The deprecated annotation for the profile of a container: 'runtime/default', 'unconfined' or 'localhost/NAME'. */

@@ -1,6 +1,6 @@
 import { parseImageReference } from '@trireme/base';
 import type { ImageInfo } from '@trireme/ports';
-import { hexHash } from '@trireme/volume-rules';
+import { hexHash } from '@trireme/rules/volumes';
 import type { PullCredential } from './pull-credentials.ts';
 
 /**

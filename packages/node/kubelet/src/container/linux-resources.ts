@@ -1,6 +1,6 @@
 import { type Resources, resourceCount, validResources } from '@trireme/api-machinery';
-import { podLimits, podRequests } from '@trireme/pod-rules';
 import type { LinuxResources, PodSandboxConfig } from '@trireme/ports';
+import { podLimits, podRequests } from '@trireme/rules/pods';
 import type { Container, Pod } from '@trireme/schema/types/core/v1';
 import { cpuPeriodUs, quotaUsOf, sharesOf } from './cpu-time.ts';
 import { oomScoreAdj } from './oom-score.ts';

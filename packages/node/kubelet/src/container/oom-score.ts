@@ -1,5 +1,5 @@
 import { resourceCount, validResources } from '@trireme/api-machinery';
-import { containerRequests, isSidecar, storedQosClass } from '@trireme/pod-rules';
+import { containerRequests, isSidecar, storedQosClass } from '@trireme/rules/pods';
 import type { Container, Pod } from '@trireme/schema/types/core/v1';
 
 const mostProtected = -997;

@@ -1,4 +1,3 @@
-import { containersOf } from '@trireme/pod-rules';
 import type {
   ContainerSecurityContext,
   ImageInfo,
@@ -7,6 +6,7 @@ import type {
   SeccompProfile,
   UserMappings,
 } from '@trireme/ports';
+import { containersOf } from '@trireme/rules/pods';
 import type { SeccompProfile as ApiSeccompProfile, Container, Pod } from '@trireme/schema/types/core/v1';
 import { describePod } from '../identity.ts';
 import { hostProtection } from './host-protection.ts';

@@ -1,7 +1,6 @@
 import { kubernetesVersion } from '@trireme/base/kubernetes-release';
 import type { Metrics } from '@trireme/base/metrics';
 import type { ApiClient } from '@trireme/client';
-import { type CloudNode, providedNodeIpAnnotation } from '@trireme/node-rules';
 import type {
   ClaimDrivers,
   ContainerRuntime,
@@ -18,8 +17,9 @@ import type {
   StorageDrivers,
   Time,
 } from '@trireme/ports';
+import { type CloudNode, providedNodeIpAnnotation } from '@trireme/rules/nodes';
+import { volumesDirectoryAnnotation } from '@trireme/rules/volumes';
 import type { Node, Taint } from '@trireme/schema/types/core/v1';
-import { volumesDirectoryAnnotation } from '@trireme/volume-rules';
 import type { EvictionPolicy } from '../node/eviction-policy.ts';
 import type { ImageDiskLimits } from '../node/image-garbage.ts';
 import type { IsolationPolicy } from '../node/isolation-admission.ts';

@@ -1,4 +1,4 @@
-import { isMirrorPod } from '@trireme/pod-rules';
+import { isMirrorPod } from '@trireme/rules/pods';
 import type { Pod } from '@trireme/schema/types/core/v1';
 
 /** The value of the priority class system-cluster-critical. */

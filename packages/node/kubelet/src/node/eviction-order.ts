@@ -1,5 +1,5 @@
 import { resourceCount, validResources } from '@trireme/api-machinery';
-import { containersOf, podRequests } from '@trireme/pod-rules';
+import { containersOf, podRequests } from '@trireme/rules/pods';
 import type { Pod } from '@trireme/schema/types/core/v1';
 import { amountText, type ScarceResource, type Shortage } from './node-pressure.ts';
 

@@ -1,4 +1,4 @@
-import { type Fencing, fencingMarkOf, fencingTimes } from '@trireme/node-rules';
+import { type Fencing, fencingMarkOf, fencingTimes } from '@trireme/rules/nodes';
 import type { Pod } from '@trireme/schema/types/core/v1';
 import { podUid } from '../identity.ts';
 

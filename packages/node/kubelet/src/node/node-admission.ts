@@ -1,7 +1,7 @@
 import { nodeMatchesPod, resourceCount, validResources } from '@trireme/api-machinery';
 import { remember } from '@trireme/base';
-import { isServedByClaim } from '@trireme/device-rules';
-import { hostPortKeys, hostPortsOf, isHostPortUsed, podRequests } from '@trireme/pod-rules';
+import { isServedByClaim } from '@trireme/rules/devices';
+import { hostPortKeys, hostPortsOf, isHostPortUsed, podRequests } from '@trireme/rules/pods';
 import type { Node, Pod } from '@trireme/schema/types/core/v1';
 import type { Reason } from '../sync/memory.ts';
 

@@ -1,7 +1,7 @@
 import { canonicalQuantity, timeText } from '@trireme/api-machinery';
-import { type CloudNode, cloudNodeSpec } from '@trireme/node-rules';
-import { declaredFeatures } from '@trireme/pod-rules';
 import type { ImageInfo, RuntimeCondition, RuntimeFeatures } from '@trireme/ports';
+import { type CloudNode, cloudNodeSpec } from '@trireme/rules/nodes';
+import { declaredFeatures } from '@trireme/rules/pods';
 import type {
   Node,
   NodeAddress,

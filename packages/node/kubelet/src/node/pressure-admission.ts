@@ -1,5 +1,5 @@
 import { tolerates } from '@trireme/api-machinery';
-import { storedQosClass } from '@trireme/pod-rules';
+import { storedQosClass } from '@trireme/rules/pods';
 import type { Pod } from '@trireme/schema/types/core/v1';
 import type { Reason } from '../sync/memory.ts';
 import { isCriticalPod } from './critical-pod.ts';

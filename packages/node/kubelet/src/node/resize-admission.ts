@@ -1,5 +1,5 @@
 import { resourceCount, validResources } from '@trireme/api-machinery';
-import { podRequests, storedQosClass } from '@trireme/pod-rules';
+import { podRequests, storedQosClass } from '@trireme/rules/pods';
 import type { Node, Pod } from '@trireme/schema/types/core/v1';
 import { resizable } from '../sync/allocation.ts';
 import type { Reason } from '../sync/memory.ts';

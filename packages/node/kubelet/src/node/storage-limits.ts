@@ -1,5 +1,5 @@
 import { formatResources, resourceCount, validResources } from '@trireme/api-machinery';
-import { containersOf, podLimits } from '@trireme/pod-rules';
+import { containersOf, podLimits } from '@trireme/rules/pods';
 import type { Pod } from '@trireme/schema/types/core/v1';
 import { sizeLimitBytes } from '../volumes/size-limit.ts';
 

@@ -1,6 +1,6 @@
 import { resourceCount, validResources } from '@trireme/api-machinery';
-import { containersOf, podLimits, podRequests, type QosClass, storedQosClass } from '@trireme/pod-rules';
 import type { CgroupLimits } from '@trireme/ports';
+import { containersOf, podLimits, podRequests, type QosClass, storedQosClass } from '@trireme/rules/pods';
 import type { Pod, PodSpec } from '@trireme/schema/types/core/v1';
 import { cpuPeriodUs, quotaUsOf, sharesOf } from '../container/cpu-time.ts';
 import { podUid } from '../identity.ts';

@@ -1,4 +1,4 @@
-import { mirrorPodAnnotation } from '@trireme/pod-rules';
+import { mirrorPodAnnotation } from '@trireme/rules/pods';
 import type { Node, Pod } from '@trireme/schema/types/core/v1';
 
 /** A write that keeps the API's copies of static pods current. Mirror pods only show static pods: no kubelet runs them. */

@@ -1,7 +1,7 @@
 import { aggregateFieldErrors, fieldPath, validateObjectMeta } from '@trireme/api-machinery';
 import { type Bytes, messageOf } from '@trireme/base';
 import { builtinKinds } from '@trireme/kinds';
-import { apiObjectReference, mirrorPodAnnotation } from '@trireme/pod-rules';
+import { apiObjectReference, mirrorPodAnnotation } from '@trireme/rules/pods';
 import { builtinTypes, contentHash, decodeObject, formatJson, readTypeMeta } from '@trireme/schema';
 import type { Pod, Toleration } from '@trireme/schema/types/core/v1';
 import { readConfigurationText } from '@trireme/schema/yaml';

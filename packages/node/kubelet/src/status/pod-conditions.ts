@@ -1,5 +1,5 @@
 import { timeText } from '@trireme/api-machinery';
-import { isSidecar, mayRestartAll, sidecarsOf } from '@trireme/pod-rules';
+import { isSidecar, mayRestartAll, sidecarsOf } from '@trireme/rules/pods';
 import type { ContainerStatus, Pod, PodCondition } from '@trireme/schema/types/core/v1';
 import type { Reason } from '../sync/memory.ts';
 import type { PodPhase } from './pod-phase.ts';

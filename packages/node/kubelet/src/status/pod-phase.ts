@@ -1,4 +1,4 @@
-import { isSidecar } from '@trireme/pod-rules';
+import { isSidecar } from '@trireme/rules/pods';
 import type { ContainerStatus, Pod } from '@trireme/schema/types/core/v1';
 import { restartsAfter } from '../sync/restart-policy.ts';
 

@@ -1,5 +1,5 @@
 import { formatResources, timeText } from '@trireme/api-machinery';
-import { isPodTerminal, podRequests, storedQosClass } from '@trireme/pod-rules';
+import { isPodTerminal, podRequests, storedQosClass } from '@trireme/rules/pods';
 import type { PodStatus } from '@trireme/schema/types/core/v1';
 import type { Failure, Reason } from '../sync/memory.ts';
 import { latestContainer, podIpsOf } from '../sync/observed.ts';

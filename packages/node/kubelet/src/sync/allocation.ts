@@ -1,6 +1,6 @@
 import { compareQuantities, validResources, zeroQuantity } from '@trireme/api-machinery';
 import { equalJson } from '@trireme/base';
-import { containerStatusesOf, mayBeResizing } from '@trireme/pod-rules';
+import { containerStatusesOf, mayBeResizing } from '@trireme/rules/pods';
 import type { Container, Pod, ResourceRequirements } from '@trireme/schema/types/core/v1';
 
 /** The resources that can change while a container runs. */

@@ -1,5 +1,5 @@
 import { boundedSeconds, parseTime } from '@trireme/api-machinery';
-import { isPodTerminal } from '@trireme/pod-rules';
+import { isPodTerminal } from '@trireme/rules/pods';
 import type { Pod } from '@trireme/schema/types/core/v1';
 import { type PodContainer, podContainers } from '../identity.ts';
 import type { PodMemory, Reason } from './memory.ts';

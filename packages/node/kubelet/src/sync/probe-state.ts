@@ -1,4 +1,4 @@
-import { containerStatusesOf } from '@trireme/pod-rules';
+import { containerStatusesOf } from '@trireme/rules/pods';
 import type { Container, PodStatus, Probe } from '@trireme/schema/types/core/v1';
 
 export type ProbeKind = 'startup' | 'liveness' | 'readiness';

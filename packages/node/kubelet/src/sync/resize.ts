@@ -1,4 +1,4 @@
-import { containerStatusesOf } from '@trireme/pod-rules';
+import { containerStatusesOf } from '@trireme/rules/pods';
 import type { Container, Pod, ResourceRequirements } from '@trireme/schema/types/core/v1';
 import { type PodContainer, podContainers } from '../identity.ts';
 import { allocationOf, changedResources, hasAllocation, reportedAllocation } from './allocation.ts';

@@ -1,4 +1,4 @@
-import { mayRestartAll } from '@trireme/pod-rules';
+import { mayRestartAll } from '@trireme/rules/pods';
 import type { Pod } from '@trireme/schema/types/core/v1';
 import { findContainer, podContainers } from '../identity.ts';
 import type { PodMemory } from './memory.ts';

@@ -1,5 +1,5 @@
 import { getOwn } from '@trireme/base';
-import { containerStatusesOf } from '@trireme/pod-rules';
+import { containerStatusesOf } from '@trireme/rules/pods';
 import type { Container, Pod } from '@trireme/schema/types/core/v1';
 import { containerHash } from '../container/container-hash.ts';
 import { describePod, type PodContainer, podContainers, podUid } from '../identity.ts';

@@ -1,4 +1,4 @@
-import { isSidecar } from '@trireme/pod-rules';
+import { isSidecar } from '@trireme/rules/pods';
 import type { PodStatus } from '@trireme/schema/types/core/v1';
 import { podStatus } from '../status/pod-status.ts';
 import { containerPlan } from './container-plan.ts';

@@ -11,10 +11,10 @@ import {
 } from '@trireme/membership';
 import { requestJson } from '@trireme/membership/host';
 import type { HttpTransport } from '@trireme/ports';
+import { bindingAnnotations } from '@trireme/rules/volumes';
 import { nodes, persistentvolumeclaims, persistentvolumes, pods } from '@trireme/schema/resources';
 import type { Node, PersistentVolume, Pod } from '@trireme/schema/types/core/v1';
 import { backupPaths, type CopyList } from '@trireme/server';
-import { bindingAnnotations } from '@trireme/volume-rules';
 import { chooseSnapshot } from '../repository-backups.ts';
 import { type ClaimFacts, keyOf, movedVolume, nodeOfClaim, planClaimRestore } from './plan-claim-restore.ts';
 

@@ -1,12 +1,12 @@
 import { CodedError } from '@trireme/base';
-import { claimNamesOf, isPodTerminal } from '@trireme/pod-rules';
-import type { Node, PersistentVolume, PersistentVolumeClaim, Pod } from '@trireme/schema/types/core/v1';
+import { claimNamesOf, isPodTerminal } from '@trireme/rules/pods';
 import {
   bindingAnnotations,
   isUsableOn,
   localPathProvisioner,
   volumesDirectoryAnnotation,
-} from '@trireme/volume-rules';
+} from '@trireme/rules/volumes';
+import type { Node, PersistentVolume, PersistentVolumeClaim, Pod } from '@trireme/schema/types/core/v1';
 
 export interface ClaimFacts {
   readonly claim: PersistentVolumeClaim;

@@ -1,9 +1,9 @@
 import { existsSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
-import { timeInName } from '@trireme/adapter-machine';
+import { timeInName } from '@trireme/adapter-system';
 import { CodedError } from '@trireme/base';
+import { homeOf, requireSpec } from '@trireme/dev-cluster';
 import { memberDirectory, type StoreRecord, withMemberData, writeStoreRecord } from '@trireme/etcd-server';
-import { homeOf, requireSpec } from '@trireme/local-cluster';
 import type { MemberRecord } from '@trireme/membership';
 import { clearNextStart, readMemberRecord, readSecrets, writeMemberRecord } from '@trireme/membership/node';
 import type { Clock } from '@trireme/ports';

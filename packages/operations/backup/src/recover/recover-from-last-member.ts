@@ -1,13 +1,13 @@
 import { cpSync, existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { timeInName } from '@trireme/adapter-machine';
+import { dataDirectoryOf, hasSystemd, serviceFiles, systemctl } from '@trireme/adapter-installation';
 import { isPeerListening } from '@trireme/adapter-peer';
+import { timeInName } from '@trireme/adapter-system';
 import { CodedError, invariant, messageOf } from '@trireme/base';
-import { homeOf, type LocalCluster, transportTo, withStoppedCluster } from '@trireme/local-cluster';
+import { homeOf, type LocalCluster, transportTo, withStoppedCluster } from '@trireme/dev-cluster';
 import { type ListedMember, membersPath, peerCaBundle } from '@trireme/membership';
 import { getJson, readMemberRecord, readSecrets } from '@trireme/membership/node';
 import type { Clock } from '@trireme/ports';
-import { dataDirectoryOf, hasSystemd, serviceFiles, systemctl } from '@trireme/service';
 import type { RecoveryPlan } from '@trireme/store';
 import { hasNothingToDo, recoverCluster, recoverServer, recoveryText, requireOwnStore } from './recover-data.ts';
 

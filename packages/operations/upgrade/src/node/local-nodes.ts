@@ -1,8 +1,8 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { pathsIn } from '@trireme/adapter-machine';
+import { commandOfUnit, serviceFiles } from '@trireme/adapter-installation';
+import { pathsIn } from '@trireme/adapter-system';
 import { nodeFileName } from '@trireme/agent';
-import { commandOfUnit, serviceFiles } from '@trireme/service';
 
 /** The directories of the nodes in `dataDir`, by default that of this machine's agent. */
 export function localNodeDirectories(dataDir = agentDataDirectory()): readonly string[] {

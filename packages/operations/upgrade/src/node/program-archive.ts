@@ -2,11 +2,11 @@ import { createHash } from 'node:crypto';
 import { createReadStream, existsSync, mkdirSync, mkdtempSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
+import { releaseFiles } from '@trireme/adapter-installation';
 import { readVersion } from '@trireme/adapter-supervisor';
 import { mustRun } from '@trireme/adapter-system';
 import { CodedError, fromUtf8 } from '@trireme/base';
 import { type HttpTransport, readBody } from '@trireme/ports';
-import { releaseFiles } from '@trireme/service';
 import { checksumHeader } from '@trireme/upgrade-api/node';
 
 const tarMs = 300_000;

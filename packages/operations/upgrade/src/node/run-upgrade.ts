@@ -2,9 +2,8 @@ import { randomUUID } from 'node:crypto';
 import { copyFileSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
-import { isDirectory, readJsonFile } from '@trireme/adapter-machine';
 import { isRunning, programRoot } from '@trireme/adapter-supervisor';
-import { createSystemTime } from '@trireme/adapter-system';
+import { createSystemTime, isDirectory, readJsonFile } from '@trireme/adapter-system';
 import { CodedError, hasCode } from '@trireme/base';
 import {
   type Cluster,
@@ -13,7 +12,7 @@ import {
   findClusterToChange,
   homeOf,
   meansLocalCluster,
-} from '@trireme/local-cluster';
+} from '@trireme/dev-cluster';
 import { readMemberRecord } from '@trireme/membership/node';
 import { type HttpTransport, sleep, type Time } from '@trireme/ports';
 import { type Goal, type PartPlace, upgradePaths, versionPath } from '@trireme/upgrade-api';

@@ -1,5 +1,5 @@
-import { defaultHistoryLimits } from '@trireme/history';
-import { zlibCodec } from '@trireme/history/node';
+import { defaultHistoryLimits } from '@trireme/history-recorder';
+import { zlibCodec } from '@trireme/history-recorder/node';
 import type { StateLevel } from '@trireme/store';
 import {
   createMemoryDisk,

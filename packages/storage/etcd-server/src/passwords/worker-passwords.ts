@@ -1,4 +1,4 @@
-import { askWorker } from '@trireme/adapter-machine';
+import { askWorker } from '@trireme/adapter-system';
 import { fromUtf8, utf8 } from '@trireme/base';
 import type { Passwords } from '@trireme/etcd-api';
 import { type PasswordQuestion, passwordsCommand } from './password-question.ts';

@@ -1,5 +1,5 @@
-import { addProcessMetrics } from '@trireme/adapter-machine';
 import type { PeerTraffic } from '@trireme/adapter-peer';
+import { addProcessMetrics } from '@trireme/adapter-system';
 import { createMetrics, exponentialBuckets, type Metrics } from '@trireme/base/metrics';
 import type { Logger } from '@trireme/ports';
 import type { Member, MemberMeasures } from '@trireme/store';

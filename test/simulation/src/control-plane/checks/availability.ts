@@ -9,7 +9,7 @@ import {
   pods,
   statefulsets,
 } from '@trireme/cluster/resources';
-import { isPodAvailable, isPodReady, isPodTerminal } from '@trireme/pod-rules';
+import { isPodAvailable, isPodReady, isPodTerminal } from '@trireme/rules/pods';
 import { gracePeriodsSeconds, isBroken } from '../workloads/steps.ts';
 import { ordinalOf } from './controlled.ts';
 

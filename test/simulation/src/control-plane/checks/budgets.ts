@@ -1,7 +1,7 @@
 import { getCondition } from '@trireme/api-machinery';
 import type { Simulation } from '@trireme/cluster/node';
 import { poddisruptionbudgets, pods } from '@trireme/cluster/resources';
-import { isPodReady } from '@trireme/pod-rules';
+import { isPodReady } from '@trireme/rules/pods';
 
 /**
  * Evictions leave as many pods as the budget of a seed asks for. A pod that fails for another reason still counts, because the budget

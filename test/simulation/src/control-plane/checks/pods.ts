@@ -1,6 +1,6 @@
 import type { Simulation } from '@trireme/cluster/node';
 import { daemonsets, deployments, nodes, pods, replicasets, statefulsets } from '@trireme/cluster/resources';
-import { isPodActive, isPodReady, isPodTerminal } from '@trireme/pod-rules';
+import { isPodActive, isPodReady, isPodTerminal } from '@trireme/rules/pods';
 import { controlledBy, ordinalOf } from './controlled.ts';
 
 export function checkBindings({ eachChange }: Simulation): void {

@@ -1,6 +1,6 @@
 import type { Simulation } from '@trireme/cluster/node';
 import { type appsv1, deployments, pods, replicasets } from '@trireme/cluster/resources';
-import { isPodActive } from '@trireme/pod-rules';
+import { isPodActive } from '@trireme/rules/pods';
 import { controlledBy, ownerOf } from './controlled.ts';
 
 type Scaled = appsv1.Deployment | appsv1.ReplicaSet;

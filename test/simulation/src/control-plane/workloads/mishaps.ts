@@ -1,6 +1,6 @@
 import type { Simulation } from '@trireme/cluster/node';
 import { daemonsets, deployments, pods, statefulsets } from '@trireme/cluster/resources';
-import { isPodReady } from '@trireme/pod-rules';
+import { isPodReady } from '@trireme/rules/pods';
 import { appOf, closedGates, denyPods, limitPods, stepsOf, takeSteps, templateOf, until } from './steps.ts';
 
 const limitedUpdates = [

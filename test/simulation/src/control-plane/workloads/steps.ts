@@ -1,7 +1,7 @@
 import { StatusError } from '@trireme/api-machinery';
 import { exitAfter, type ImageBehaviour, type Simulation } from '@trireme/cluster/node';
 import { type ApiObject, type appsv1, type corev1, pods, type ResourceRef } from '@trireme/cluster/resources';
-import { isPodReady } from '@trireme/pod-rules';
+import { isPodReady } from '@trireme/rules/pods';
 
 export const images: Readonly<Record<string, ImageBehaviour>> = {
   // Runs for its whole grace period, so a successor that starts early meets it.

@@ -1,4 +1,4 @@
-import { answerQuestions } from '@trireme/adapter-machine';
+import { answerQuestions } from '@trireme/adapter-system';
 import { passwordsCommand } from '@trireme/etcd-server';
 import type { Command } from 'commander';
 

@@ -10,8 +10,8 @@ import {
   writeSnapshotFile,
 } from '@trireme/backup';
 import { type Bytes, CodedError, messageOf } from '@trireme/base';
+import { defaultClusterName, findLocalCluster, type LocalCluster, transportTo } from '@trireme/dev-cluster';
 import { type EtcdSnapshotPiece, type EtcdUser, readEtcdSnapshot } from '@trireme/etcd-api';
-import { defaultClusterName, findLocalCluster, type LocalCluster, transportTo } from '@trireme/local-cluster';
 import { defaultMemberDirectory, memberRecordFile } from '@trireme/membership/node';
 
 /** A member from which a snapshot can be copied. */

@@ -6,9 +6,9 @@ import {
   fieldPath,
   validateImmutable,
 } from '@trireme/api-machinery';
+import { betaClassAnnotation, storageOf } from '@trireme/rules/volumes';
 import { builtinTypes } from '@trireme/schema';
 import type { PersistentVolumeClaim, PersistentVolumeClaimSpec } from '@trireme/schema/types/core/v1';
-import { betaClassAnnotation, storageOf } from '@trireme/volume-rules';
 import type { Findings } from '../../field-rules.ts';
 import { changedFields } from '../pod/changed-fields.ts';
 

@@ -1,6 +1,6 @@
 import { type FieldPath, fieldPath, tryParseQuantity } from '@trireme/api-machinery';
+import { betaClassAnnotation } from '@trireme/rules/volumes';
 import type { PersistentVolumeClaim, PersistentVolumeClaimSpec } from '@trireme/schema/types/core/v1';
-import { betaClassAnnotation } from '@trireme/volume-rules';
 
 /** Warns of sizes that are no whole number of bytes. */
 export function* claimSpecWarnings({ resources = {} }: PersistentVolumeClaimSpec, path: FieldPath): Iterable<string> {

@@ -1,5 +1,5 @@
+import { storageClassName } from '@trireme/rules/volumes';
 import type { PersistentVolume } from '@trireme/schema/types/core/v1';
-import { storageClassName } from '@trireme/volume-rules';
 import { ageColumn, nameColumn, unsetText } from '../../cells.ts';
 import { defineColumns } from '../../define-columns.ts';
 import { accessModesText } from './access-modes.ts';

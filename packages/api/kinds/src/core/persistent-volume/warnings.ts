@@ -1,6 +1,6 @@
 import { fieldPath } from '@trireme/api-machinery';
+import { betaClassAnnotation } from '@trireme/rules/volumes';
 import type { PersistentVolume } from '@trireme/schema/types/core/v1';
-import { betaClassAnnotation } from '@trireme/volume-rules';
 import { nodeTermWarnings } from '../../pod-template/warnings/placement-warnings.ts';
 
 export const mountOptionsAnnotation = 'volume.beta.kubernetes.io/mount-options';

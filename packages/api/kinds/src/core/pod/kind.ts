@@ -1,6 +1,6 @@
 import { dnsLabelErrors, type FieldError, fieldErrors, fieldPath, semanticEqual } from '@trireme/api-machinery';
 import { rememberShared } from '@trireme/base';
-import { isPodTerminal, qosClassOf } from '@trireme/pod-rules';
+import { isPodTerminal, qosClassOf } from '@trireme/rules/pods';
 import { pods } from '@trireme/schema/resources';
 import type { Pod, PodCondition, PodSpec } from '@trireme/schema/types/core/v1';
 import type { DeleteOptions } from '@trireme/schema/types/meta/v1';

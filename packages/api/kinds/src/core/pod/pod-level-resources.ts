@@ -1,5 +1,5 @@
 import { compareQuantities, formatQuantity, semanticEqual, tryParseQuantity } from '@trireme/api-machinery';
-import { containerLimits, containerRequests, containersOf, isPodLevelResource } from '@trireme/pod-rules';
+import { containerLimits, containerRequests, containersOf, isPodLevelResource } from '@trireme/rules/pods';
 import type { PodSpec } from '@trireme/schema/types/core/v1';
 
 /**

@@ -1,5 +1,5 @@
 import { isConditionTrue } from '@trireme/api-machinery';
-import { isPodReady, isPodTerminal, isSidecar, sidecarsOf } from '@trireme/pod-rules';
+import { isPodReady, isPodTerminal, isSidecar, sidecarsOf } from '@trireme/rules/pods';
 import type { Container, ContainerStatus, Pod } from '@trireme/schema/types/core/v1';
 
 /** The first columns of `kubectl get pods`. */

@@ -1,5 +1,5 @@
 import { equalAsType, type FieldPath, fieldErrors, fieldPath } from '@trireme/api-machinery';
-import { isMirrorPod, isSidecar, qosClassOf, storedQosClass } from '@trireme/pod-rules';
+import { isMirrorPod, isSidecar, qosClassOf, storedQosClass } from '@trireme/rules/pods';
 import { builtinTypes } from '@trireme/schema';
 import type { Container, Pod, ResourceRequirements } from '@trireme/schema/types/core/v1';
 import type { Findings } from '../../field-rules.ts';

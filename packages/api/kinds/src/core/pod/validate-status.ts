@@ -1,6 +1,6 @@
 import { dnsSubdomainErrors, type FieldPath, fieldErrors, fieldPath, validateImmutable } from '@trireme/api-machinery';
 import { ipFamilyOf } from '@trireme/base';
-import { containersOf, mayRestartAll } from '@trireme/pod-rules';
+import { containersOf, mayRestartAll } from '@trireme/rules/pods';
 import type { ContainerStatus, Pod, PodIP } from '@trireme/schema/types/core/v1';
 import { type Findings, mustFit, mustFitIfSet } from '../../field-rules.ts';
 import { strictIpErrors } from '../../ip-rules.ts';

@@ -1,5 +1,5 @@
 import { equalAsType, type FieldPath, fieldErrors, fieldPath, semanticEqual } from '@trireme/api-machinery';
-import { mirrorPodAnnotation } from '@trireme/pod-rules';
+import { mirrorPodAnnotation } from '@trireme/rules/pods';
 import { builtinTypes } from '@trireme/schema';
 import type { Container, Pod, PodSpec, Toleration } from '@trireme/schema/types/core/v1';
 import { type Findings, maxInt32, mustBeSet, rangeMessage } from '../../field-rules.ts';

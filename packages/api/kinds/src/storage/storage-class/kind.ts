@@ -1,6 +1,6 @@
+import { isDefaultStorageClass } from '@trireme/rules/volumes';
 import { storageclasses } from '@trireme/schema/resources';
 import type { StorageClass } from '@trireme/schema/types/storage/v1';
-import { isDefaultStorageClass } from '@trireme/volume-rules';
 import { ageColumn, nameColumn } from '../../cells.ts';
 import { defineKind } from '../../define-kind.ts';
 import { fillAbsent } from '../../fill.ts';

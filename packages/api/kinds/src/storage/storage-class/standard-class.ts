@@ -1,5 +1,5 @@
+import { localPathProvisioner } from '@trireme/rules/volumes';
 import type { StorageClass } from '@trireme/schema/types/storage/v1';
-import { localPathProvisioner } from '@trireme/volume-rules';
 
 /** The default class of new clusters. Its volumes are directories on the nodes of their pods. */
 export const standardStorageClass: StorageClass = {

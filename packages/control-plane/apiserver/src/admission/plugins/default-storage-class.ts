@@ -1,6 +1,6 @@
+import { isDefaultStorageClass, storageClassName } from '@trireme/rules/volumes';
 import { persistentvolumeclaims, storageclasses } from '@trireme/schema/resources';
 import type { PersistentVolumeClaim } from '@trireme/schema/types/core/v1';
-import { isDefaultStorageClass, storageClassName } from '@trireme/volume-rules';
 import type { ObjectStore } from '../../store/object-store.ts';
 import type { AdmissionPlugin } from '../admission.ts';
 import { newestDefault } from '../newest-default.ts';

@@ -1,5 +1,5 @@
 import { semanticEqual, statusErrors } from '@trireme/api-machinery';
-import { type DeclaredFeature, isSidecar, lacksFeatures } from '@trireme/pod-rules';
+import { type DeclaredFeature, isSidecar, lacksFeatures } from '@trireme/rules/pods';
 import { nodes, pods } from '@trireme/schema/resources';
 import type { Node, Pod } from '@trireme/schema/types/core/v1';
 import type { ObjectStore } from '../../store/object-store.ts';

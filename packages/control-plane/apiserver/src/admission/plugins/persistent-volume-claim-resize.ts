@@ -1,8 +1,8 @@
 import { compareQuantities, parseQuantity, type Quantity, statusErrors } from '@trireme/api-machinery';
+import { storageClassName } from '@trireme/rules/volumes';
 import { persistentvolumeclaims, storageclasses } from '@trireme/schema/resources';
 import type { PersistentVolumeClaim } from '@trireme/schema/types/core/v1';
 import type { StorageClass } from '@trireme/schema/types/storage/v1';
-import { storageClassName } from '@trireme/volume-rules';
 import type { ObjectStore } from '../../store/object-store.ts';
 import type { AdmissionPlugin } from '../admission.ts';
 import { writesOf } from '../writes-of.ts';

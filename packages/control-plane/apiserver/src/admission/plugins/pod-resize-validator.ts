@@ -1,5 +1,5 @@
 import { resourceCount, StatusError, semanticEqual, statusErrors, validResources } from '@trireme/api-machinery';
-import { podRequests } from '@trireme/pod-rules';
+import { podRequests } from '@trireme/rules/pods';
 import { nodes, pods } from '@trireme/schema/resources';
 import type { Node, Pod } from '@trireme/schema/types/core/v1';
 import type { ObjectStore } from '../../store/object-store.ts';

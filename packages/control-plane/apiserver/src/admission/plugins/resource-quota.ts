@@ -11,7 +11,7 @@ import {
   type RelatedObjects,
   type UncoveredUse,
   uncoveredUse,
-} from '@trireme/quota';
+} from '@trireme/rules/quota';
 import type { ApiObject } from '@trireme/schema';
 import {
   deviceclasses,

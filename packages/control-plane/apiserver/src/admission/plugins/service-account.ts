@@ -1,7 +1,7 @@
 import { statusErrors, templateHash } from '@trireme/api-machinery';
 import { rememberShared } from '@trireme/base';
-import { isMirrorPod, podReferences } from '@trireme/pod-rules';
 import { type Random, sleep, type Time } from '@trireme/ports';
+import { isMirrorPod, podReferences } from '@trireme/rules/pods';
 import type { ApiObject } from '@trireme/schema';
 import { pods, serviceaccounts } from '@trireme/schema/resources';
 import type { Container, Pod, PodSpec, ServiceAccount, Volume } from '@trireme/schema/types/core/v1';

@@ -1,5 +1,5 @@
 import { getCondition, StatusError, selectorOf, statusErrors, timeText } from '@trireme/api-machinery';
-import { disruptionAllowedCondition, isPodReady, isPodTerminal, withAllowedDisruptions } from '@trireme/pod-rules';
+import { disruptionAllowedCondition, isPodReady, isPodTerminal, withAllowedDisruptions } from '@trireme/rules/pods';
 import { poddisruptionbudgets } from '@trireme/schema/resources';
 import type { Pod } from '@trireme/schema/types/core/v1';
 import type { PodDisruptionBudget } from '@trireme/schema/types/policy/v1';

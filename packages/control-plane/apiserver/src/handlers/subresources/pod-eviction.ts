@@ -1,5 +1,5 @@
 import { isStatus, StatusError, setCondition, statusErrors, timeText } from '@trireme/api-machinery';
-import { isPodTerminal } from '@trireme/pod-rules';
+import { isPodTerminal } from '@trireme/rules/pods';
 import type { ApiObject } from '@trireme/schema';
 import { poddisruptionbudgets, pods } from '@trireme/schema/resources';
 import type { Pod, PodCondition } from '@trireme/schema/types/core/v1';

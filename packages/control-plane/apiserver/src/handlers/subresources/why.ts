@@ -1,7 +1,7 @@
 import { statusErrors } from '@trireme/api-machinery';
 import { CodedError } from '@trireme/base';
+import { pathAt } from '@trireme/history-client/wire';
 import { type HttpHandler, type HttpTransport, readBody, type Time } from '@trireme/ports';
-import { pathAt } from '@trireme/records';
 import type { ApiObject, ResourceRef } from '@trireme/schema';
 import { createDirectTransport } from '../../direct-transport.ts';
 import type { ExplainObject } from '../../explain-object.ts';

@@ -17,7 +17,7 @@ import {
   usageOf,
   withConsumer,
   withoutConsumers,
-} from '@trireme/device-rules';
+} from '@trireme/rules/devices';
 import { pods, resourceclaims } from '@trireme/schema/resources';
 import type { Pod } from '@trireme/schema/types/core/v1';
 import type { ResourceClaim } from '@trireme/schema/types/resource/v1';

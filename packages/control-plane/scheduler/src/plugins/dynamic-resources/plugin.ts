@@ -6,7 +6,7 @@ import {
   deviceClaimsOf,
   isReservedForPod,
   withConsumer,
-} from '@trireme/device-rules';
+} from '@trireme/rules/devices';
 import { deviceclasses, devicetaintrules, resourceclaims, resourceslices } from '@trireme/schema/resources';
 import type { Pod } from '@trireme/schema/types/core/v1';
 import type { ResourceClaim } from '@trireme/schema/types/resource/v1';

@@ -12,7 +12,7 @@ import {
   maxConsumers,
   resourcesOfClasses,
   usageOf,
-} from '@trireme/device-rules';
+} from '@trireme/rules/devices';
 import { deviceclasses, devicetaintrules, resourceclaims, resourceslices } from '@trireme/schema/resources';
 import type { Pod } from '@trireme/schema/types/core/v1';
 import type { DeviceTaintRule, ResourceClaim, ResourceSlice } from '@trireme/schema/types/resource/v1';

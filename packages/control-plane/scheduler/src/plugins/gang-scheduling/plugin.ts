@@ -1,4 +1,4 @@
-import { isPodTerminal } from '@trireme/pod-rules';
+import { isPodTerminal } from '@trireme/rules/pods';
 import { podgroups, pods } from '@trireme/schema/resources';
 import type { Pod } from '@trireme/schema/types/core/v1';
 import { objectHint } from '../../framework/cluster-change.ts';

@@ -1,4 +1,4 @@
-import { containersOf } from '@trireme/pod-rules';
+import { containersOf } from '@trireme/rules/pods';
 import { normalizedImageName } from '../../framework/node-images.ts';
 import { defineNodeSum } from '../../framework/node-sum.ts';
 import { definePlugin } from '../../framework/plugin.ts';

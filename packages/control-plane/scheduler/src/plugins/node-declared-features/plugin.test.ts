@@ -1,4 +1,4 @@
-import { declaredFeatures } from '@trireme/pod-rules';
+import { declaredFeatures } from '@trireme/rules/pods';
 import type { Node } from '@trireme/schema/types/core/v1';
 import { expect, it } from 'vitest';
 import { schedule } from '../../framework/schedule.ts';

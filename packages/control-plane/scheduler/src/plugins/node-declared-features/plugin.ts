@@ -1,4 +1,4 @@
-import { lacksFeatures, mayRestartAll } from '@trireme/pod-rules';
+import { lacksFeatures, mayRestartAll } from '@trireme/rules/pods';
 import type { Node, Pod } from '@trireme/schema/types/core/v1';
 import { nodeHint } from '../../framework/cluster-change.ts';
 import { definePlugin } from '../../framework/plugin.ts';

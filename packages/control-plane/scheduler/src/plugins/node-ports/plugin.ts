@@ -1,4 +1,4 @@
-import { hostPortKeys, hostPortsOf, isHostPortUsed } from '@trireme/pod-rules';
+import { hostPortKeys, hostPortsOf, isHostPortUsed } from '@trireme/rules/pods';
 import type { ContainerPort } from '@trireme/schema/types/core/v1';
 import { definePlugin } from '../../framework/plugin.ts';
 

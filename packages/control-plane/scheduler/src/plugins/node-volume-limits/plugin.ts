@@ -1,5 +1,6 @@
 import { joinObjectKey } from '@trireme/api-machinery';
-import { claimNamesOf } from '@trireme/pod-rules';
+import { claimNamesOf } from '@trireme/rules/pods';
+import { storageClassName } from '@trireme/rules/volumes';
 import {
   csidrivers,
   csinodes,
@@ -8,7 +9,6 @@ import {
   storageclasses,
 } from '@trireme/schema/resources';
 import type { Pod } from '@trireme/schema/types/core/v1';
-import { storageClassName } from '@trireme/volume-rules';
 import { anyHint, objectHint } from '../../framework/cluster-change.ts';
 import { definePlugin } from '../../framework/plugin.ts';
 import type { ObjectReader } from '../../framework/reserved-objects.ts';

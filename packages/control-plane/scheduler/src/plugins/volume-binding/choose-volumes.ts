@@ -1,7 +1,7 @@
+import { bindingAnnotations, findVolume, storageClassName } from '@trireme/rules/volumes';
 import { persistentvolumes, storageclasses } from '@trireme/schema/resources';
 import type { Node, PersistentVolume, PersistentVolumeClaim } from '@trireme/schema/types/core/v1';
 import type { StorageClass } from '@trireme/schema/types/storage/v1';
-import { bindingAnnotations, findVolume, storageClassName } from '@trireme/volume-rules';
 import type { ObjectReader } from '../../framework/reserved-objects.ts';
 import { roomFor } from './storage-capacity.ts';
 

@@ -1,5 +1,6 @@
 import { semanticEqual, withAnnotations } from '@trireme/api-machinery';
-import { claimNamesOf } from '@trireme/pod-rules';
+import { claimNamesOf } from '@trireme/rules/pods';
+import { bindingAnnotations, isReservedFor, isUsableOn, reserveVolume } from '@trireme/rules/volumes';
 import {
   csidrivers,
   csistoragecapacities,
@@ -9,7 +10,6 @@ import {
 } from '@trireme/schema/resources';
 import type { PersistentVolume, PersistentVolumeClaim, Pod } from '@trireme/schema/types/core/v1';
 import type { CSIDriver } from '@trireme/schema/types/storage/v1';
-import { bindingAnnotations, isReservedFor, isUsableOn, reserveVolume } from '@trireme/volume-rules';
 import { integer, record } from '../../config/schema-terms.ts';
 import { anyHint, type ObjectChange, objectHint } from '../../framework/cluster-change.ts';
 import type { NodeInfo } from '../../framework/node-info.ts';

@@ -1,7 +1,7 @@
-import { claimNameOf } from '@trireme/pod-rules';
+import { claimNameOf } from '@trireme/rules/pods';
+import { bindingAnnotations, storageClassName } from '@trireme/rules/volumes';
 import { persistentvolumeclaims, persistentvolumes, storageclasses } from '@trireme/schema/resources';
 import type { PersistentVolume, PersistentVolumeClaim, Pod, Volume } from '@trireme/schema/types/core/v1';
-import { bindingAnnotations, storageClassName } from '@trireme/volume-rules';
 import type { ObjectReader } from '../../framework/reserved-objects.ts';
 
 /** The claims of a pod that is being scheduled. */

@@ -1,4 +1,4 @@
-import { claimNamesOf } from '@trireme/pod-rules';
+import { claimNamesOf } from '@trireme/rules/pods';
 import { persistentvolumeclaims } from '@trireme/schema/resources';
 import type { Pod } from '@trireme/schema/types/core/v1';
 import { objectHint } from '../../framework/cluster-change.ts';

@@ -1,5 +1,5 @@
 import { semanticEqual } from '@trireme/api-machinery';
-import { claimNamesOf } from '@trireme/pod-rules';
+import { claimNamesOf } from '@trireme/rules/pods';
 import { persistentvolumeclaims, persistentvolumes } from '@trireme/schema/resources';
 import type { PersistentVolume } from '@trireme/schema/types/core/v1';
 import { anyHint, objectHint } from '../../framework/cluster-change.ts';

@@ -1,8 +1,8 @@
 import { unlessAborted } from '@trireme/async';
 import { messageOf } from '@trireme/base';
 import type { EventRecorder } from '@trireme/client';
-import { deviceClaimsOf } from '@trireme/device-rules';
 import type { CancelSignal, ContainerRuntime, NodeFiles, Time } from '@trireme/ports';
+import { deviceClaimsOf } from '@trireme/rules/devices';
 import type { Pod } from '@trireme/schema/types/core/v1';
 import { dnsWarnings } from '../../sandbox/pod-network-files.ts';
 import { type PodSettings, sandboxConfig } from '../../sandbox/sandbox-config.ts';

@@ -2,7 +2,6 @@ import { dnsSubdomainErrors, isStatus } from '@trireme/api-machinery';
 import { TaskGroup } from '@trireme/async';
 import { messageOf } from '@trireme/base';
 import type { ApiClient } from '@trireme/client';
-import { deviceIdOf } from '@trireme/device-rules';
 import {
   type ClaimDriver,
   type ClaimDrivers,
@@ -11,6 +10,7 @@ import {
   sleep,
   type Time,
 } from '@trireme/ports';
+import { deviceIdOf } from '@trireme/rules/devices';
 import { resourceslices } from '@trireme/schema/resources';
 import { callApi } from '../call-api.ts';
 import type { PluginHandler } from '../plugins/plugin-registry.ts';

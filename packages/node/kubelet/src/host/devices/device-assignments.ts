@@ -1,6 +1,5 @@
 import { Semaphore } from '@trireme/async';
 import { messageOf } from '@trireme/base';
-import { isServedByClaim } from '@trireme/device-rules';
 import {
   type CancelSignal,
   type DeviceAccess,
@@ -10,6 +9,7 @@ import {
   sleep,
   type Time,
 } from '@trireme/ports';
+import { isServedByClaim } from '@trireme/rules/devices';
 import type { Container, Pod, ResourceStatus } from '@trireme/schema/types/core/v1';
 import { cdiNames, mergeAccess } from '../../devices/device-access.ts';
 import {

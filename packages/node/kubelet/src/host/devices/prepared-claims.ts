@@ -2,14 +2,6 @@ import { isControlledBy } from '@trireme/api-machinery';
 import { Semaphore } from '@trireme/async';
 import { messageOf } from '@trireme/base';
 import type { ApiClient } from '@trireme/client';
-import {
-  type ClaimUse,
-  claimUsesOf,
-  type DeviceClaimName,
-  deviceClaimsOf,
-  deviceIdOf,
-  isReservedForPod,
-} from '@trireme/device-rules';
 import type {
   CancelSignal,
   ClaimedDevice,
@@ -19,6 +11,14 @@ import type {
   PreparedDevice,
   Time,
 } from '@trireme/ports';
+import {
+  type ClaimUse,
+  claimUsesOf,
+  type DeviceClaimName,
+  deviceClaimsOf,
+  deviceIdOf,
+  isReservedForPod,
+} from '@trireme/rules/devices';
 import { resourceclaims } from '@trireme/schema/resources';
 import type { Container, Pod, ResourceStatus } from '@trireme/schema/types/core/v1';
 import type { ResourceClaim } from '@trireme/schema/types/resource/v1';

@@ -1,6 +1,6 @@
 import { equalJson, messageOf } from '@trireme/base';
-import { isPodTerminal } from '@trireme/pod-rules';
 import type { Logger, NodeFiles } from '@trireme/ports';
+import { isPodTerminal } from '@trireme/rules/pods';
 import type { Pod } from '@trireme/schema/types/core/v1';
 import type { NodeFacts } from '../../node/node-status.ts';
 import {

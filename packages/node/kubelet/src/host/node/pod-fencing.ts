@@ -1,7 +1,7 @@
 import { equalJson, messageOf } from '@trireme/base';
 import type { ApiClient } from '@trireme/client';
-import { type Fencing, fencingTimes } from '@trireme/node-rules';
 import type { Logger, PodWatchdog, Time, Timer } from '@trireme/ports';
+import { type Fencing, fencingTimes } from '@trireme/rules/nodes';
 import { pods } from '@trireme/schema/resources';
 import type { Pod } from '@trireme/schema/types/core/v1';
 import { podUid } from '../../identity.ts';

@@ -1,8 +1,8 @@
 import { TaskGroup, unlessAborted } from '@trireme/async';
 import { messageOf } from '@trireme/base';
 import type { EventRecorder } from '@trireme/client';
-import { isPodTerminal } from '@trireme/pod-rules';
 import type { Logger } from '@trireme/ports';
+import { isPodTerminal } from '@trireme/rules/pods';
 import type { Node, Pod } from '@trireme/schema/types/core/v1';
 import { podUid } from '../../identity.ts';
 import { type IsolationPolicy, isolationProblem } from '../../node/isolation-admission.ts';

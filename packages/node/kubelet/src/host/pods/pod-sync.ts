@@ -1,6 +1,6 @@
 import type { NextRun } from '@trireme/async';
-import { isPodTerminal } from '@trireme/pod-rules';
 import type { CancelSignal } from '@trireme/ports';
+import { isPodTerminal } from '@trireme/rules/pods';
 import type { Pod, PodStatus } from '@trireme/schema/types/core/v1';
 import { findContainer, podUid } from '../../identity.ts';
 import type { PodMemory } from '../../sync/memory.ts';

@@ -1,7 +1,7 @@
 import { RetryLoop } from '@trireme/async';
 import { equalJson, messageOf } from '@trireme/base';
-import { isPodTerminal } from '@trireme/pod-rules';
 import type { Timer } from '@trireme/ports';
+import { isPodTerminal } from '@trireme/rules/pods';
 import type { Pod, PodStatus } from '@trireme/schema/types/core/v1';
 import { describePod, findContainer, podUid } from '../../identity.ts';
 import type { Fence } from '../../node/fence.ts';

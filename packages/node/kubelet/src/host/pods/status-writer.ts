@@ -1,8 +1,8 @@
 import { isStatus, objectKey } from '@trireme/api-machinery';
 import { backoffMs, equalJson, messageOf } from '@trireme/base';
 import type { ApiClient, Lister } from '@trireme/client';
-import { mirrorPodAnnotation } from '@trireme/pod-rules';
 import { type Logger, sleep, type Time } from '@trireme/ports';
+import { mirrorPodAnnotation } from '@trireme/rules/pods';
 import { pods } from '@trireme/schema/resources';
 import type { Pod, PodStatus } from '@trireme/schema/types/core/v1';
 import { isOwnedCondition } from '../../status/pod-conditions.ts';

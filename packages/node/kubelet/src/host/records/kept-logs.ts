@@ -1,7 +1,7 @@
 import { KeyedMutex, Semaphore } from '@trireme/async';
 import { fromUtf8, messageOf, utf8 } from '@trireme/base';
 import type { Clock, Logger, NodeFiles } from '@trireme/ports';
-import type { PodDescription, PodFilter } from '@trireme/record-queries';
+import type { PodDescription, PodFilter } from '@trireme/telemetry/queries';
 import { type RetainedLog, surplusLogs } from '../../records/log-retention.ts';
 import { diskBytes } from './file-pieces.ts';
 import { type LogFile, listLogFiles } from './log-file.ts';

@@ -1,7 +1,7 @@
 import { parseTime } from '@trireme/api-machinery';
 import { type Bytes, fromUtf8 } from '@trireme/base';
 import type { NodeFile, NodeFiles } from '@trireme/ports';
-import type { PodDescription } from '@trireme/record-queries';
+import type { PodDescription } from '@trireme/telemetry/queries';
 import { isCompressed, piecesOf } from './file-pieces.ts';
 
 /** The complete lines of a log file at one moment. Times are whole milliseconds. */

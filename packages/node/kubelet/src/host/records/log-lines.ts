@@ -1,7 +1,7 @@
 import { parseTime } from '@trireme/api-machinery';
 import type { NodeFile, NodeFiles } from '@trireme/ports';
-import { type LogFilter, logTime, readLines } from '@trireme/record-queries';
-import type { LogLine } from '@trireme/records';
+import type { LogLine } from '@trireme/telemetry';
+import { type LogFilter, logTime, readLines } from '@trireme/telemetry/queries';
 import { isCompressed, piecesOf } from './file-pieces.ts';
 import { type LogFile, timeMsOf } from './log-file.ts';
 

@@ -1,5 +1,6 @@
 import { messageOf } from '@trireme/base';
 import { type CancelSignal, sleep, type Time } from '@trireme/ports';
+import type { LogLine } from '@trireme/telemetry';
 import {
   createLastLines,
   type LastLines,
@@ -8,8 +9,7 @@ import {
   mergeLogs,
   type NodeLogItem,
   type PodFilter,
-} from '@trireme/record-queries';
-import type { LogLine } from '@trireme/records';
+} from '@trireme/telemetry/queries';
 import { podContainers } from '../../identity.ts';
 import { type PodPaths, podLogDirectory } from '../../pod-paths.ts';
 import { descriptionOf } from '../../records/pod-description.ts';

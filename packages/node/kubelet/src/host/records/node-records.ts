@@ -1,7 +1,7 @@
 import type { Bytes } from '@trireme/base';
 import { type CancelSignal, createPace, type HttpRequest, type HttpResponse, type Time } from '@trireme/ports';
-import { jsonLines, readLogFilter, readPodFilter, readUsageLevel, type UsageGrid } from '@trireme/record-queries';
-import { maxUsagePoints } from '@trireme/records';
+import { maxUsagePoints } from '@trireme/telemetry';
+import { jsonLines, readLogFilter, readPodFilter, readUsageLevel, type UsageGrid } from '@trireme/telemetry/queries';
 import { recordsDirectory } from '../../pod-paths.ts';
 import type { KubeletOptions, NodePorts } from '../kubelet-options.ts';
 import type { NodeParts, PodParts, VolumeParts } from '../kubelet-parts.ts';

@@ -1,9 +1,9 @@
 import { parseResources, type Resources, resourceCount } from '@trireme/api-machinery';
 import { fromUtf8 } from '@trireme/base';
-import { containerStatusesOf, podLimits, podRequests } from '@trireme/pod-rules';
 import type { Clock, NodeFiles } from '@trireme/ports';
-import type { UsageResources } from '@trireme/records';
+import { containerStatusesOf, podLimits, podRequests } from '@trireme/rules/pods';
 import type { Pod } from '@trireme/schema/types/core/v1';
+import type { UsageResources } from '@trireme/telemetry';
 import { podContainers, podUid } from '../../identity.ts';
 import { type InterfaceUsage, interfacesOf, mainInterface } from '../../node/machine-usage.ts';
 import type { NodeFacts } from '../../node/node-status.ts';

@@ -1,7 +1,7 @@
 import { messageOf } from '@trireme/base';
 import type { NodeFiles } from '@trireme/ports';
-import { jsonLines, type PodDescription, readLines } from '@trireme/record-queries';
-import type { UsageResources } from '@trireme/records';
+import type { UsageResources } from '@trireme/telemetry';
+import { jsonLines, type PodDescription, readLines } from '@trireme/telemetry/queries';
 import type { Reading } from '../../records/usage-totals.ts';
 import { diskBytes, isCompressed, piecesOf } from './file-pieces.ts';
 

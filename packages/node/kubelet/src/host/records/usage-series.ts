@@ -1,5 +1,5 @@
-import { coarseStepSeconds, type NodeUsageItem, type PodFilter, type UsageGrid } from '@trireme/record-queries';
-import type { UsageLevel, UsageSeries } from '@trireme/records';
+import type { UsageLevel, UsageSeries } from '@trireme/telemetry';
+import { coarseStepSeconds, type NodeUsageItem, type PodFilter, type UsageGrid } from '@trireme/telemetry/queries';
 import { type Reading, UsageTotals } from '../../records/usage-totals.ts';
 import type { Subject } from './usage-segments.ts';
 import type { UsageStore } from './usage-store.ts';

@@ -1,6 +1,6 @@
 import { KeyedMutex } from '@trireme/async';
 import type { NodeFiles } from '@trireme/ports';
-import { coarseStepSeconds, detailStepSeconds } from '@trireme/record-queries';
+import { coarseStepSeconds, detailStepSeconds } from '@trireme/telemetry/queries';
 import { UsageTotals } from '../../records/usage-totals.ts';
 import { createUsageSegments, type Frame, type FrameQuery, type Subject } from './usage-segments.ts';
 

@@ -1,7 +1,7 @@
 import { unlessAborted } from '@trireme/async';
 import { CodedError, messageOf, withDefaultTag } from '@trireme/base';
-import { pullPolicyOf } from '@trireme/pod-rules';
 import type { CancelSignal, ContainerRuntime, ImageInfo, Time } from '@trireme/ports';
+import { pullPolicyOf } from '@trireme/rules/pods';
 import type { Container, Secret } from '@trireme/schema/types/core/v1';
 import { credentialsFor, type PullCredential } from '../../container/pull-credentials.ts';
 import { durationText } from '../../sync/backoff.ts';

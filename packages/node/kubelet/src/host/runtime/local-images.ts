@@ -1,7 +1,7 @@
 import { withTimeout } from '@trireme/async';
 import { fullImageName, hasCode } from '@trireme/base';
-import { pullPolicyOf } from '@trireme/pod-rules';
 import type { CancelSignal, ContainerRuntime, ImageInfo, Timers } from '@trireme/ports';
+import { pullPolicyOf } from '@trireme/rules/pods';
 import { ImageError, type ImagePuller, type PullEvent } from './image-puller.ts';
 
 /**

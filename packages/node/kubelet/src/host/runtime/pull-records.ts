@@ -1,7 +1,7 @@
 import { KeyedMutex } from '@trireme/async';
 import { type Bytes, equalJson, fromUtf8, isJsonObject, utf8 } from '@trireme/base';
 import type { ContainerRuntime, ImageInfo, NodeFiles } from '@trireme/ports';
-import { hexHash } from '@trireme/volume-rules';
+import { hexHash } from '@trireme/rules/volumes';
 import { grantedCredential, type ImageAccess, isPublic, withPull } from '../../container/image-access.ts';
 import type { PullCredential } from '../../container/pull-credentials.ts';
 

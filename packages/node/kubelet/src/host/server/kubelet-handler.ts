@@ -1,7 +1,7 @@
 import { dnsSubdomainErrors, isStatus } from '@trireme/api-machinery';
 import { hasCode, messageOf } from '@trireme/base';
 import type { HttpHandler, HttpRequest, HttpResponse } from '@trireme/ports';
-import { nodeLogsRoute, nodeUsageRoute } from '@trireme/record-queries';
+import { nodeLogsRoute, nodeUsageRoute } from '@trireme/telemetry/queries';
 import { persistentVolumesDirectory } from '../../pod-paths.ts';
 import type { PodSettings } from '../../sandbox/sandbox-config.ts';
 import type { PodManager } from '../pods/pod-manager.ts';

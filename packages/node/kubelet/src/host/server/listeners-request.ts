@@ -1,6 +1,6 @@
 import { fromUtf8, parseListening } from '@trireme/base';
 import type { HttpResponse, NodeFiles } from '@trireme/ports';
-import type { PodListener, PodListenerList } from '@trireme/records';
+import type { PodListener, PodListenerList } from '@trireme/rules/pods';
 import type { PodSettings } from '../../sandbox/sandbox-config.ts';
 import type { PodWorker } from '../pods/pod-worker.ts';
 import { readPodGroups } from '../stats/pod-groups.ts';

@@ -1,6 +1,6 @@
 import { parseTime } from '@trireme/api-machinery';
-import { containerStatusesOf } from '@trireme/pod-rules';
 import type { HttpRequest, HttpResponse, NodeFiles, Time } from '@trireme/ports';
+import { containerStatusesOf } from '@trireme/rules/pods';
 import { findContainer } from '../../identity.ts';
 import { type PodPaths, podLogDirectory } from '../../pod-paths.ts';
 import type { ObservedContainer } from '../../sync/observed.ts';

@@ -1,5 +1,5 @@
 import type { Informer, InformerHandler } from '@trireme/client';
-import { isMirrorPod, mirrorPodAnnotation } from '@trireme/pod-rules';
+import { isMirrorPod, mirrorPodAnnotation } from '@trireme/rules/pods';
 import type { Pod } from '@trireme/schema/types/core/v1';
 import { podUid } from '../../identity.ts';
 

@@ -1,9 +1,9 @@
 import { isControlledBy } from '@trireme/api-machinery';
 import { messageOf } from '@trireme/base';
-import { claimNameOf } from '@trireme/pod-rules';
 import type { NodeFiles } from '@trireme/ports';
+import { claimNameOf } from '@trireme/rules/pods';
+import { bindingAnnotations, isUsableOn, localPathProvisioner } from '@trireme/rules/volumes';
 import type { Node, PersistentVolume, PersistentVolumeClaim, Pod } from '@trireme/schema/types/core/v1';
-import { bindingAnnotations, isUsableOn, localPathProvisioner } from '@trireme/volume-rules';
 import { podUid } from '../../identity.ts';
 import { formerClaimLinksDirectory, type PodPaths } from '../../pod-paths.ts';
 import type { ObjectReader } from '../object-reader.ts';

@@ -1,5 +1,5 @@
 import type { NodeFiles, NodePrograms } from '@trireme/ports';
-import { hexHash } from '@trireme/volume-rules';
+import { hexHash } from '@trireme/rules/volumes';
 
 /** `no-quotas`: the file system at `mountPoint` does not enforce project quotas. `too-large`: it is not larger than the limit. */
 export type QuotaResult =

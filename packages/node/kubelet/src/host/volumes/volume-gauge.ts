@@ -1,6 +1,6 @@
 import type { Metrics } from '@trireme/base/metrics';
-import { claimNameOf } from '@trireme/pod-rules';
 import type { DiskSpace, NodeFiles } from '@trireme/ports';
+import { claimNameOf } from '@trireme/rules/pods';
 import type { Pod } from '@trireme/schema/types/core/v1';
 import { podUid } from '../../identity.ts';
 import { type PodPaths, volumeDirectory } from '../../pod-paths.ts';

@@ -1,9 +1,9 @@
 import { readNodeIdentity } from '@trireme/agent';
 import { messageOf } from '@trireme/base';
-import { type Cluster, createMemberSurvey, homeOf, type SurveyedMember, transportTo } from '@trireme/local-cluster';
+import { type Cluster, createMemberSurvey, homeOf, type SurveyedMember, transportTo } from '@trireme/dev-cluster';
 import { getJson, readMemberRecord } from '@trireme/membership/node';
-import { isNodeReady } from '@trireme/node-rules';
 import type { HttpTransport } from '@trireme/ports';
+import { isNodeReady } from '@trireme/rules/nodes';
 import type { Node } from '@trireme/schema/types/core/v1';
 import {
   nodeUpgradePath,

@@ -1,11 +1,11 @@
 import { copyFileSync, mkdirSync, renameSync, rmSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { join } from 'node:path';
-import { writeFileAtomically } from '@trireme/adapter-machine';
+import { writeFileAtomically } from '@trireme/adapter-system';
 import { Semaphore, TaskGroup } from '@trireme/async';
 import { backUpCluster } from '@trireme/backup';
 import { CodedError, messageOf } from '@trireme/base';
-import { type Cluster, defaultClusterName, findLocalCluster, homeOf } from '@trireme/local-cluster';
+import { type Cluster, defaultClusterName, findLocalCluster, homeOf } from '@trireme/dev-cluster';
 import { sleep, type Time } from '@trireme/ports';
 import { type Goal, type Order, type PartPlace, upgradePaths } from '@trireme/upgrade-api';
 import { startJob, upgradeFiles } from '@trireme/upgrade-api/node';

@@ -7,7 +7,7 @@ import {
   pinProgram,
   readPinnedProgram,
   replaceKeeper,
-} from '@trireme/local-cluster';
+} from '@trireme/dev-cluster';
 import type { Time } from '@trireme/ports';
 import type { PartPlace } from '@trireme/upgrade-api';
 import type { Launcher } from './launcher.ts';

@@ -1,4 +1,4 @@
-import type { Release } from '@trireme/service';
+import type { Release } from '@trireme/adapter-installation';
 
 /** The program that starts a server or an agent again and again: systemd, or the keeper of `up`. `Launch` is JSON. */
 export interface Launcher<Launch> {

@@ -1,14 +1,13 @@
 import { cpSync, existsSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { namesIn, pathsIn, readJsonFile, writeFileDurably } from '@trireme/adapter-machine';
+import { installationPaths, installRelease, type Release, removeOldReleases } from '@trireme/adapter-installation';
 import { endProcess, isRunning, readVersion } from '@trireme/adapter-supervisor';
-import { runCommand } from '@trireme/adapter-system';
+import { namesIn, pathsIn, readJsonFile, runCommand, writeFileDurably } from '@trireme/adapter-system';
 import { formatBytes } from '@trireme/adapter-terminal';
 import { nodeFileName, readNodeIdentity } from '@trireme/agent';
 import { CodedError } from '@trireme/base';
-import { freeDiskBytes } from '@trireme/local-cluster';
+import { freeDiskBytes } from '@trireme/dev-cluster';
 import type { Time } from '@trireme/ports';
-import { installationPaths, installRelease, type Release, removeOldReleases } from '@trireme/service';
 import { type Change, type Job, type Order, type PartPlace, versionText } from '@trireme/upgrade-api';
 import { upgradeFiles } from '@trireme/upgrade-api/node';
 import { type Candidate, restartWithChecks } from '../../host/restart-with-checks.ts';

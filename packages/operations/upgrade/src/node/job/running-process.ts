@@ -1,9 +1,9 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { linkTarget, namesIn } from '@trireme/adapter-machine';
+import type { ServicePart } from '@trireme/adapter-installation';
 import { isRunning, type ProcessTable, readProcessTable, startMarkOf } from '@trireme/adapter-supervisor';
+import { linkTarget, namesIn } from '@trireme/adapter-system';
 import { CodedError } from '@trireme/base';
-import type { ServicePart } from '@trireme/service';
 import type { PartPlace, Role } from '@trireme/upgrade-api';
 
 export const subcommands: Readonly<Record<Role, ServicePart>> = { member: 'server', node: 'agent' };

@@ -1,4 +1,4 @@
-import { commandOfUnit } from '@trireme/service';
+import { commandOfUnit } from '@trireme/adapter-installation';
 import { expect, it } from 'vitest';
 import { unitOfProcess, withCurrentRelease } from './service-launcher.ts';
 

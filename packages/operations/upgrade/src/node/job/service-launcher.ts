@@ -1,9 +1,5 @@
 import { existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { basename, dirname, resolve } from 'node:path';
-import { writeFileDurably } from '@trireme/adapter-machine';
-import { endProcess, isRunning } from '@trireme/adapter-supervisor';
-import { CodedError } from '@trireme/base';
-import type { Time } from '@trireme/ports';
 import {
   commandOfUnit,
   environmentText,
@@ -17,7 +13,11 @@ import {
   systemctl,
   unitFile,
   unitState,
-} from '@trireme/service';
+} from '@trireme/adapter-installation';
+import { endProcess, isRunning } from '@trireme/adapter-supervisor';
+import { writeFileDurably } from '@trireme/adapter-system';
+import { CodedError } from '@trireme/base';
+import type { Time } from '@trireme/ports';
 import type { PartPlace } from '@trireme/upgrade-api';
 import type { Launcher } from './launcher.ts';
 import { processOf, type RunningProcess, readRunningProcess, subcommands } from './running-process.ts';

@@ -2,14 +2,14 @@ import { isStatus, StatusError, selectorOf } from '@trireme/api-machinery';
 import { hasCode } from '@trireme/base';
 import type { Blame } from '@trireme/blame';
 import { type BlameSubject, findBlame, revertInCopy, type Trial } from '@trireme/blame/host';
-import { createApiClient, createDiscovery } from '@trireme/client';
+import { createApiClient, createDiscovery, findResource } from '@trireme/client';
 import { type HttpTransport, silentLogger, sleep, type Time } from '@trireme/ports';
 import { daemonsets, deployments, pods, statefulsets } from '@trireme/schema/resources';
 import type { DaemonSet, Deployment, StatefulSet } from '@trireme/schema/types/apps/v1';
 import { type ClusterSnapshot, creationRetryMs } from '@trireme/what-if';
 import { observeCopy, takeSnapshot } from '@trireme/what-if/host';
 import type { Explanation } from '@trireme/why';
-import { askWhy, findResource } from '@trireme/why/host';
+import { askWhy } from '@trireme/why/host';
 import { createCluster, type SimulatedCluster } from '../create-cluster.ts';
 import { calmStore } from './copy-options.ts';
 

@@ -1,6 +1,6 @@
 import type { SimulatedNodeHooks } from '@trireme/kubelet/host';
 import { reportedSandbox } from '@trireme/kubelet/testing';
-import { isPodReady, isPodTerminal } from '@trireme/pod-rules';
+import { isPodReady, isPodTerminal } from '@trireme/rules/pods';
 import { nodes, pods } from '@trireme/schema/resources';
 import type { Pod } from '@trireme/schema/types/core/v1';
 import type { ImageBehaviour } from '@trireme/simulated-runtime';

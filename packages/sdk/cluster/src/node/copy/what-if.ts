@@ -2,8 +2,8 @@ import { StatusError } from '@trireme/api-machinery';
 import { CodedError, hasCode, messageOf } from '@trireme/base';
 import { createApiClient } from '@trireme/client';
 import { readManifest } from '@trireme/manifests';
-import { fencingTimes } from '@trireme/node-rules';
 import { silentLogger } from '@trireme/ports';
+import { fencingTimes } from '@trireme/rules/nodes';
 import type { ApiObject } from '@trireme/schema';
 import { nodes } from '@trireme/schema/resources';
 import {

@@ -7,7 +7,7 @@ import {
   type Resources,
   validResources,
 } from '@trireme/api-machinery';
-import { podLimits, podRequests } from '@trireme/pod-rules';
+import { podLimits, podRequests } from '@trireme/rules/pods';
 import type { LimitRangeItem, PersistentVolumeClaim, Pod } from '@trireme/schema/types/core/v1';
 
 interface Demand {

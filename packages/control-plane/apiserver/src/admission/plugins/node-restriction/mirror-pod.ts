@@ -1,4 +1,4 @@
-import { apiObjectReference, isMirrorPod, mirrorPodAnnotation } from '@trireme/pod-rules';
+import { apiObjectReference, isMirrorPod, mirrorPodAnnotation } from '@trireme/rules/pods';
 import type { Pod } from '@trireme/schema/types/core/v1';
 import type { OwnerReference } from '@trireme/schema/types/meta/v1';
 

@@ -1,5 +1,5 @@
 import { semanticEqual, statusErrors } from '@trireme/api-machinery';
-import { nodeLeaseNamespace } from '@trireme/node-rules';
+import { nodeLeaseNamespace } from '@trireme/rules/nodes';
 import type { ApiObject } from '@trireme/schema';
 import { nodes, pods } from '@trireme/schema/resources';
 import type { Node, PersistentVolumeClaim, Pod } from '@trireme/schema/types/core/v1';

@@ -1,5 +1,5 @@
 import { semanticEqual } from '@trireme/api-machinery';
-import { forbiddenLabelChanges } from '@trireme/node-rules';
+import { forbiddenLabelChanges } from '@trireme/rules/nodes';
 import type { Node } from '@trireme/schema/types/core/v1';
 
 /** Why a node may not write its Node like this, or undefined if it may. `old` is absent for a creation. */

@@ -1,4 +1,4 @@
-import { isMirrorPod } from '@trireme/pod-rules';
+import { isMirrorPod } from '@trireme/rules/pods';
 import type { ApiObject, ResourceRef } from '@trireme/schema';
 import { nodes, pods, serviceaccounts } from '@trireme/schema/resources';
 import type { PodCertificateRequest } from '@trireme/schema/types/certificates/v1';

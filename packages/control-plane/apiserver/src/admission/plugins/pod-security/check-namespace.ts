@@ -9,7 +9,7 @@ import {
   policyOfLabels,
   type SecurityPolicy,
   securityModes,
-} from '@trireme/pod-security';
+} from '@trireme/rules/pod-security';
 import { pods } from '@trireme/schema/resources';
 import type { Pod } from '@trireme/schema/types/core/v1';
 import { objectKey } from '../../../store/keys.ts';

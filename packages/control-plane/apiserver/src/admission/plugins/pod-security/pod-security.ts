@@ -9,7 +9,7 @@ import {
   policyOfLabels,
   violationsOf,
   violationsText,
-} from '@trireme/pod-security';
+} from '@trireme/rules/pod-security';
 import { namespaces, pods } from '@trireme/schema/resources';
 import type { Pod } from '@trireme/schema/types/core/v1';
 import type { ObjectStore } from '../../../store/object-store.ts';

@@ -1,4 +1,4 @@
-import type { CheckedPod } from '@trireme/pod-security';
+import type { CheckedPod } from '@trireme/rules/pod-security';
 import type { ApiObject, ResourceRef } from '@trireme/schema';
 import type { PodTemplate } from '@trireme/schema/types/core/v1';
 

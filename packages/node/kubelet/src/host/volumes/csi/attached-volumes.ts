@@ -1,9 +1,9 @@
 import { equalJson } from '@trireme/base';
 import type { ApiClient } from '@trireme/client';
 import { sleep, type Time } from '@trireme/ports';
+import { attachmentVolumeName } from '@trireme/rules/volumes';
 import { nodes } from '@trireme/schema/resources';
 import type { Node } from '@trireme/schema/types/core/v1';
-import { attachmentVolumeName } from '@trireme/volume-rules';
 import { callApi } from '../../call-api.ts';
 import type { ObjectReader } from '../../object-reader.ts';
 import { sharedRuns } from '../../shared-runs.ts';

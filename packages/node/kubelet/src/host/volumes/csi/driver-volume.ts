@@ -1,7 +1,7 @@
 import type { StorageAccessMode, StorageCapability, VolumeCapability } from '@trireme/ports';
+import { hexHash } from '@trireme/rules/volumes';
 import type { PersistentVolume, Pod, SecretReference, Volume } from '@trireme/schema/types/core/v1';
 import type { CSIDriver } from '@trireme/schema/types/storage/v1';
-import { hexHash } from '@trireme/volume-rules';
 import { podUid } from '../../../identity.ts';
 
 /** A volume that a storage driver mounts. It belongs to a claim, or the driver creates it for a single pod. */

@@ -1,8 +1,8 @@
 import { KeyedMutex } from '@trireme/async';
 import { hasCode, messageOf } from '@trireme/base';
 import type { DiskSpace, Logger, NodeFiles } from '@trireme/ports';
+import { attachmentName } from '@trireme/rules/volumes';
 import type { Pod } from '@trireme/schema/types/core/v1';
-import { attachmentName } from '@trireme/volume-rules';
 import { podUid } from '../../../identity.ts';
 import { driverVolumeDirectory, type PodPaths } from '../../../pod-paths.ts';
 import type { ObjectReader } from '../../object-reader.ts';

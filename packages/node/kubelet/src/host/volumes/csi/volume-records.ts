@@ -1,6 +1,6 @@
 import { fromUtf8, isJsonObject, utf8 } from '@trireme/base';
 import type { NodeFiles } from '@trireme/ports';
-import { hexHash } from '@trireme/volume-rules';
+import { hexHash } from '@trireme/rules/volumes';
 import { driverVolumeDirectory, type PodPaths, podsDirectory, stagedVolumesDirectory } from '../../../pod-paths.ts';
 
 /**

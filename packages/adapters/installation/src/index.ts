@@ -1,0 +1,45 @@
+/**
+ * Trireme as a part of a machine: the installed releases, the configuration file, and the systemd units that start a server or an
+ * agent at boot.
+ *
+ * @example
+ * import { installRelease, serviceFiles, switchRelease, systemctl } from '@trireme/adapter-installation';
+ *
+ * switchRelease(installRelease({ source: '/root/trireme' }).name);
+ * systemctl('restart', serviceFiles('server').unitName);
+ */
+
+export {
+  type Config,
+  type ConfigEntry,
+  type ConfigSection,
+  type ConfigValue,
+  configuredPath,
+  dataDirectoryOf,
+  defaultConfigFile,
+  defaultManifestsDirectory,
+  entriesFor,
+  readConfig,
+  withChanges,
+  writeConfig,
+} from './config-file.ts';
+export { releaseFiles } from './release-files.ts';
+export {
+  currentRelease,
+  installationPaths,
+  installRelease,
+  type Release,
+  removeOldReleases,
+  switchRelease,
+} from './releases.ts';
+export { removeService, type ServiceFiles, serviceFiles, writeService } from './service-files.ts';
+export { recordFirstCommand, setupLine } from './setup-line.ts';
+export { hasSystemd, lastLogLines, systemctl, unitState } from './systemd.ts';
+export {
+  commandOfUnit,
+  environmentText,
+  inheritedEnvironment,
+  parseEnvironment,
+  type ServicePart,
+  unitFile,
+} from './unit-file.ts';

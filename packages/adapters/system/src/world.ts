@@ -1,0 +1,32 @@
+import type { Logger, Random, Time } from '@trireme/ports';
+import { createLineLogger } from './line-logger.ts';
+import { createSystemRandom } from './system-random.ts';
+import { createSystemTime } from './system-time.ts';
+
+/** The clock, the randomness and the log of a process, which most of its parts take. */
+export interface World {
+  readonly time: Time;
+  readonly random: Random;
+  readonly logger: Logger;
+}
+
+/** The real clock and randomness. Log lines go to standard error. */
+export function createSystemWorld(level: 'debug' | 'info' | 'warn' | 'error' = 'info'): World {
+  const time = createSystemTime();
+  // A log file on a full disk loses lines, and must not end the process.
+  if (process.stderr.listenerCount('error') === 0) process.stderr.on('error', () => undefined);
+  const write = (line: string): void => void process.stderr.write(line);
+  return {
+    time,
+    random: createSystemRandom(),
+    logger: createLineLogger({ level, format: 'text', now: time.now, write }),
+  };
+}
+
+/** Resolves with the name of the signal that asks this process to end. */
+export function untilEndSignal(): Promise<'SIGTERM' | 'SIGINT'> {
+  return new Promise((resolve) => {
+    process.once('SIGTERM', resolve);
+    process.once('SIGINT', resolve);
+  });
+}

@@ -1,0 +1,35 @@
+/**
+ * Rules about pods that the API, the controllers, the scheduler and the kubelet must agree on: effective requests and
+ * limits, QoS class, readiness, phases, pull policies, and the objects that a pod refers to. Pure functions, which behave
+ * as Kubernetes' own.
+ *
+ * @example
+ * import { resourceCount } from '@trireme/api-machinery';
+ * import { isPodReady, podRequests, qosClassOf } from '@trireme/rules/pods';
+ *
+ * resourceCount(podRequests(pod), 'cpu'); // 1500, in thousandths of a CPU
+ * qosClassOf(pod); // 'Burstable'
+ * isPodReady(pod); // true
+ */
+export { apiObjectReference } from './api-object-reference.ts';
+export { containerStatusesOf, containersOf, isSidecar, mayRestartAll, sidecarsOf } from './containers.ts';
+export { type DeclaredFeature, declaredFeatures, lacksFeatures } from './declared-features.ts';
+export { disruptionAllowedCondition, withAllowedDisruptions } from './disruption-budget.ts';
+export { hostPortKeys, hostPortsOf, isHostPortUsed } from './host-ports.ts';
+export { defaultPullPolicy, pullPolicyOf } from './image-pull-policy.ts';
+export type { PodListener, PodListenerList } from './listeners.ts';
+export { isMirrorPod, mirrorPodAnnotation } from './mirror-pod.ts';
+export { podReferences } from './pod-references.ts';
+export {
+  containerLimits,
+  containerRequests,
+  hasPodResources,
+  heldRequests,
+  isPodLevelResource,
+  mayBeResizing,
+  podLimits,
+  podRequests,
+} from './pod-resources.ts';
+export { isPodActive, isPodAvailable, isPodReady, isPodTerminal, readySinceMs } from './pod-state.ts';
+export { type QosClass, qosClassOf, storedQosClass } from './qos-class.ts';
+export { claimNameOf, claimNamesOf } from './volume-claims.ts';

@@ -1,0 +1,78 @@
+import { containerStatusesOf, containersOf, isSidecar } from '@trireme/rules/pods';
+import type { Pod } from '@trireme/schema/types/core/v1';
+import { type Finding, failing, waiting } from '../finding.ts';
+import type { Inquiry } from '../inquiry.ts';
+import { logTail, type Reading } from '../reads.ts';
+import { kubectlOn, present } from '../wording.ts';
+import { diagnose } from './diagnose.ts';
+import { explainExit, startFailure } from './exit.ts';
+import { imageProblem } from './image.ts';
+import { shownLog } from './log-lines.ts';
+import { missingReference } from './missing-reference.ts';
+import { type PodContainer, simulationNote } from './pod-container.ts';
+import { restartedLately } from './pod-status.ts';
+import { awaitedProbe } from './probes.ts';
+
+/** The first failing container, or else the first container that the pod waits for. */
+export function* containerProblem(pod: Pod, inquiry: Inquiry): Reading<Finding | undefined> {
+  let awaited: Finding | undefined;
+  for (const container of suspectsOf(pod)) {
+    const finding = yield* problemOf(container, inquiry);
+    if (finding?.state === 'failing') return finding;
+    awaited ??= finding;
+  }
+  return awaited;
+}
+
+/** In the order of their start, but ready containers last. */
+function suspectsOf(pod: Pod): readonly PodContainer[] {
+  const statuses = new Map(containerStatusesOf(pod).map((status) => [status.name, status]));
+  const containers = containersOf(pod.spec).flatMap((spec, at) => {
+    const status = statuses.get(spec.name);
+    const startsEarly = at < (pod.spec.initContainers?.length ?? 0);
+    // The kubelet stops the sidecars of a pod that has failed, so their exit codes mean nothing.
+    if (!status || (startsEarly && isSidecar(spec) && pod.status?.phase === 'Failed')) return [];
+    const isInit = startsEarly && !isSidecar(spec);
+    return [{ pod, spec, status, isInit, title: `${isInit ? 'init ' : ''}container "${spec.name}"` }];
+  });
+  return containers.sort((a, b) => Number(a.status.ready) - Number(b.status.ready));
+}
+
+function* problemOf(container: PodContainer, inquiry: Inquiry): Reading<Finding | undefined> {
+  const { pod, spec, status, isInit, title } = container;
+  const { running, terminated } = status.state ?? {};
+  if (terminated) {
+    const mayEnd = isInit || (spec.restartPolicy ?? pod.spec.restartPolicy) !== 'Always';
+    return mayEnd && terminated.exitCode === 0 ? undefined : yield* explainExit(container, terminated, inquiry);
+  }
+  if (!running) return yield* notStarted(container, inquiry);
+  const before = status.lastState?.terminated;
+  if (before && restartedLately(status, inquiry.nowMs)) return yield* explainExit(container, before, inquiry);
+  if (!isInit) return status.ready ? undefined : yield* awaitedProbe(container, inquiry);
+  const log = yield* logTail(pod, spec.name, false);
+  return waiting(pod, 'Initializing', `waits for its ${title} to end`, {
+    details: [...simulationNote([status]), ...shownLog(log)],
+    causes: yield* diagnose(container, log, inquiry),
+    next: 'If this takes too long, follow its log.',
+    command: kubectlOn(pod, 'logs', '-c', spec.name, '-f'),
+  });
+}
+
+function* notStarted(container: PodContainer, inquiry: Inquiry): Reading<Finding | undefined> {
+  const { pod, status, title } = container;
+  const { reason = '', message = '' } = status.state?.waiting ?? {};
+  const before = status.lastState?.terminated;
+  if (reason.includes('Image')) return yield* imageProblem(container, reason, message);
+  if (reason === 'CreateContainerConfigError') {
+    const causes = yield* missingReference(pod, message);
+    return failing(pod, 'ContainerConfigInvalid', `cannot create its ${title}`, {
+      causes,
+      details: present(causes.length === 0 && message),
+      next: message.includes('runAsNonRoot')
+        ? 'Set securityContext.runAsUser to a number other than 0, or use an image with such a user.'
+        : 'Correct the container or the object that it names. The kubelet keeps trying.',
+    });
+  }
+  if (reason.endsWith('Error')) return yield* startFailure(container, `${reason}: ${message}`, inquiry);
+  return before && (yield* explainExit(container, before, inquiry));
+}

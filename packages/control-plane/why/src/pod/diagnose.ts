@@ -1,0 +1,289 @@
+import { containersOf } from '@trireme/rules/pods';
+import { nodes } from '@trireme/schema/resources';
+import type { VolumeMount } from '@trireme/schema/types/core/v1';
+import { type Finding, failing } from '../finding.ts';
+import type { Inquiry } from '../inquiry.ts';
+import { unreachableDependencies } from '../network/dependencies.ts';
+import { get, listenersOf, type Reading } from '../reads.ts';
+import { kubectl, listed, present } from '../wording.ts';
+import { deniedAccess } from './denied-access.ts';
+import { missingFile } from './missing-file.ts';
+import { mountOf, pathsIn } from './mounts.ts';
+import type { PodContainer } from './pod-container.ts';
+import { missingSubPaths } from './pod-needs.ts';
+
+/**
+ * The causes behind the trouble of a container. `lines`: the errors of its runtime, and its log. The operating system words its
+ * errors alike for all programs, so a line tells the kind of fault, and the pod's specification tells the setting behind it.
+ */
+export function* diagnose(
+  container: PodContainer,
+  lines: readonly string[],
+  inquiry: Inquiry,
+): Reading<readonly Finding[]> {
+  const { pod, spec } = container;
+  const subPaths = yield* missingSubPaths(pod.spec, spec, pod.metadata.namespace);
+  if (subPaths.length > 0) return subPaths;
+  const denied = yield* deniedAccess(lines, inquiry);
+  if (denied.length > 0) return denied;
+  for (const line of lines.toReversed()) {
+    const cause =
+      (yield* wrongPlatform(container, line)) ??
+      (yield* portInUse(container, line)) ??
+      (yield* missingFile(container, line)) ??
+      bySettings(container, line);
+    if (cause) return [cause];
+  }
+  return yield* unreachableDependencies(pod, spec, lines, inquiry);
+}
+
+type Rule = (container: PodContainer, line: string) => Finding | undefined;
+
+const bySettings: Rule = (container, line) =>
+  [
+    brokenInterpreter,
+    notExecutable,
+    readOnly,
+    privilegedPort,
+    foreignFiles,
+    missingRight,
+    missingToken,
+    serviceLink,
+    unsetVariable,
+    refusedLogin,
+  ]
+    .map((rule) => rule(container, line))
+    .find(Boolean);
+
+function isFromApi({ pod }: PodContainer, { name }: VolumeMount): boolean {
+  const volume = pod.spec.volumes?.find((each) => each.name === name);
+  return Boolean(volume?.configMap ?? volume?.secret ?? volume?.projected ?? volume?.downwardAPI);
+}
+
+function* wrongPlatform({ pod, spec }: PodContainer, line: string): Reading<Finding | undefined> {
+  if (!/exec format error/i.test(line)) return undefined;
+  if (/\.(sh|py)\b/.test(line)) {
+    return failing(
+      pod,
+      'NotAProgram',
+      'runs a script that has no line such as #!/bin/sh, or whose interpreter is built for another CPU',
+      {
+        next: `Add that line, or build ${spec.image} for the CPU of the node.`,
+      },
+    );
+  }
+  const node = pod.spec.nodeName ? yield* get(nodes, pod.spec.nodeName) : undefined;
+  const cpu = typeof node === 'object' ? node.status?.nodeInfo?.architecture : undefined;
+  return failing(
+    pod,
+    'WrongPlatform',
+    `has an image, ${spec.image}, that is built for another CPU than ${cpu ?? 'that of its node'}`,
+    {
+      next: `Build the image with --platform linux/${cpu ?? 'ARCHITECTURE'}. If the program is a script, give it a first line such as #!/bin/sh.`,
+    },
+  );
+}
+
+function* portInUse({ pod, spec, title }: PodContainer, line: string): Reading<Finding | undefined> {
+  if (!/address (already )?in use|EADDRINUSE/i.test(line)) return undefined;
+  if (pod.spec.hostNetwork) {
+    return failing(pod, 'PortInUse', `has hostNetwork, and another program on ${pod.spec.nodeName} has its port`, {
+      next: 'Use another port, or declare it in "ports", so that the scheduler chooses a node where no other pod has it.',
+    });
+  }
+  const others = containersOf(pod.spec).filter(
+    (other) => other !== spec && (pod.spec.containers.includes(other) || other.restartPolicy),
+  );
+  if (others.length === 0) return undefined;
+  const ports = new Set((yield* listenersOf(pod))?.map(({ port }) => String(port)));
+  return failing(
+    pod,
+    'PortInUse',
+    `has two containers that use one port: its ${title} and ${others.map(({ name }) => `"${name}"`).join(' or ')}`,
+    {
+      details: present(ports.size > 0 && `ports in use: ${listed([...ports])}`),
+      next: 'The containers of a pod share its address. Give each its own port, or a pod of its own.',
+    },
+  );
+}
+
+const brokenInterpreter: Rule = ({ pod, spec }, line) => {
+  if (/\\r|\^M|\r/.test(line) && /not found|no such file|bad interpreter|illegal option|invalid option/i.test(line)) {
+    return failing(pod, 'WindowsLineEnds', 'runs a script with the line ends of Windows (CR LF)', {
+      next: 'Save the script with LF, as dos2unix does.',
+    });
+  }
+  // The runtime has found the file, so the kernel misses what the file needs.
+  const match = /^exec (\S+): no such file or directory|exec user process caused:? "?no such file/.exec(line);
+  if (!match) return undefined;
+  const [, file = 'its entry point'] = match;
+  return failing(
+    pod,
+    'InterpreterNotFound',
+    `cannot run ${file}: the file exists, but ${spec.image} lacks its interpreter`,
+    {
+      details: present(
+        'a script has CR LF line ends, or its first line names a shell that the image does not have',
+        !file.endsWith('.sh') && 'a binary is linked with another C library than that of the image',
+      ),
+      next: 'Save a script with LF line ends and check its first line. Link a binary statically.',
+    },
+  );
+};
+
+const notExecutable: Rule = (container, line) => {
+  const [, file] =
+    /exec:? "?([^":]+)"?: permission denied/.exec(line) ??
+    /^(?:\S*sh): (?:\S+ )*?(\.?\/\S+\.(?:sh|py)): Permission denied/.exec(line) ??
+    [];
+  if (!file) return undefined;
+  const mount = mountOf(container, file);
+  return failing(container.pod, 'NotExecutable', `cannot run ${file}, which has no permission to execute`, {
+    next:
+      mount && isFromApi(container, mount)
+        ? `Set defaultMode: 0755 in the volume "${mount.name}".`
+        : 'Run chmod +x on the file when you build the image, or start it through its interpreter.',
+  });
+};
+
+const readOnly: Rule = (container, line) => {
+  if (!/read-only file ?system|EROFS/i.test(line)) return undefined;
+  const { pod, spec, title } = container;
+  const path = pathsIn(line).at(-1);
+  const mount = path === undefined ? undefined : mountOf(container, path);
+  if (mount) {
+    const isFixed = isFromApi(container, mount);
+    return failing(pod, 'ReadOnlyVolume', `writes to ${path} in the volume "${mount.name}", which is read-only`, {
+      next: isFixed
+        ? 'Volumes of ConfigMaps and Secrets are always read-only. Write to an emptyDir, and copy the files there if needed.'
+        : 'Remove readOnly from the mount and from the volume.',
+    });
+  }
+  if (!spec.securityContext?.readOnlyRootFilesystem) return undefined;
+  return failing(pod, 'ReadOnlyRoot', `sets readOnlyRootFilesystem for its ${title}, which writes to ${path ?? 'it'}`, {
+    next: 'Mount an emptyDir at the directory that the program writes to.',
+  });
+};
+
+const isDenial = (line: string): boolean =>
+  /permission denied|EACCES|operation not permitted|EPERM|AccessDenied|not writ(e)?able/i.test(line);
+
+function userOf({ pod, spec }: PodContainer): string {
+  const user = spec.securityContext?.runAsUser ?? pod.spec.securityContext?.runAsUser;
+  return user === undefined ? 'the user of its image' : `user ${user}`;
+}
+
+const privilegedPort: Rule = (container, line) =>
+  isDenial(line) && /\b(bind|listen)/i.test(line) && pathsIn(line).length === 0
+    ? failing(
+        container.pod,
+        'PrivilegedPort',
+        `runs as ${userOf(container)}, which may not listen on a port below 1024`,
+        {
+          next: 'Listen on a port such as 8080, or set the sysctl net.ipv4.ip_unprivileged_port_start to 0 in the securityContext of the pod.',
+        },
+      )
+    : undefined;
+
+const foreignFiles: Rule = (container, line) => {
+  const path = isDenial(line) ? pathsIn(line).at(-1) : undefined;
+  if (path === undefined) return undefined;
+  const { pod, spec } = container;
+  const mount = mountOf(container, path);
+  if (mount) {
+    const volume = pod.spec.volumes?.find(({ name }) => name === mount.name);
+    return failing(
+      pod,
+      'VolumeNotPermitted',
+      `runs as ${userOf(container)}, which has no permission for ${path} in the volume "${mount.name}"`,
+      {
+        next:
+          volume?.hostPath || volume?.nfs
+            ? 'Change the owner of the directory: fsGroup does not apply to this kind of volume.'
+            : `Set securityContext.fsGroup of the pod${isFromApi(container, mount) ? ', or a wider defaultMode in the volume' : ''}.`,
+      },
+    );
+  }
+  if (!(spec.securityContext?.runAsUser ?? pod.spec.securityContext?.runAsUser)) return undefined;
+  return failing(
+    pod,
+    'ImageNotPermitted',
+    `sets runAsUser, and ${userOf(container)} has no permission for ${path} in the image`,
+    {
+      next: 'Use an image that is made for users other than root, or mount an emptyDir at that directory.',
+    },
+  );
+};
+
+const missingRight: Rule = (container, line) => {
+  if (!/operation not permitted|EPERM|are you root|must be root/i.test(line)) return undefined;
+  const dropped = container.spec.securityContext?.capabilities?.drop;
+  return failing(container.pod, 'CapabilityMissing', `lacks a privilege that its ${container.title} needs`, {
+    details: present(`it runs as ${userOf(container)}`, dropped && `it drops the capabilities ${listed(dropped)}`),
+    next: 'Add the capability in securityContext.capabilities.add, or change the program so that it needs none.',
+  });
+};
+
+const missingToken: Rule = ({ pod, spec }, line) =>
+  /kubernetes\.io\/serviceaccount|in-cluster config/i.test(line) &&
+  !spec.volumeMounts?.some(({ mountPath }) => mountPath.includes('kubernetes.io/serviceaccount'))
+    ? failing(pod, 'TokenNotMounted', 'has no token for the API, because automountServiceAccountToken is false', {
+        next: 'Set automountServiceAccountToken: true in the pod.',
+      })
+    : undefined;
+
+const serviceLink: Rule = ({ pod }, line) =>
+  /tcp:\/\/[\d.]+:\d+/.test(line) &&
+  /invalid|parse|format|convert|number|integer/i.test(line) &&
+  pod.spec.enableServiceLinks !== false
+    ? failing(
+        pod,
+        'ServiceLinkCollision',
+        'gets a variable NAME_PORT=tcp://… for each Service, and its program takes one for a setting',
+        {
+          next: 'Set enableServiceLinks: false in the pod.',
+        },
+      )
+    : undefined;
+
+const unsetVariable: Rule = ({ pod, spec, title }, line) => {
+  const names = spec.env?.map(({ name }) => name) ?? [];
+  const [, unexpanded] = /\$\(([A-Z]\w+)\)/.exec(line) ?? [];
+  const [, unset] = /not (set|specified|defined)|unset|missing|required|must (be set|specify)|KeyError/i.test(line)
+    ? (/\b([A-Z][A-Z0-9]*(?:_[A-Z0-9]+)+)\b/.exec(line) ?? [])
+    : [];
+  if (unexpanded && names.includes(unexpanded)) {
+    return failing(pod, 'VariableNotExpanded', `uses $(${unexpanded}) before it defines the variable`, {
+      next: 'Move the variable up in "env": a value can use only the variables above it.',
+    });
+  }
+  const name = unexpanded ?? unset;
+  if (!name || names.includes(name) || spec.envFrom?.length) return undefined;
+  return failing(pod, 'VariableNotSet', `sets no variable ${name} for its ${title}`, {
+    details: [`its variables: ${listed(names)}`],
+    next: 'If the program needs this variable, add it to "env".',
+  });
+};
+
+/** `why` does not read the values of Secrets, so it can only name the keys and the usual fault. */
+const refusedLogin: Rule = ({ pod, spec }, line) => {
+  if (
+    !/authentication fail|access denied for|(invalid|wrong|incorrect|bad) (password|credentials)|WRONGPASS/i.test(line)
+  )
+    return undefined;
+  const sources = [
+    ...(spec.env ?? []).flatMap(({ name, valueFrom: { secretKeyRef: ref } = {} }) =>
+      ref?.name ? { secret: ref.name, text: `${name} is the key "${ref.key}" of secret/${ref.name}` } : [],
+    ),
+    ...(spec.envFrom ?? []).flatMap(({ secretRef: ref }) =>
+      ref?.name ? { secret: ref.name, text: `all keys of secret/${ref.name} are variables` } : [],
+    ),
+  ];
+  const [first] = sources;
+  if (!first) return undefined;
+  return failing(pod, 'LoginRefused', 'takes its credentials from a Secret, and a server refuses them', {
+    details: sources.slice(0, 5).map(({ text }) => text),
+    next: 'Check the values. "echo TEXT | base64" adds a newline, which becomes part of the variable: use echo -n.',
+    command: kubectl(pod, 'describe', `secret/${first.secret}`),
+  });
+};

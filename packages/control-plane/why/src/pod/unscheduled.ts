@@ -1,0 +1,124 @@
+import { getCondition, parseTime } from '@trireme/api-machinery';
+import { getOwn } from '@trireme/base';
+import { claimNamesOf, isPodTerminal } from '@trireme/rules/pods';
+import { defaultSchedulerName } from '@trireme/scheduler';
+import { nodes, persistentvolumeclaims, persistentvolumes, pods } from '@trireme/schema/resources';
+import type { Pod } from '@trireme/schema/types/core/v1';
+import { followDeleted } from '../deletion.ts';
+import { type Finding, failing, type RefusedNode, waiting } from '../finding.ts';
+import { followName, type Inquiry } from '../inquiry.ts';
+import { collect, get, list, type Reading } from '../reads.ts';
+import { listed, present } from '../wording.ts';
+import { awaitedDevices, missingClassDevices } from './awaited-devices.ts';
+import { adviceFor } from './refusals.ts';
+import { tryNodes } from './try-nodes.ts';
+
+/** Explains a pod that has no node. */
+export function* explainUnscheduled(pod: Pod, inquiry: Inquiry): Reading<Finding> {
+  const gates = (pod.spec.schedulingGates ?? []).map(({ name }) => name);
+  if (gates.length > 0) {
+    return waiting(pod, 'SchedulingGated', `waits for its scheduling gates: ${listed(gates)}`, {
+      next: 'Check the controller that removes these gates, or remove them from spec.schedulingGates.',
+    });
+  }
+  const devices = yield* awaitedDevices(pod, inquiry);
+  if (devices) return devices;
+  const claims = yield* collect(new Set(claimNamesOf(pod)), (name) =>
+    followName(inquiry, persistentvolumeclaims, name, pod.metadata.namespace),
+  );
+  // Such a claim waits for the pod, not the pod for the claim.
+  const causes = claims.filter(({ reason }) => reason !== 'WaitForFirstConsumer');
+  if (causes.length > 0) return waiting(pod, 'VolumesPending', 'gets no node without its volumes', { causes });
+  const nominated = pod.status?.nominatedNodeName;
+  return nominated ? yield* awaitedRoom(pod, nominated, inquiry) : yield* refusedOrUnseen(pod, inquiry);
+}
+
+function* awaitedRoom(pod: Pod, nodeName: string, inquiry: Inquiry): Reading<Finding> {
+  const onNode = (yield* list(pods, { fieldSelector: `spec.nodeName=${nodeName}` })) ?? [];
+  return waiting(pod, 'Nominated', `waits until ${nodeName} has room for it`, {
+    causes: yield* followDeleted(
+      onNode.filter((other) => !isPodTerminal(other)),
+      inquiry,
+    ),
+    next: `Wait until the preempted pods have left ${nodeName}, or make room on another node.`,
+  });
+}
+
+/** A running scheduler tries a new pod within this time. */
+const patienceMs = 30_000;
+
+function* refusedOrUnseen(pod: Pod, inquiry: Inquiry): Reading<Finding> {
+  const verdicts = yield* tryNodes(pod, inquiry);
+  if (verdicts?.length === 0)
+    return failing(pod, 'NoNodes', 'cannot run: the cluster has no nodes', { next: 'Add a node.' });
+  if (verdicts?.every((verdict) => 'filter' in verdict)) {
+    const causes = [
+      ...(yield* unusableNodes(verdicts, inquiry)),
+      ...(yield* closedDomains(pod, verdicts)),
+      ...(yield* strandedVolumes(pod, verdicts, inquiry)),
+      ...(verdicts.some(({ filter }) => filter === 'DynamicResources') ? yield* missingClassDevices(pod) : []),
+    ];
+    return failing(pod, 'Unschedulable', 'fits on no node', { nodes: verdicts, causes, next: adviceFor(verdicts) });
+  }
+  const { schedulerName = defaultSchedulerName } = pod.spec;
+  const recorded = getCondition(pod.status?.conditions, 'PodScheduled')?.message;
+  if (recorded) {
+    return failing(pod, 'Unschedulable', `was refused by the scheduler "${schedulerName}"`, {
+      details: present(recorded),
+      nodes: verdicts,
+      next: verdicts
+        ? 'The default plugins accept the pod now. If it stays without a node, check the configuration of the scheduler.'
+        : 'Change the pod or the nodes so that one node has none of these objections.',
+    });
+  }
+  if (inquiry.nowMs - (parseTime(pod.metadata.creationTimestamp) ?? 0) < patienceMs) {
+    return waiting(pod, 'Scheduling', `waits for the scheduler "${schedulerName}"`, { nodes: verdicts });
+  }
+  return failing(pod, 'NoScheduler', `has no answer from the scheduler "${schedulerName}"`, {
+    next: 'Check that this scheduler runs, or correct spec.schedulerName.',
+  });
+}
+
+/** The state of a node is the cause if no node was refused for another reason. Nodes that the pod does not select do not count. */
+function* unusableNodes(refusals: readonly RefusedNode[], inquiry: Inquiry): Reading<readonly Finding[]> {
+  const selected = refusals.filter(({ filter }) => filter !== 'NodeAffinity');
+  const isByState = ({ filter, message }: RefusedNode): boolean =>
+    filter === 'NodeUnschedulable' || (filter === 'TaintToleration' && message.includes(' node.kubernetes.io/'));
+  const [first] = selected;
+  return first && selected.every(isByState) ? yield* followName(inquiry, nodes, first.node) : [];
+}
+
+/** Spread constraints also count the domains that the pod may not enter, and these stay empty. */
+function* closedDomains(pod: Pod, refusals: readonly RefusedNode[]): Reading<readonly Finding[]> {
+  if (!refusals.some(({ filter }) => filter === 'PodTopologySpread')) return [];
+  const filters = new Map(refusals.map(({ node, filter }) => [node, filter]));
+  const all = (yield* list(nodes)) ?? [];
+  const isClosed = (name: string): boolean =>
+    ['TaintToleration', 'NodeUnschedulable'].includes(filters.get(name) ?? '');
+  return (pod.spec.topologySpreadConstraints ?? []).flatMap(({ topologyKey, whenUnsatisfiable, nodeTaintsPolicy }) => {
+    if (whenUnsatisfiable !== 'DoNotSchedule' || nodeTaintsPolicy === 'Honor') return [];
+    const domains = Map.groupBy(all, ({ metadata }) => getOwn(metadata.labels, topologyKey));
+    const closed = [...domains].flatMap(([name, members]) =>
+      name && members.every(({ metadata }) => isClosed(metadata.name)) ? name : [],
+    );
+    if (closed.length === 0) return [];
+    return failing(
+      pod,
+      'SpreadOverTaints',
+      `must spread over ${topologyKey}, but tolerates no node in ${listed(closed)}`,
+      {
+        next: 'Set nodeTaintsPolicy: Honor in the constraint, so that tainted nodes do not count, or tolerate the taint.',
+      },
+    );
+  });
+}
+
+/** The bound volumes of the pod that no node can use. */
+function strandedVolumes(pod: Pod, refusals: readonly RefusedNode[], inquiry: Inquiry): Reading<readonly Finding[]> {
+  const names = refusals.some(({ filter }) => filter === 'VolumeBinding') ? claimNamesOf(pod) : [];
+  return collect(names, function* (name) {
+    const claim = yield* get(persistentvolumeclaims, name, pod.metadata.namespace);
+    const volumeName = typeof claim === 'object' && claim.spec.volumeName;
+    return volumeName ? yield* followName(inquiry, persistentvolumes, volumeName) : [];
+  });
+}

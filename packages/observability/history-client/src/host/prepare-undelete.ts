@@ -1,0 +1,230 @@
+import { isStatus } from '@trireme/api-machinery';
+import { CodedError, messageOf } from '@trireme/base';
+import { type ApiClient, createApiClient, createDiscovery, type DiscoveredResource } from '@trireme/client';
+import { type ApiObject, apiVersionOf, type ResourceRef } from '@trireme/schema';
+import type { PersistentVolume, PersistentVolumeClaim } from '@trireme/schema/types/core/v1';
+import { groupOf, kindOf, labelOf, type PastObject, type Remark, type UndeletePlan } from '../undelete/plan.ts';
+import { keyOf, planUndelete } from '../undelete/plan-undelete.ts';
+import type { Change } from '../wire.ts';
+import { type PastDeps, readChanges, transportAt } from './read-past.ts';
+
+type Ref = ResourceRef<ApiObject>;
+
+export interface UndeleteSubject {
+  readonly ref: Ref;
+  readonly name: string;
+  /** Ignored for kinds without namespaces. */
+  readonly namespace?: string | undefined;
+}
+
+/** What the steps of one preparation share. */
+interface Search extends PastDeps {
+  /** The delete request. */
+  readonly start: Change;
+  /** The removal of the object. With finalizers or a grace period it comes after `start`. */
+  readonly end: Change;
+  readonly served: readonly DiscoveredResource[];
+  readonly today: ApiClient;
+  readonly then: ApiClient;
+  readonly unread: Remark[];
+}
+
+/** The garbage collector deletes dependents after their owner. It has this long. */
+const cascadeMs = 3_600_000;
+/** They describe a moment, and would be wrong now. */
+const passingResources = ['events', 'leases'];
+
+/** Plans the return of the last deleted object of a name, and of all that its deletion took along. It changes nothing. */
+export async function prepareUndelete(deps: PastDeps, subject: UndeleteSubject): Promise<UndeletePlan> {
+  const { ref, name } = subject;
+  const namespace = ref.namespaced ? subject.namespace : undefined;
+  const { start, end } = await findDeletion(deps, { ref, name, namespace });
+  const options = { time: deps.time, userAgent: 'trireme-undelete', maxRetries: 2 };
+  const today = createApiClient(deps.transport, options);
+  const then = createApiClient(transportAt(deps.transport, { atRevision: start.revision - 1 }), options);
+  const search = { ...deps, start, end, today, then, served: await createDiscovery(today).read(), unread: [] };
+  const target = pastObject(ref, await then.resource(ref).get({ name, namespace }));
+  await requireRoom(search, target);
+  const content = await readContent(search, target);
+  const all = [target, ...content];
+  const [present, volumes] = [await readPresent(search, all), await readVolumes(search, all)];
+  const deleted = { time: start.time, author: start.author };
+  return planUndelete({
+    deleted,
+    target,
+    content,
+    present,
+    volumeOf: (each) => volumes.get(each),
+    unread: search.unread,
+  });
+}
+
+async function findDeletion({ transport }: PastDeps, { ref, name, namespace }: UndeleteSubject) {
+  const query = {
+    group: ref.group,
+    resource: ref.resource,
+    namespace,
+    name,
+    objects: true,
+    hideStatus: true,
+    limit: 20,
+  };
+  const label = labelOf(ref.kind, namespace, name);
+  let end: Change | undefined;
+  for await (const change of readChanges(transport, query)) {
+    end ??= change.type === 'deleted' ? change : undefined;
+    const before = change.before as ApiObject | undefined;
+    if (end && before && !before.metadata.deletionTimestamp) return { start: change, end };
+  }
+  const problem = end ? 'its deletion began before the history' : 'the history has no finished deletion of it';
+  throw new CodedError('not-deleted', `undelete ${label}: ${problem}`);
+}
+
+/** Nothing can be created in a namespace that is gone or going. */
+async function requireRoom(search: Search, { ref, object }: PastObject): Promise<void> {
+  const { namespace, name } = object.metadata;
+  const needed = kindOf(object) === 'Namespace' ? name : namespace;
+  if (!needed) return;
+  const found = await readToday(search, { apiVersion: 'v1', kind: 'Namespace' }, undefined, needed);
+  const action = `undelete ${labelOf(ref.kind, namespace, name)}`;
+  if (found !== 'unknown' && found?.metadata.deletionTimestamp)
+    throw new CodedError(
+      'no-namespace',
+      `${action}: namespace ${needed} is still being deleted. See why: ./trireme why namespace/${needed}`,
+    );
+  if (!found && namespace)
+    throw new CodedError(
+      'no-namespace',
+      `${action}: its namespace is gone. Create it, or bring it back with its content: ./trireme undelete namespace/${needed}`,
+    );
+}
+
+async function readContent(search: Search, target: PastObject): Promise<readonly PastObject[]> {
+  const { start, end, transport } = search;
+  const isNamespace = kindOf(target.object) === 'Namespace';
+  const namespace = isNamespace ? start.name : start.namespace || undefined;
+  const since = new Date(Date.parse(start.time) - 1).toISOString();
+  const until = new Date(Date.parse(end.time) + (isNamespace ? 0 : cascadeMs)).toISOString();
+  const deletions: Change[] = [];
+  for await (const change of readChanges(transport, { namespace, since, until, hideStatus: true, order: 'oldest' }))
+    if (change.type === 'deleted' && change.revision >= start.revision && change.uid !== start.uid)
+      deletions.push(change);
+  if (isNamespace) {
+    // The feed hides kinds that the user may not list, and the plan must name them.
+    const listable = search.served.filter(
+      ({ ref, verbs }) => ref.namespaced && verbs.includes('list') && verbs.includes('create'),
+    );
+    return await listThen(search, [...listable.map(({ ref }) => ref), ...deletions], namespace);
+  }
+  const instances =
+    kindOf(target.object) === 'CustomResourceDefinition.apiextensions.k8s.io' ? await readInstances(search, since) : [];
+  const uids = new Set([target, ...instances].map(({ object }) => object.metadata.uid));
+  const dependents = new Set<Change>();
+  for (let known = -1; known !== dependents.size; ) {
+    known = dependents.size;
+    for (const change of deletions.filter(({ uid, ownerUid }) => ownerUid && uids.has(ownerUid) && !uids.has(uid))) {
+      dependents.add(change);
+      uids.add(change.uid);
+    }
+  }
+  const wanted = new Set([...dependents].map(({ uid }): string | undefined => uid));
+  const listed = await listThen(search, [...dependents], namespace);
+  return [...instances, ...listed.filter(({ object }) => wanted.has(object.metadata.uid))];
+}
+
+/** The objects of a CustomResourceDefinition. Their own paths are gone, so they come from the feed. */
+async function readInstances({ transport, start, end }: Search, since: string): Promise<readonly PastObject[]> {
+  const [resource = '', ...domain] = start.name.split('.');
+  const group = domain.join('.');
+  const found = new Map<string, PastObject>();
+  for await (const change of readChanges(transport, {
+    group,
+    resource,
+    since,
+    until: end.time,
+    objects: true,
+    order: 'oldest',
+  })) {
+    const object = change.before as ApiObject | undefined;
+    if (!object || change.revision < start.revision || change.revision > end.revision || found.has(change.uid))
+      continue;
+    const ref = { group, version: change.version, resource, kind: change.kind, namespaced: change.namespace !== '' };
+    found.set(change.uid, pastObject(ref, object));
+  }
+  return [...found.values()];
+}
+
+async function listThen(
+  { served, then, unread }: Search,
+  kinds: readonly Pick<Ref, 'group' | 'resource'>[],
+  namespace: string | undefined,
+): Promise<readonly PastObject[]> {
+  const distinct = new Map(kinds.map((kind) => [[kind.resource, kind.group].filter(Boolean).join('.'), kind]));
+  const found: PastObject[][] = [];
+  for (const [label, { group, resource }] of distinct) {
+    if (passingResources.includes(resource) && /^$|\.k8s\.io$/.test(group)) continue;
+    const ref = served.find((each) => each.ref.group === group && each.ref.resource === resource)?.ref;
+    try {
+      if (!ref) throw new Error(`the kind is gone. First run: ./trireme undelete crd/${label}`);
+      const { items } = await then.resource(ref).listAll({ namespace, limit: 500 });
+      found.push(items.map((item) => pastObject(ref, item)));
+    } catch (error) {
+      unread.push({ label, reason: isStatus(error, 'Forbidden') ? 'you may not list them' : messageOf(error) });
+    }
+  }
+  return found.flat();
+}
+
+async function readPresent(search: Search, all: readonly PastObject[]): Promise<ReadonlyMap<string, string | null>> {
+  const formerUids = new Set(all.map(({ object }) => object.metadata.uid));
+  const present = new Map<string, string | null>();
+  const asked = new Set<string>();
+  for (const { object } of all) {
+    const { namespace, name = '', ownerReferences = [] } = object.metadata;
+    const outside = ownerReferences.filter(({ uid }) => !formerUids.has(uid));
+    // The pods of a workload can be thousands, and are left to it whether they exist or not.
+    if (kindOf(object) === 'Pod' && ownerReferences.some(({ uid, controller }) => controller && formerUids.has(uid)))
+      continue;
+    for (const each of [{ apiVersion: object.apiVersion, kind: object.kind, name }, ...outside]) {
+      const key = keyOf(each, namespace, each.name);
+      if (asked.has(key)) continue;
+      asked.add(key);
+      const found = await readToday(search, each, namespace, each.name);
+      if (found === 'unknown') present.set(key, null);
+      else if (found?.metadata.uid) present.set(keyOf(each, found.metadata.namespace, each.name), found.metadata.uid);
+    }
+  }
+  return present;
+}
+
+async function readVolumes(search: Search, all: readonly PastObject[]) {
+  const volumes = new Map<string, PersistentVolume | 'unknown' | undefined>();
+  for (const { object } of all) {
+    const name = kindOf(object) === 'PersistentVolumeClaim' && (object as PersistentVolumeClaim).spec?.volumeName;
+    if (!name) continue;
+    const volume = await readToday(search, { apiVersion: 'v1', kind: 'PersistentVolume' }, undefined, name);
+    volumes.set(name, volume as PersistentVolume | 'unknown' | undefined);
+  }
+  return volumes;
+}
+
+async function readToday(
+  { served, today }: Search,
+  { apiVersion, kind }: Pick<ApiObject, 'apiVersion' | 'kind'>,
+  namespace: string | undefined,
+  name: string,
+): Promise<ApiObject | 'unknown' | undefined> {
+  const ref = served.find((each) => each.ref.group === groupOf(apiVersion) && each.ref.kind === kind)?.ref;
+  try {
+    return ref && (await today.resource(ref).get({ namespace, name }));
+  } catch (error) {
+    if (isStatus(error, 'Forbidden')) return 'unknown';
+    if (isStatus(error, 'NotFound')) return undefined;
+    throw error;
+  }
+}
+
+/** Items of lists do not name their kind. */
+function pastObject(ref: Ref, object: ApiObject): PastObject {
+  return { ref, object: { ...object, apiVersion: apiVersionOf(ref), kind: ref.kind } };
+}

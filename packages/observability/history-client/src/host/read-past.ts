@@ -1,0 +1,85 @@
+import { isStatus } from '@trireme/api-machinery';
+import { CodedError, emptyBytes, fromUtf8 } from '@trireme/base';
+import { errorOfResponse } from '@trireme/client';
+import { type HttpRequest, type HttpTransport, readBody, type Time } from '@trireme/ports';
+import { parseExactJson } from '@trireme/schema';
+import {
+  atHeader,
+  type Change,
+  type ChangeList,
+  type ChangeQuery,
+  changesPath,
+  type HistoryStatus,
+  historyPath,
+  type Moment,
+  pathAt,
+} from '../wire.ts';
+
+export interface PastDeps {
+  readonly transport: HttpTransport;
+  readonly time: Time;
+}
+
+const maxBodyBytes = 1024 * 1024 * 1024;
+
+/** Sends a GET, unless `more` says otherwise. Throws a StatusError for a refusal. */
+export async function requestJson<T>(
+  transport: HttpTransport,
+  path: string,
+  more: Partial<HttpRequest> = {},
+): Promise<T> {
+  const request = { method: 'GET', path, headers: { accept: 'application/json' }, ...more };
+  const { status, body } = await transport.request(request);
+  const bytes = (await readBody(body, maxBodyBytes)) ?? emptyBytes;
+  if (status >= 300) throw errorOfResponse(status, bytes, request);
+  return parseExactJson(fromUtf8(bytes) || '{}') as T;
+}
+
+function noHistory(): CodedError {
+  return new CodedError(
+    'no-history',
+    'read the past: this cluster keeps no history. Trireme keeps one, unless its servers run with --history-max-size 0',
+  );
+}
+
+/** Throws 'no-history' if the cluster has none. */
+export function readHistoryStatus(transport: HttpTransport): Promise<HistoryStatus> {
+  return requestJson<HistoryStatus>(transport, historyPath).catch((error: unknown) => {
+    throw isStatus(error, 'NotFound') ? noHistory() : error;
+  });
+}
+
+/** All pages of the feed. `limit` is the size of a page. */
+export async function* readChanges(transport: HttpTransport, query: ChangeQuery): AsyncGenerator<Change> {
+  let next: string | undefined;
+  do {
+    const page: ChangeList = await requestJson(transport, changesPath({ limit: 500, ...query, continue: next }));
+    yield* page.items;
+    next = page.continue;
+  } while (next);
+}
+
+/** Reads objects as they were. Discovery is that of today. Rejects if the server answers with the present. */
+export function transportAt(transport: HttpTransport, moment: Moment): HttpTransport {
+  return {
+    async request(request) {
+      if (/^\/apis?$/.test(request.path)) return await transport.request(request);
+      const response = await transport.request({ ...request, path: pathAt(request.path, moment) });
+      if (response.status !== 200 || response.headers[atHeader]) return response;
+      await readBody(response.body, 0);
+      throw noHistory();
+    },
+  };
+}
+
+/** The transport and the clock of a reader that lives at a past moment. `atMs`: the time of that moment. */
+export function readAt({ transport, time }: PastDeps, moment: Moment, atMs: number): PastDeps {
+  return {
+    transport: transportAt(transport, moment),
+    time: {
+      now: () => atMs,
+      monotonic: () => time.monotonic(),
+      after: (delayMs, callback) => time.after(delayMs, callback),
+    },
+  };
+}

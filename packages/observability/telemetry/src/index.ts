@@ -1,0 +1,21 @@
+/**
+ * The wire types and paths of usage and logs. Pure, and usable in a browser. `@trireme/telemetry/queries` answers requests for them, and
+ * `@trireme/telemetry/client` reads them.
+ *
+ * @example
+ * import { type Usage, usagePath } from '@trireme/telemetry';
+ *
+ * const usage: Usage = await (await fetch(usagePath({ namespace: 'shop' }))).json();
+ */
+export { type LogItem, type LogLine, type LogsQuery, logsPath, maxLogTail } from './logs.ts';
+export {
+  maxUsagePoints,
+  type Unread,
+  type Usage,
+  type UsageLevel,
+  type UsageQuery,
+  type UsageResources,
+  type UsageSeries,
+  type UsageValues,
+  usagePath,
+} from './usage.ts';

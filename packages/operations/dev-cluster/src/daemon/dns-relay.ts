@@ -1,0 +1,42 @@
+import {
+  createDnsForwarder,
+  createDnsRelay,
+  createDnsServer,
+  type DnsServer,
+  type Upstream,
+} from '@trireme/adapter-dns';
+import { readResolvConf } from '@trireme/adapter-node-os';
+import { isInRanges } from '@trireme/adapter-system';
+import type { Logger } from '@trireme/ports';
+import { type ClusterSpec, clusterRanges } from '../cluster-spec.ts';
+
+/** The address of the DNS relay: the port after the pull proxy's. Undefined if the cluster has no real nodes, or egress is off. */
+export function dnsRelayOf(spec: ClusterSpec): { readonly host: string; readonly port: number } | undefined {
+  if (!spec.pullProxyPort || spec.egress === 'off') return undefined;
+  return { host: spec.controlPlaneHost, port: spec.pullProxyPort + 1 };
+}
+
+/**
+ * Starts a DNS server that forwards the nodes' queries to the machine's resolver. Nodes run in their own network namespaces, so
+ * they cannot reach a resolver on a loopback address, such as systemd-resolved, dnsmasq or Docker's.
+ */
+export async function startDnsRelay(spec: ClusterSpec, logger: Logger): Promise<DnsServer | undefined> {
+  const address = dnsRelayOf(spec);
+  if (!address) return undefined;
+  const upstreams = async (): Promise<readonly Upstream[]> =>
+    (await readResolvConf()).servers.map((host) => ({ host }));
+  const server = createDnsServer({
+    answer: createDnsRelay(createDnsForwarder({ upstreams, logger }), logger),
+    listen: [address],
+    isClient: (client) => isInRanges(client, clusterRanges(spec)),
+    logger,
+  });
+  try {
+    await server.start();
+    return server;
+  } catch (error) {
+    // The nodes then query the machine's DNS servers directly, which works unless these are on loopback addresses.
+    logger.log('warn', "cannot relay the nodes' DNS queries to this machine's resolver", { error });
+    return undefined;
+  }
+}

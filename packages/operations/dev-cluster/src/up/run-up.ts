@@ -1,0 +1,110 @@
+import { existsSync } from 'node:fs';
+import { join, relative } from 'node:path';
+import { checkConfigAdditions } from '@trireme/adapter-containerd';
+import { applyNetworkPlan } from '@trireme/adapter-host-network';
+import { programRoot, thisProgram } from '@trireme/adapter-supervisor';
+import { createProgress, type Progress } from '@trireme/adapter-terminal';
+import { CodedError } from '@trireme/base';
+import { checkContainerHost } from '@trireme/machine/host-check';
+import { readSchedulerSetup } from '@trireme/server';
+import { withClusterLock, withPlacementLock } from '../cluster-lock.ts';
+import { type ClusterSpec, presentNodes } from '../cluster-spec.ts';
+import { unpinPrograms } from '../daemon/pinned-programs.ts';
+import { diskWarning, freeDiskBytes } from '../disk-space.ts';
+import { defaultClusterName, homeOf, readSpec } from '../home.ts';
+import { hasKeeper } from '../keeper-lock.ts';
+import { networkPlanOf } from '../node-plan.ts';
+import { chooseRuntime, installMissing } from './choose-runtime.ts';
+import { planCluster } from './plan-cluster.ts';
+import { choosePorts, keepPorts } from './ports.ts';
+import { prepareHome } from './prepare-home.ts';
+import { type Keeper, startKeeper } from './start-keeper.ts';
+import type { UpOptions } from './up-options.ts';
+import { waitUntilReady } from './wait-ready.ts';
+import { withSettings } from './with-settings.ts';
+
+/** Creates a cluster, or starts the existing one. Safe to repeat and to run concurrently. */
+export async function runUp(options: UpOptions): Promise<void> {
+  const startedMs = performance.now();
+  const progress = createProgress();
+  const { name: clusterName } = options;
+  const named = clusterName === defaultClusterName ? '' : ` --name ${clusterName}`;
+  if (options.schedulerConfig) await readSchedulerSetup(options.schedulerConfig);
+  let started = false;
+  process.once('SIGINT', () => {
+    progress.line(
+      started
+        ? `Interrupted. Cluster ${clusterName} continues in the background. See ./trireme status${named}, stop it with ./trireme down${named}`
+        : `Interrupted before cluster ${clusterName} was started. Run ./trireme up${named} again to continue`,
+    );
+    process.exit(130);
+  });
+  const { spec, keeper } = await withClusterLock({ clusterName, command: 'up', onWait: progress.line }, async () => {
+    const settled = await settle(options, progress);
+    started = true;
+    return { spec: settled, keeper: await start(settled, progress) };
+  });
+  await waitUntilReady(spec, progress, { keeper, timeoutMs: options.timeout });
+  const seconds = ((performance.now() - startedMs) / 1000).toFixed(1);
+  progress.line(`\nCluster ${spec.name} is Ready after ${seconds} s, at https://127.0.0.1:${spec.port}. Try:`);
+  progress.line(`  ./trireme kubectl${named} get nodes`);
+  const example = join(programRoot(), 'examples/hello.yaml');
+  if (existsSync(example)) progress.line(`  ./trireme kubectl${named} apply -f ${relative(process.cwd(), example)}`);
+  const warning = spec.runtime === 'containerd' && diskWarning(freeDiskBytes(homeOf(spec.name).directory));
+  if (warning) progress.line(`\n${warning}`);
+}
+
+/** Does everything that must be done before the first process starts: chooses settings, installs packages, writes the directory. */
+async function settle(options: UpOptions, progress: Progress): Promise<ClusterSpec> {
+  const known = readSpec(options.name);
+  if (known) refuseChanges(known, options);
+  const choose = () => choosePorts(options.port, options.members ?? 3);
+  // Checked before anything is installed or written, because the user has to free the port.
+  await (known ? keepPorts(known) : choose());
+  const host = await checkContainerHost();
+  const runtime = known?.runtime ?? chooseRuntime(options, host, progress);
+  progress.line(`${known ? 'Starting' : 'Creating'} cluster ${options.name}`);
+  if (runtime === 'containerd') await installMissing(options, host, progress, known !== undefined);
+  const prepare = async (spec: ClusterSpec): Promise<ClusterSpec> => {
+    const complete = withSettings(spec, options);
+    if (runtime === 'containerd' && complete.containerdConfigDir)
+      await checkConfigAdditions(complete.containerdConfigDir);
+    await prepareHome(complete);
+    return complete;
+  };
+  return progress.stage('certificates and tokens', () =>
+    known
+      ? prepare(known)
+      : withPlacementLock(async () => prepare(await planCluster(options, runtime, await choose()))),
+  );
+}
+
+async function start(spec: ClusterSpec, progress: Progress): Promise<Keeper> {
+  const home = homeOf(spec.name);
+  if (spec.runtime === 'containerd')
+    await progress.stage('network of the nodes', () => applyNetworkPlan(networkPlanOf(home, spec).steps));
+  return progress.stage('start processes', async (note) => {
+    if (!(await hasKeeper(home))) unpinPrograms(home);
+    const keeper = await startKeeper(thisProgram(), home, spec.name);
+    if (!keeper.fresh) note('they were running');
+    return keeper;
+  });
+}
+
+function refuseChanges(spec: ClusterSpec, options: UpOptions): void {
+  const changes: readonly [string, unknown, unknown][] = [
+    ['--members', options.members, spec.members.length],
+    ['--nodes', options.nodes, presentNodes(spec).length],
+    ['--runtime', options.runtime, spec.runtime],
+    ['--port', options.port, spec.port],
+    ['--pod-cidr', options.podCidr, spec.podCidr],
+    ['--service-cidr', options.serviceCidr, spec.serviceCidr],
+  ];
+  const changed = changes.filter(([, wanted, is]) => wanted !== undefined && wanted !== is);
+  if (changed.length === 0) return;
+  const texts = changed.map(([flag, wanted, is]) => `${flag} ${String(wanted)} (it has ${String(is)})`);
+  throw new CodedError(
+    'cluster-differs',
+    `cluster "${spec.name}" exists and ${texts.join(', ')} would change it. Create another cluster with --name, or this one again after: ./trireme down --purge --name ${spec.name}`,
+  );
+}

@@ -1,0 +1,56 @@
+import { openPorts, portText } from '@trireme/adapter-host-network';
+import { parseAddress, runCommand } from '@trireme/adapter-system';
+import type { Progress } from '@trireme/adapter-terminal';
+import type { AgentOptions } from '@trireme/agent';
+import { CodedError } from '@trireme/base';
+import { memberAddresses, type ServerOptions } from '@trireme/server';
+import { checkHost } from './host-check/check-host.ts';
+import { formatFindings } from './host-check/finding.ts';
+import { type HostNeeds, portsOfRoles } from './host-check/host-needs.ts';
+import { checkContainerHost, installPackages } from './host-check/system-packages.ts';
+import { partIn } from './machine-parts.ts';
+
+/**
+ * Installs missing packages, checks the machine and opens its firewall. Throws 'obstacles' with their remedies, unless the machine
+ * is a node already: `setup` may be the way to repair it.
+ */
+export async function prepareHost(
+  progress: Progress,
+  server: ServerOptions | undefined,
+  agent: AgentOptions,
+  { opensPorts }: { readonly opensPorts: boolean },
+): Promise<void> {
+  const needs = needsOf(server, agent);
+  const host = needs.node ? await checkContainerHost(needs.hasRuntime) : undefined;
+  if (host?.capable && !host.ready)
+    await progress.stage('install system packages', (note) => installPackages(host.missingPackages, note));
+  if (server?.backupRepository && (await runCommand('restic', ['version'])).code !== 0)
+    await progress.stage('install restic', (note) => installPackages(['restic'], note));
+  if (needs.wireguard && (await runCommand('wg', ['--version'])).code !== 0)
+    await progress.stage('install wireguard-tools', (note) => installPackages(['wireguard-tools'], note));
+  const warnings = await progress.stage('check this machine', async () => {
+    const found = (await checkHost(needs)).filter(({ status }) => status === 'obstacle' || status === 'warning');
+    const obstacles = found.filter(({ status, check }) => status === 'obstacle' && check !== 'firewall');
+    if (obstacles.length > 0 && !partIn(agent.dataDir))
+      throw new CodedError('obstacles', `set up this machine:\n${formatFindings(obstacles)}`);
+    return found.filter(({ check }) => check !== 'firewall' || !opensPorts);
+  });
+  if (warnings.length > 0) progress.line(formatFindings(warnings));
+  const opened = opensPorts ? await openPorts(needs.ports.filter((port) => port.public)) : undefined;
+  if (opened) progress.line(`  Opened in ${opened.firewall}: ${opened.ports.map(portText).join(', ')}`);
+}
+
+function needsOf(server: ServerOptions | undefined, agent: AgentOptions): HostNeeds {
+  const node = agent.runtime === 'containerd';
+  const own = server && { api: memberAddresses(server).advertise.port, peer: parseAddress(server.peerListen).port };
+  const founds = server?.join.length === 0 && !partIn(server.dataDir);
+  const wireguard = node && agent.nodeRoutes === 'wireguard';
+  return {
+    node,
+    hasRuntime: agent.containerRuntimeEndpoint !== undefined,
+    wireguard,
+    ports: portsOfRoles({ server: server !== undefined, node, wireguard }, { ...own, kubelet: agent.kubeletPort }),
+    dataDir: (server ?? agent).dataDir,
+    ...(founds && { podCidr: server.podCidr, serviceCidr: server.serviceCidr }),
+  };
+}

@@ -1,0 +1,198 @@
+import { existsSync, mkdirSync } from 'node:fs';
+import { hostname, networkInterfaces } from 'node:os';
+import { join } from 'node:path';
+import { readKubeconfig } from '@trireme/adapter-credentials';
+import {
+  type Config,
+  currentRelease,
+  defaultManifestsDirectory,
+  hasSystemd,
+  installRelease,
+  readConfig,
+  recordFirstCommand,
+  removeOldReleases,
+  serviceFiles,
+  setupLine,
+  switchRelease,
+  withChanges,
+  writeConfig,
+} from '@trireme/adapter-installation';
+import { endProcess, programRoot } from '@trireme/adapter-supervisor';
+import { createSystemTime, httpsUrl } from '@trireme/adapter-system';
+import { createProgress, type Progress, withCommandName } from '@trireme/adapter-terminal';
+import { type AgentOptions, readNodeIdentity } from '@trireme/agent';
+import { CodedError, hasCode, invariant } from '@trireme/base';
+import { type CreateTokenRequest, tokensPath } from '@trireme/membership';
+import { requestJson } from '@trireme/membership/host';
+import { memberKubeconfig, readMemberRecord } from '@trireme/membership/node';
+import type { HttpTransport } from '@trireme/ports';
+import { memberAddresses, type ServerOptions } from '@trireme/server';
+import { type MachinePlan, planMachine } from './plan-machine.ts';
+import { prepareHost } from './prepare-host.ts';
+import { getNode, memberProblem, memberTransport, nodeProblem, using } from './readiness.ts';
+import type { FlagReader, SetupRequest } from './setup-request.ts';
+import { type Service, startService, waitForService } from './start-service.ts';
+import { prepareUndo } from './undo.ts';
+
+interface Setup extends MachinePlan {
+  readonly flags: FlagReader;
+  readonly progress: Progress;
+  readonly timeoutMs: number;
+  readonly release: string;
+}
+
+const hourMs = 3_600_000;
+
+/** Makes this machine a server and a node, or a node only, and resolves when they are ready. Can be repeated. */
+export async function runSetup(flags: FlagReader, request: SetupRequest): Promise<void> {
+  requireSystemd();
+  const progress = createProgress();
+  const plan = planMachine(flags, request);
+  const planned = plan.withServer ? flags.optionsOf('server', plan.config) : undefined;
+  await prepareHost(progress, planned, flags.optionsOf('agent', plan.config), request);
+  const undo = prepareUndo();
+  const hadServer = existsSync(serviceFiles('server').unit);
+  // Nothing can start a process again that was started by hand.
+  let canUndo = !plan.earlier.server?.process && !plan.earlier.agent?.process;
+  const before = currentRelease()?.name;
+  const release = await progress.stage('install the program', async (note) => {
+    const { name, directory } = installRelease({ source: programRoot() });
+    switchRelease(name);
+    recordFirstCommand(programRoot());
+    note(before && before !== name ? `${directory}, in place of ${before}` : directory);
+    return name;
+  });
+  const setup = { ...plan, flags, progress, timeoutMs: request.timeoutMs, release };
+  try {
+    writeConfig(plan.config);
+    const server = plan.withServer ? await setUpServer(setup) : undefined;
+    // The cluster now counts on a new member, even if the agent fails.
+    if (server && !hadServer) canUndo = false;
+    await setUpAgent(setup, server);
+    forgetChange(plan.config.file);
+    if (before && before !== release) removeOldReleases([before]);
+    await printNextSteps(setup, server);
+  } catch (error) {
+    if (canUndo && hasCode(error, 'service-fails')) {
+      undo();
+      progress.line('Settings and services are again as they were before this command.');
+    } else progress.line(`The flags of this command stay in ${plan.config.file}.`);
+    throw error;
+  }
+}
+
+/** `--change-setting` is for one start. In the file it would let later mistakes pass. */
+function forgetChange(file: string): void {
+  writeConfig({ file, entries: readConfig(file).entries.filter(({ key }) => key !== 'change-setting') });
+}
+
+function requireSystemd(): void {
+  if (process.getuid?.() !== 0) throw new CodedError('not-root', 'set up this machine: this needs root. Use sudo');
+  if (!hasSystemd())
+    throw new CodedError(
+      'no-systemd',
+      'set up this machine: systemd does not run here. Start ./trireme server and ./trireme agent with your own service manager, or use ./trireme up',
+    );
+}
+
+async function setUpServer(setup: Setup): Promise<ServerOptions> {
+  const options = setup.flags.optionsOf('server', setup.config);
+  await setup.progress.stage('server ready', async (note) => {
+    await takeOver(setup, { part: 'server', token: setup.tokens.server, inputs: options });
+    await waitForService('server', setup.timeoutMs, () => memberProblem(options), note);
+  });
+  mkdirSync(options.manifestsDir ?? defaultManifestsDirectory, { recursive: true, mode: 0o700 });
+  return options;
+}
+
+async function setUpAgent(setup: Setup, server: ServerOptions | undefined): Promise<void> {
+  const { flags, progress } = setup;
+  const agent = flags.optionsOf('agent', setup.config);
+  const name = agent.nodeName ?? hostname().toLowerCase();
+  const directory = join(agent.dataDir, 'nodes', name);
+  const hasPlugin = agent.podNetwork === 'off';
+  await progress.stage(`node ${name} ${hasPlugin ? 'started' : 'Ready'}`, async (note) => {
+    const isNew = server && !readNodeIdentity(directory);
+    const { config, token } = isNew
+      ? await inviteNode(setup, server, agent, name)
+      : { ...setup, token: setup.tokens.agent };
+    const inputs = flags.optionsOf('agent', config);
+    const startedMs = await takeOver(setup, { part: 'agent', token, inputs, shutdownMs: agent.shutdownGracePeriod });
+    await waitForService('agent', setup.timeoutMs, () => nodeProblem(directory, startedMs, hasPlugin), note);
+  });
+  if (hasPlugin) progress.line('  The node is Ready when your network plugin runs.');
+}
+
+/** Starts the service in place of a process that was started by hand. */
+async function takeOver({ earlier, release }: Setup, service: Service): Promise<number> {
+  const running = earlier[service.part]?.process;
+  if (running) await endProcess(createSystemTime(), running.pid, running.startMark, 30_000);
+  return startService({ ...service, inputs: [release, comparable(service.inputs)] });
+}
+
+/** Options as text that does not depend on the order of the file's lines. */
+function comparable(options: unknown): string {
+  const entries = Object.entries(options as object).sort(([a], [b]) => a.localeCompare(b));
+  return JSON.stringify(entries, (_, value) => (value instanceof Map ? [...value] : value));
+}
+
+/** Lets the agent join through the server beside it. The answer names all members, so the agent then works without this one. */
+async function inviteNode(
+  { config: before }: Setup,
+  server: ServerOptions,
+  agent: AgentOptions,
+  name: string,
+): Promise<{ readonly config: Config; readonly token: string }> {
+  const own = httpsUrl(memberAddresses(server).advertise).replace('https://', '');
+  const value = [...new Set([own, ...agent.join])];
+  const config = { ...before, entries: withChanges(before.entries, [{ section: 'agent', key: 'join', value }]) };
+  writeConfig(config);
+  return askServer(server, async (transport) => {
+    await freeOwnName(transport, name);
+    return { config, token: await createToken(transport, { role: 'agent', ttlMs: hourMs }) };
+  });
+}
+
+/** A Node with this machine's name and address is this machine before it lost its disk. */
+async function freeOwnName(transport: HttpTransport, name: string): Promise<void> {
+  const own = Object.values(networkInterfaces()).flatMap((link) => link?.map(({ address }) => address) ?? []);
+  const addresses = (await getNode(transport, name))?.status?.addresses ?? [];
+  if (addresses.some(({ type, address }) => type === 'InternalIP' && own.includes(address)))
+    await requestJson(transport, {
+      what: `delete the old node ${name}`,
+      method: 'DELETE',
+      path: `/api/v1/nodes/${name}`,
+    });
+}
+
+/** The line for the other servers is the only text on standard output, so that scripts can use it. */
+async function printNextSteps({ progress, config }: Setup, server: ServerOptions | undefined): Promise<void> {
+  const record = server && readMemberRecord(server.dataDir);
+  progress.line(
+    `\nThis machine is ${server ? 'a server and ' : ''}a node, also after each boot. Its settings: ${config.file}`,
+  );
+  if (!record || record.joined) return;
+  if (server.backupInterval !== 0 && server.backupPassphraseFile === undefined)
+    progress.line(
+      withCommandName(
+        'Backups open only with a passphrase. Keep it away from these machines: ./trireme backup passphrase',
+      ),
+    );
+  const address = readKubeconfig(memberKubeconfig(server.dataDir), record.clusterName).server.replace('https://', '');
+  const token = await askServer(server, (transport) => createToken(transport, { role: 'server', ttlMs: 24 * hourMs }));
+  progress.line(
+    'Run this line on each other server, within 24 hours. For a machine that is a node only: ./trireme token\n',
+  );
+  process.stdout.write(`${setupLine(token, address)}\n`);
+}
+
+function askServer<T>(server: ServerOptions, work: (transport: HttpTransport) => Promise<T>): Promise<T> {
+  const transport = memberTransport(server);
+  invariant(transport, 'the member was ready');
+  return using(transport, work);
+}
+
+async function createToken(transport: HttpTransport, body: CreateTokenRequest): Promise<string> {
+  const request = { what: 'create a token', method: 'POST', path: tokensPath, body } as const;
+  return (await requestJson<{ readonly token: string }>(transport, request)).token;
+}

@@ -1,0 +1,135 @@
+import { existsSync, rmSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { createInterface } from 'node:readline/promises';
+import { removeNode } from '@trireme/adapter-containerd';
+import { closePorts } from '@trireme/adapter-host-network';
+import { defaultConfigFile, hasSystemd, removeService, serviceFiles, systemctl } from '@trireme/adapter-installation';
+import { createSystemTime, pathsIn } from '@trireme/adapter-system';
+import { createProgress, type Progress } from '@trireme/adapter-terminal';
+import { readNodeIdentity } from '@trireme/agent';
+import { CodedError, messageOf } from '@trireme/base';
+import { removePodLogs } from '@trireme/dev-cluster';
+import { writeNextStart } from '@trireme/membership/node';
+import type { FlagReader, UninstallOptions } from '../setup-request.ts';
+import { findInstallation, type Installation } from './find-installation.ts';
+import { type Departure, leaveCluster, readStanding, type Standing } from './leave-cluster.ts';
+import { findLeftovers } from './leftovers.ts';
+import { removeNodeNetwork } from './node-network.ts';
+import { dataPaths, programPaths, removeEmptyParents, removePaths } from './own-files.ts';
+import { endChildren, stopPart, stopPods } from './stop-parts.ts';
+
+const parts = ['server', 'agent'] as const;
+
+const dataWarnings: Partial<Record<Standing['type'], string>> = {
+  'only-member': "This is the cluster's only server: the cluster ends with its data.\n",
+  unknown: 'The cluster does not answer, so this server may have the last copy of its data.\n',
+};
+
+/**
+ * Takes this machine out of its cluster and removes all that `setup`, `server` and `agent` have put on it. Throws 'leftovers' if
+ * something remains; the data and the program then stay, so that the command can be repeated.
+ */
+export async function runUninstall(flags: FlagReader, options: UninstallOptions): Promise<void> {
+  if (process.getuid?.() !== 0) throw new CodedError('not-root', 'uninstall: this needs root. Use sudo');
+  const progress = createProgress();
+  const installation = findInstallation(flags, options.dataDir);
+  const { server, nodes } = installation;
+  const hasUnit = parts.some((part) => existsSync(serviceFiles(part).unit));
+  if (!hasUnit && dataPaths(installation).length === 0 && !programPaths().includes('/opt/trireme'))
+    return progress.line('This machine has no server and no node. To remove a cluster of `up`: ./trireme down --purge');
+  const standing = await readStanding(
+    server,
+    nodes.flatMap(({ paths }) => readNodeIdentity(paths.root)?.endpoints ?? []),
+  );
+  const deletesData = await decideOnData(installation, standing, options);
+  const failures: string[] = [];
+  const departure = await takeDown(progress, installation, standing, failures);
+  for (const note of departure.notes) progress.line(note);
+  const left = await findLeftovers(installation);
+  if (left.length + failures.length > 0)
+    throw new CodedError(
+      'leftovers',
+      `uninstall is not complete. Run it again, if necessary after a reboot:\n  ${[...failures, ...left.map((each) => `left: ${each}`)].join('\n  ')}`,
+    );
+  const kept = keptText(installation);
+  if (deletesData) await progress.stage('delete the data', () => deleteData(installation));
+  else forgetIdentities(installation, departure);
+  await progress.stage('remove the program', () => removePaths(programPaths()));
+  removeEmptyParents(installation);
+  const how = options.keepData ? '' : ' To delete it, run from a checkout or the npm package: trireme uninstall --yes';
+  progress.line(
+    deletesData || kept === ''
+      ? 'Trireme is removed, with all its data.'
+      : `Trireme is removed. Its data is kept in ${kept}.${how}`,
+  );
+}
+
+async function decideOnData(
+  installation: Installation,
+  standing: Standing,
+  { yes, keepData }: UninstallOptions,
+): Promise<boolean> {
+  if (yes || keepData || !process.stdin.isTTY || keptText(installation) === '') return yes === true;
+  const warning = dataWarnings[standing.type] ?? '';
+  const terminal = createInterface({ input: process.stdin, output: process.stderr });
+  try {
+    const question = `${warning}Also delete the data, with this machine's volumes and backups, in ${keptText(installation)}? [y/N] `;
+    return /^y(es)?$/i.test((await terminal.question(question)).trim());
+  } finally {
+    terminal.close();
+  }
+}
+
+function keptText(installation: Installation): string {
+  const configDirectory = dirname(defaultConfigFile);
+  return [...new Set(dataPaths(installation).map((path) => (path === configDirectory ? path : dirname(path))))].join(
+    ', ',
+  );
+}
+
+/** A failed step adds to `failures` and does not stop the others. */
+async function takeDown(
+  progress: Progress,
+  { server, agent, nodes }: Installation,
+  standing: Standing,
+  failures: string[],
+): Promise<Departure> {
+  const time = createSystemTime();
+  const attempt = (work: Promise<unknown>) => work.catch((error: unknown) => void failures.push(messageOf(error)));
+  const real = nodes.filter(({ isReal }) => isReal);
+  await progress.stage('stop the agent and its pods', async (note) => {
+    await stopPart(time, 'agent', agent.dataDir);
+    for (const { paths } of real)
+      await stopPods(time, paths).catch((error) => note(`pods are killed: ${messageOf(error)}`));
+    await attempt(endChildren(time, 'agent', agent.dataDir));
+  });
+  const departure = await leaveCluster(
+    time,
+    server,
+    standing,
+    nodes.map(({ paths }) => paths.node),
+  );
+  await progress.stage('remove services, containers and rules', async () => {
+    await stopPart(time, 'server', server.dataDir);
+    await attempt(endChildren(time, 'server', server.dataDir));
+    for (const part of parts) removeService(serviceFiles(part));
+    if (hasSystemd()) systemctl('daemon-reload');
+    for (const { paths } of nodes) await attempt(removeNode(paths));
+    for (const node of real) await attempt(removeNodeNetwork(node));
+    await attempt(closePorts());
+  });
+  return departure;
+}
+
+async function deleteData(installation: Installation): Promise<void> {
+  const { agent } = installation;
+  for (const directory of pathsIn(join(agent.dataDir, 'nodes'))) removePodLogs(directory, agent.logDir);
+  await removePaths(dataPaths(installation));
+}
+
+/** The cluster refuses a removed member and a removed node for ever. With the kept data, both must join as new ones. */
+function forgetIdentities({ server, nodes }: Installation, { hasLeft }: Departure): void {
+  if (hasLeft.member) writeNextStart(server.dataDir, { type: 'outdated' });
+  for (const { paths } of hasLeft.node ? nodes : [])
+    for (const file of ['node.json', 'node.key']) rmSync(join(paths.root, file), { force: true });
+}
