@@ -1,4 +1,11 @@
-import { createGrpcChannel, createGrpcCodec, type GrpcChannel } from '@trireme/adapter-grpc';
+import {
+  createGrpcChannel,
+  createGrpcCodec,
+  type GrpcChannel,
+  grpcCodes,
+  grpcErrorText,
+  hasGrpcCode,
+} from '@trireme/adapter-grpc';
 import type {
   PluginInfo,
   StorageCapability,
@@ -7,8 +14,21 @@ import type {
   StorageUsage,
   VolumeCapability,
 } from '@trireme/ports';
+import { StorageDriverError, type StorageDriverErrorCode } from '@trireme/ports';
 import { csiNodeProto, registrationProto } from './csi-proto.ts';
-import { toDriverError } from './driver-error.ts';
+
+const codes: readonly (readonly [number, StorageDriverErrorCode])[] = [
+  [grpcCodes.invalidArgument, 'infeasible'],
+  [grpcCodes.notFound, 'infeasible'],
+  [grpcCodes.failedPrecondition, 'in-use'],
+  [grpcCodes.outOfRange, 'infeasible'],
+  [grpcCodes.unavailable, 'unavailable'],
+];
+
+function toDriverError(error: unknown): StorageDriverError {
+  const code = codes.find(([number]) => hasGrpcCode(error, number))?.[1] ?? 'failed';
+  return new StorageDriverError(code, grpcErrorText(error), { cause: error });
+}
 
 /** Upstream's limits. */
 const driverTimeoutMs = 120_000;

@@ -12,6 +12,7 @@ import {
   realpath,
   rename,
   rm,
+  statfs,
   symlink,
   unlink,
 } from 'node:fs/promises';
@@ -19,11 +20,12 @@ import { dirname, resolve } from 'node:path';
 import { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { createGunzip, createGzip } from 'node:zlib';
+import { runCommand } from '@trireme/adapter-system';
+import type { DiskSpace } from '@trireme/ports';
 import { type FileAccess, type Logger, type NodeFiles, NodeFilesError, silentLogger } from '@trireme/ports';
 import { bindDirectory, unbindDirectory } from './bind-directory.ts';
 import { cgroupUsage } from './cgroup-usage.ts';
 import { processCount, removeCgroup, setCgroup } from './cgroups.ts';
-import { diskSpaceOf, usedBytes } from './disk-usage.ts';
 import { attempt, attemptPresent } from './files-error.ts';
 import { mountedBelow } from './mounts.ts';
 import { openNodeFile, statOf } from './open-file.ts';
@@ -176,4 +178,19 @@ async function* decompress(compressed: AsyncIterable<Uint8Array>): AsyncGenerato
     gunzip.destroy();
     await fed;
   }
+}
+
+/**
+ * The disk space of a directory, without other file systems below it. It uses du(1), because a large directory would block
+ * the event loop. du fails if a file vanishes meanwhile, but still prints the sum.
+ */
+async function usedBytes(path: string): Promise<number | undefined> {
+  const { stdout } = await runCommand('du', ['-s', '-x', '-k', '--', path], { timeoutMs: 0 });
+  const kibibytes = /^(\d+)\s/.exec(stdout)?.[1];
+  return kibibytes === undefined ? undefined : Number(kibibytes) * 1024;
+}
+
+async function diskSpaceOf(path: string): Promise<DiskSpace> {
+  const { blocks, bavail, bsize, files, ffree } = await statfs(path);
+  return { totalBytes: blocks * bsize, availableBytes: bavail * bsize, inodes: files, inodesFree: ffree };
 }

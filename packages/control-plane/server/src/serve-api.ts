@@ -1,4 +1,12 @@
 import { createHttpsServer } from '@trireme/adapter-http';
+import {
+  answerLogRequest,
+  type LogSource,
+  logFileIn,
+  type MemberPart,
+  memberLogsPath,
+  ownLog,
+} from '@trireme/adapter-installation/logs';
 import { thisVersion } from '@trireme/adapter-supervisor';
 import { httpsUrl, metricsSocket, readMetrics, type World, withNeighbourMetrics } from '@trireme/adapter-system';
 import { livingMembers } from '@trireme/apiserver';
@@ -10,6 +18,7 @@ import {
   type MemberRoute,
   renewedCertificate,
   serveMembership,
+  text,
 } from '@trireme/membership/host';
 import { newestFormat } from '@trireme/upgrade-api';
 import { memberUpgradeRoutes, releaseRules } from '@trireme/upgrade-api/node';
@@ -17,7 +26,6 @@ import { readProxyCa } from './access/read-request-header.ts';
 import { backupRoutes } from './backup/backup-api.ts';
 import { readHealthMetrics } from './health/health-metrics.ts';
 import type { Identity } from './identify.ts';
-import { logRoute } from './log-route.ts';
 import { isWildcard, type MemberAddresses } from './member-addresses.ts';
 import type { ServerOptions } from './server-options.ts';
 import type { DiskMember } from './start-member.ts';
@@ -151,5 +159,20 @@ function reportOf({ store, api, format }: DiskMember): MemberReport {
     version: thisVersion(),
     format: format.current,
     isFinalized: format.current === newestFormat,
+  };
+}
+
+/** Streams the logs of this member to administrators. */
+function logRoute({ dataDir, auditLogPath: path }: ServerOptions, ending: AbortSignal): MemberRoute {
+  const toOutput = { type: 'none', why: 'the audit log goes to standard output. See ./trireme logs server' } as const;
+  const sources: Record<MemberPart, LogSource> = {
+    server: ownLog(),
+    controllers: logFileIn(dataDir, 'controllers'),
+    audit: path === undefined ? logFileIn(dataDir, 'audit') : path === '-' ? toOutput : { type: 'file', path },
+  };
+  return {
+    path: memberLogsPath,
+    answer: async (request) =>
+      request.method === 'POST' ? answerLogRequest(sources, memberLogsPath, request, ending) : text(405, 'use POST'),
   };
 }

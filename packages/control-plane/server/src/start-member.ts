@@ -1,5 +1,7 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { createRemoteConnector, startTls } from '@trireme/adapter-http';
-import { thisProgram, thisVersion } from '@trireme/adapter-supervisor';
+import { programRoot, thisProgram, thisVersion } from '@trireme/adapter-supervisor';
 import { addProcessMetrics, askWorker, systemCiphers, verifySignature, type World } from '@trireme/adapter-system';
 import type { AdmissionControl, FlowControlOptions, NodeDialer } from '@trireme/apiserver';
 import { messageOf } from '@trireme/base';
@@ -14,10 +16,10 @@ import {
   renewedCertificate,
 } from '@trireme/membership/host';
 import { certificateIssuer, createRsaTokenSigner, readNextStart } from '@trireme/membership/node';
+import type { Describe } from '@trireme/schema';
 import { addVersionMetric, type ClusterFormat, finalizeFormat, isFinalized } from '@trireme/upgrade-api/node';
 import type { AccessOptions } from './access/access-options.ts';
 import { memberAccess } from './access/member-access.ts';
-import { describeFromBuild } from './api-descriptions.ts';
 import type { AuditOptions } from './audit/audit-options.ts';
 import { openAudit } from './audit/open-audit.ts';
 import type { Identity } from './identify.ts';
@@ -28,6 +30,26 @@ import { createNodeDialer } from './member/node-dialer.ts';
 import type { Address } from './member-addresses.ts';
 import { checkObjectsCommand } from './server-options.ts';
 import type { OpenStore, ServerStore } from './store/server-store.ts';
+
+type Descriptions = Readonly<Record<string, Readonly<Record<string, string>>>>;
+
+/** Descriptions of the API's types and fields, from the file that the build writes beside the bundle. Read when first needed. */
+function describeFromBuild(): Describe {
+  let descriptions: Descriptions | undefined;
+  return (typeId, field = '') => {
+    descriptions ??= readDescriptions();
+    return descriptions[typeId]?.[field];
+  };
+}
+
+/** Without the file, OpenAPI documents have no descriptions. */
+function readDescriptions(): Descriptions {
+  try {
+    return JSON.parse(readFileSync(join(programRoot(), 'dist/descriptions.json'), 'utf8')) as Descriptions;
+  } catch {
+    return {};
+  }
+}
 
 export interface MemberDirectoryOptions {
   readonly dataDirectory: string;

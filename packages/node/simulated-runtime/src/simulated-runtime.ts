@@ -1,4 +1,4 @@
-import type { ContainerRuntime, PodWatchdog, Random, Time } from '@trireme/ports';
+import type { ContainerRuntime, PodWatchdog, Random, Time, Timer } from '@trireme/ports';
 import type { ContainerView, ImageBehaviour, SimulatedAnswer } from './behaviour.ts';
 import { containerCalls } from './calls/container-calls.ts';
 import { imageCalls } from './calls/image-calls.ts';
@@ -12,7 +12,6 @@ import { answerOf, steerProbes } from './probes.ts';
 import { type RuntimeState, restore } from './restore.ts';
 import { stopSandbox } from './sandboxes.ts';
 import { type MachineStats, machineStatsOf } from './stats.ts';
-import { createWatchdog } from './watchdog.ts';
 import {
   containerOf,
   type ProbeOutcome,
@@ -122,6 +121,21 @@ function switches(world: World): Omit<SimulatedRuntime, keyof ContainerRuntime> 
       if (available) return;
       for (const queue of world.listeners) queue.end();
       world.listeners.clear();
+    },
+  };
+}
+
+function createWatchdog(world: World): PodWatchdog {
+  let timer: Timer | undefined;
+  return {
+    async arm(podUids, deadlineMs) {
+      timer?.cancel();
+      if (podUids.length === 0) return;
+      timer = world.time.after(Math.max(0, deadlineMs - world.time.monotonic()), () => {
+        for (const sandbox of world.sandboxes.values()) {
+          if (sandbox.ready && podUids.includes(sandbox.config.uid)) stopSandbox(world, sandbox);
+        }
+      });
     },
   };
 }

@@ -2,11 +2,13 @@ import { join } from 'node:path';
 import { createHttpServer } from '@trireme/adapter-http';
 import { programRoot } from '@trireme/adapter-supervisor';
 import { createSystemTime } from '@trireme/adapter-system';
+import { emptyBytes } from '@trireme/base';
+import { errorOfResponse } from '@trireme/client';
 import { type ClusterChoice, connectCluster, defaultClusterName, preferUserKubeconfig } from '@trireme/dev-cluster';
-import { silentLogger } from '@trireme/ports';
+import { membersPath } from '@trireme/membership';
+import { type HttpTransport, readBody, silentLogger } from '@trireme/ports';
 import { collectStatus } from '@trireme/status';
 import { guardLoopback } from './loopback-guard.ts';
-import { requireMembers } from './require-members.ts';
 import { createRoutes } from './routes.ts';
 import { readStaticFiles } from './static-files.ts';
 
@@ -49,4 +51,12 @@ export async function startDashboard(options: DashboardOptions): Promise<Dashboa
       await transport.close?.();
     },
   };
+}
+
+/** Throws a StatusError if the server is not Trireme, or if the user may not see its members. */
+async function requireMembers(transport: HttpTransport): Promise<void> {
+  const request = { method: 'GET', path: membersPath, headers: {} };
+  const { status, body } = await transport.request(request);
+  const bytes = (await readBody(body, 1024 * 1024)) ?? emptyBytes;
+  if ([401, 403, 404].includes(status)) throw errorOfResponse(status, bytes, request);
 }

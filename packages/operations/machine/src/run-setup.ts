@@ -1,10 +1,11 @@
-import { existsSync, mkdirSync } from 'node:fs';
+import { existsSync, mkdirSync, rmSync } from 'node:fs';
 import { hostname, networkInterfaces } from 'node:os';
 import { join } from 'node:path';
 import { readKubeconfig } from '@trireme/adapter-credentials';
 import {
   type Config,
   currentRelease,
+  defaultConfigFile,
   defaultManifestsDirectory,
   hasSystemd,
   installRelease,
@@ -14,11 +15,12 @@ import {
   serviceFiles,
   setupLine,
   switchRelease,
+  systemctl,
   withChanges,
   writeConfig,
 } from '@trireme/adapter-installation';
 import { endProcess, programRoot } from '@trireme/adapter-supervisor';
-import { createSystemTime, httpsUrl } from '@trireme/adapter-system';
+import { createSystemTime, httpsUrl, writeFileDurably } from '@trireme/adapter-system';
 import { createProgress, type Progress, withCommandName } from '@trireme/adapter-terminal';
 import { type AgentOptions, readNodeIdentity } from '@trireme/agent';
 import { CodedError, hasCode, invariant } from '@trireme/base';
@@ -31,8 +33,7 @@ import { type MachinePlan, planMachine } from './plan-machine.ts';
 import { prepareHost } from './prepare-host.ts';
 import { getNode, memberProblem, memberTransport, nodeProblem, using } from './readiness.ts';
 import type { FlagReader, SetupRequest } from './setup-request.ts';
-import { type Service, startService, waitForService } from './start-service.ts';
-import { prepareUndo } from './undo.ts';
+import { type Service, startService, textOf, waitForService } from './start-service.ts';
 
 interface Setup extends MachinePlan {
   readonly flags: FlagReader;
@@ -195,4 +196,29 @@ function askServer<T>(server: ServerOptions, work: (transport: HttpTransport) =>
 async function createToken(transport: HttpTransport, body: CreateTokenRequest): Promise<string> {
   const request = { what: 'create a token', method: 'POST', path: tokensPath, body } as const;
   return (await requestJson<{ readonly token: string }>(transport, request)).token;
+}
+
+/**
+ * Notes the machine's settings, units and release. The returned function puts them back: it restarts the services that have changed,
+ * and removes those that are new. Data stays.
+ */
+function prepareUndo(): () => void {
+  const release = currentRelease();
+  const services = [serviceFiles('server'), serviceFiles('agent')];
+  const files = [defaultConfigFile, ...services.flatMap(({ unit, environment, token }) => [unit, environment, token])];
+  const texts = new Map(files.map((file) => [file, textOf(file)]));
+  return () => {
+    const changed = services.filter(({ unit }) => textOf(unit) !== texts.get(unit));
+    for (const { unitName } of changed) systemctl('stop', unitName);
+    for (const [file, text] of texts) {
+      if (text === undefined) rmSync(file, { force: true });
+      else writeFileDurably(file, text, file.endsWith('.service') ? 0o644 : 0o600);
+    }
+    if (release) switchRelease(release.name);
+    systemctl('daemon-reload');
+    for (const { unit, unitName, enabled } of changed) {
+      if (texts.get(unit) === undefined) rmSync(enabled, { force: true });
+      else systemctl('start', unitName);
+    }
+  };
 }

@@ -7,7 +7,29 @@ import { Outbox, type Wire } from './outbox.ts';
 import { readSettings } from './peer-settings.ts';
 import { RequestTable } from './request-table.ts';
 import type { Http2Request, RequestListener } from './server-stream.ts';
-import { TokenBucket } from './token-bucket.ts';
+
+/** Limits events to a rate, and allows a burst. */
+class TokenBucket {
+  readonly #burst: number;
+  readonly #perSecond: number;
+  #tokens: number;
+  #lastMs = 0;
+
+  constructor(burst: number, perSecond: number) {
+    this.#burst = burst;
+    this.#perSecond = perSecond;
+    this.#tokens = burst;
+  }
+
+  /** Takes a token; false if there is none. */
+  take(nowMs: number): boolean {
+    this.#tokens = Math.min(this.#burst, this.#tokens + ((nowMs - this.#lastMs) / 1_000) * this.#perSecond);
+    this.#lastMs = nowMs;
+    if (this.#tokens < 1) return false;
+    this.#tokens -= 1;
+    return true;
+  }
+}
 
 export interface ConnectionEvents extends Wire {
   /** A monotonic clock. */

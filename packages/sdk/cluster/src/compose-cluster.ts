@@ -1,5 +1,6 @@
 import { createDirectTransport, importObjects, type NodeDialer } from '@trireme/apiserver';
 import { type Bytes, CodedError, hostPort } from '@trireme/base';
+import type { ResourceClient } from '@trireme/client';
 import { type ApiClient, createApiClient } from '@trireme/client';
 import { standardStorageClass } from '@trireme/kinds';
 import { peerOf, subjects } from '@trireme/member';
@@ -14,7 +15,7 @@ import {
   type Time,
 } from '@trireme/ports';
 import { isNodeReady } from '@trireme/rules/nodes';
-import type { ApiObject } from '@trireme/schema';
+import type { ApiObject, ResourceRef } from '@trireme/schema';
 import { nodes as nodeResource, serviceaccounts, storageclasses } from '@trireme/schema/resources';
 import { type ClusterSnapshot, objectsOf } from '@trireme/what-if';
 import { takeSnapshot } from '@trireme/what-if/host';
@@ -26,7 +27,6 @@ import { type ClusterMember, createClusterMember, memberName } from './cluster-m
 import type { ClusterNode, InnerNode } from './cluster-node.ts';
 import { type CodeServers, createCodeServers } from './code-servers.ts';
 import type { ControlPlaneOptions } from './control-plane-options.ts';
-import { createDrivenClient } from './driven-client.ts';
 import { createFailover } from './failover.ts';
 import { createLifetime } from './lifetime.ts';
 import { createNodePool, type NodePool } from './node-pool.ts';
@@ -206,4 +206,27 @@ async function isClusterReady(client: ApiClient, nodeCount: number): Promise<boo
 function wantsStandardClass({ from, controllers }: ClusterOptions): boolean {
   if (!from) return controllers !== 'off';
   return objectsOf(from, storageclasses).some(({ metadata }) => metadata.name === standardStorageClass.metadata.name);
+}
+
+/** A client whose calls make virtual time pass until they are answered. A watch does not, because it has no end. */
+function createDrivenClient(client: ApiClient, drive: <T>(work: Promise<T>) => Promise<T>): ApiClient {
+  return {
+    resource: <T extends ApiObject>(ref: ResourceRef<T>): ResourceClient<T> => {
+      const calls = client.resource(ref);
+      return {
+        get: (...args) => drive(calls.get(...args)),
+        list: (...args) => drive(calls.list(...args)),
+        listAll: (...args) => drive(calls.listAll(...args)),
+        watch: (options) => calls.watch(options),
+        create: (...args) => drive(calls.create(...args)),
+        createSubresource: <Body extends object, Answer>(...args: Parameters<typeof calls.createSubresource>) =>
+          drive(calls.createSubresource<Body, Answer>(args[0], args[1], args[2] as Body)),
+        update: (...args) => drive(calls.update(...args)),
+        patch: (...args) => drive(calls.patch(...args)),
+        delete: (...args) => drive(calls.delete(...args)),
+        deleteCollection: (...args) => drive(calls.deleteCollection(...args)),
+      };
+    },
+    raw: (request) => drive(client.raw(request)),
+  };
 }

@@ -1,4 +1,4 @@
-import { mkdirSync } from 'node:fs';
+import { createWriteStream, mkdirSync } from 'node:fs';
 import { thisProgram } from '@trireme/adapter-supervisor';
 import type { World } from '@trireme/adapter-system';
 import { createLineLogger, createProcessTasks, createSystemRandom, createSystemTime } from '@trireme/adapter-system';
@@ -11,7 +11,6 @@ import type { Member } from '@trireme/store';
 import { signedTokensOf } from './auth-token.ts';
 import { forceNewCluster } from './force-new-cluster.ts';
 import { identifyMember } from './identify-member.ts';
-import { logOutput } from './log-output.ts';
 import { createWorkerPasswords } from './passwords/worker-passwords.ts';
 import { readFlags } from './read-flags.ts';
 import { serveHelp } from './serve-help.ts';
@@ -160,4 +159,16 @@ async function handOver({ time, logger }: World, member: Member): Promise<void> 
   } catch (error) {
     logger.log('warn', 'cannot transfer the leadership', { error: messageOf(error) });
   }
+}
+
+/** Returns a function that writes log lines to 'default' or 'stderr', 'stdout', or files. */
+function logOutput(outputs: readonly string[]): (line: string) => void {
+  const writers = outputs.map((output) => {
+    if (output === 'stdout') return process.stdout;
+    if (output === 'default' || output === 'stderr' || output.startsWith('systemd')) return process.stderr;
+    return output === '/dev/null' ? undefined : createWriteStream(output, { flags: 'a', mode: 0o640 });
+  });
+  return (line) => {
+    for (const writer of writers) writer?.write(line);
+  };
 }

@@ -3,6 +3,7 @@ import type { ApiObject } from '@trireme/schema';
 import { builtInManager } from './built-in-manager.ts';
 import type { Comparison } from './compare.ts';
 import { type Conflict, conflictError } from './conflicts.ts';
+import type { FieldSet } from './field-set.ts';
 import {
   emptyFieldSet,
   intersectFieldSets,
@@ -20,9 +21,9 @@ import {
   noManagers,
   withSets,
 } from './managers.ts';
-import { mergeValues } from './merge-values.ts';
-import { prune } from './prune.ts';
-import { toFieldSet } from './to-field-set.ts';
+import { mergeValues, removeItems } from './merge-values.ts';
+import type { Shape } from './shape.ts';
+import { toFieldSet, withNamedFields } from './to-field-set.ts';
 import { claimChanges } from './track-update.ts';
 import {
   compareTracked,
@@ -110,4 +111,26 @@ export function* applyConfiguration(
   yield;
   const object = withManagedFields(next as unknown as ApiObject, encodeManagedFields(timed));
   return withLastApplied(object, config, tracking.manager);
+}
+
+/**
+ * Removes the fields that the applier set last time but not this time, unless another manager owns them. `managers`
+ * already has the applier's new set.
+ */
+function prune(merged: JsonObject, managers: Managers, last: FieldSet, shape: Shape): JsonObject {
+  if (isEmptyFieldSet(last)) return merged;
+  const named = (set: FieldSet): FieldSet => withNamedFields(set, shape);
+  const without = (set: FieldSet): JsonObject => removeItems(merged, set, shape) as JsonObject;
+  const setOf = (object: JsonObject): FieldSet => named(toFieldSet(object, shape));
+  const all = setOf(merged);
+  const lastNamed = named(last);
+
+  const pruned = without(lastNamed);
+  // Removing a parent also removed its children. Restore the children that a manager owns.
+  const owned = [...managers.values()].reduce((set, managed) => unionFieldSets(set, managed.set), emptyFieldSet);
+  const keep = unionFieldSets(setOf(pruned), named(owned));
+  const restored = without(subtractFieldSets(all, keep));
+  // Also keep fields without a manager, except those that the applier itself owned.
+  const gone = intersectFieldSets(subtractFieldSets(all, setOf(restored)), lastNamed);
+  return without(gone);
 }

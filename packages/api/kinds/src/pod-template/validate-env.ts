@@ -15,7 +15,24 @@ import type {
   ResourceFieldSelector,
 } from '@trireme/schema/types/core/v1';
 import { type Findings, mustBeSet, mustBeSetAndFit, mustFit, mustFitIfSet } from '../field-rules.ts';
-import { knownFieldPaths } from './downward-fields.ts';
+
+/** The pod fields that env variables and downwardAPI volumes can read, without those that need a key. */
+const knownFieldPaths: ReadonlySet<string> = new Set([
+  'metadata.annotations',
+  'metadata.labels',
+  'metadata.name',
+  'metadata.namespace',
+  'metadata.uid',
+  'spec.nodeName',
+  'spec.restartPolicy',
+  'spec.schedulerName',
+  'spec.serviceAccountName',
+  'status.hostIP',
+  'status.hostIPs',
+  'status.phase',
+  'status.podIP',
+  'status.podIPs',
+]);
 
 const envFieldPaths = [
   'metadata.name',

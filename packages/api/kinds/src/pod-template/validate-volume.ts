@@ -1,12 +1,21 @@
-import { dnsLabelErrors, type FieldPath, fieldErrors } from '@trireme/api-machinery';
+import {
+  dnsLabelErrors,
+  type FieldPath,
+  fieldErrors,
+  validateAnnotations,
+  validateLabels,
+} from '@trireme/api-machinery';
 import type {
   EmptyDirVolumeSource,
   HostPathVolumeSource,
   NFSVolumeSource,
+  PersistentVolumeClaimTemplate,
   PersistentVolumeClaimVolumeSource,
   SecretVolumeSource,
   Volume,
 } from '@trireme/schema/types/core/v1';
+import type { ObjectMeta } from '@trireme/schema/types/meta/v1';
+import { validateClaimSpec } from '../core/persistent-volume-claim/validate-spec.ts';
 import {
   type Findings,
   mustBeOneOf,
@@ -17,7 +26,6 @@ import {
   mustNotStepBack,
 } from '../field-rules.ts';
 import { isNegativeQuantity } from '../quantity-rules.ts';
-import { validateClaimTemplate } from './validate-claim.ts';
 import { validateProjected } from './validate-projected-volume.ts';
 import {
   validateAzureDisk,
@@ -183,4 +191,18 @@ export function* validateVolumes(volumes: readonly Volume[], path: FieldPath, us
     if (findings.length === 0) usable.set(volume.name, volume);
     yield* findings;
   }
+}
+
+/**
+ * Checks the claim of an ephemeral volume. Its metadata may only have labels and annotations: the pod gives the name.
+ */
+function* validateClaimTemplate({ metadata, spec }: PersistentVolumeClaimTemplate, path: FieldPath): Findings {
+  const metaPath = path.child('metadata');
+  yield* validateAnnotations(metadata?.annotations, metaPath.child('annotations'));
+  yield* validateLabels(metadata?.labels, metaPath.child('labels'));
+  for (const [name, value] of Object.entries((metadata ?? {}) as ObjectMeta)) {
+    const isAllowed = name === 'annotations' || name === 'labels' || value === undefined || value === '';
+    if (!isAllowed) yield fieldErrors.forbidden(metaPath.child(name), 'cannot be set');
+  }
+  yield* validateClaimSpec(spec, path.child('spec'));
 }

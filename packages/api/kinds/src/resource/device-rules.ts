@@ -1,5 +1,6 @@
 import { type FieldPath, fieldErrors, labelValueErrors, qualifiedNameErrors } from '@trireme/api-machinery';
 import { isJsonObject } from '@trireme/base';
+import { compileSelector } from '@trireme/rules/devices';
 import { formatJson } from '@trireme/schema';
 import type {
   DeviceSelector,
@@ -9,8 +10,26 @@ import type {
 } from '@trireme/schema/types/resource/v1';
 import { type Findings, mustBeOneOf, mustBeOneOfIfSet, mustFit, mustFitIfSet } from '../field-rules.ts';
 import { mustBeDriverName } from '../pod-template/validate-storage-volume.ts';
-import { validateExpression } from './device-expression.ts';
 import { validateItems } from './list-rules.ts';
+
+const maxExpressionBytes = 10 * 1024;
+const maxCost = 1_000_000;
+
+/** Checks an expression that selects devices. */
+function* validateExpression(expression: string, path: FieldPath): Findings {
+  if (expression.length > maxExpressionBytes) {
+    yield fieldErrors.tooLong(path, maxExpressionBytes);
+    return;
+  }
+  const program = compileSelector(expression);
+  if ('error' in program) yield fieldErrors.invalid(path, expression, `compilation failed: ${program.error}`);
+  else if (program.typeName !== 'bool' && program.typeName !== 'any') {
+    const message = `must evaluate to bool or the unknown type, not ${program.typeName}`;
+    yield fieldErrors.invalid(path, expression, message);
+  } else if (program.estimateCost().max > maxCost) {
+    yield fieldErrors.forbidden(path, 'too complex, exceeds cost limit');
+  }
+}
 
 export const maxConfigs = 32;
 const maxSelectors = 32;

@@ -5,7 +5,32 @@ import { unsetValue } from '../unset-value.ts';
 import { type Check, checkAny, checkIntOrString, checkQuantity, scalarCheck, timeCheck } from './check-scalars.ts';
 import type { DecodeContext } from './decode-context.ts';
 import { goElementName, goTypeName, goTypeNameOfField } from './go-type-name.ts';
-import { jsonSchemaChecks } from './json-schema-checks.ts';
+
+const group = 'apiextensions-apiserver.pkg.apis.apiextensions.v1';
+
+/**
+ * Checks the fields of a JSON schema that allow one of two types. Upstream decodes their content separately, so it
+ * drops unknown fields there without an error or a warning.
+ */
+function jsonSchemaChecks(typeId: string, ofType: (id: string) => Check): Check | undefined {
+  if (!typeId.startsWith(`${group}.JSONSchemaPropsOr`)) return undefined;
+  const schema = ofType(`${group}.JSONSchemaProps`);
+  switch (typeId.slice(group.length + 1)) {
+    case 'JSONSchemaPropsOrBool':
+      return (value, context) => {
+        if (typeof value === 'boolean') return value;
+        if (!isJsonObject(value)) return context.refuse('boolean or JSON schema expected');
+        return context.silently(() => schema(value, context));
+      };
+    case 'JSONSchemaPropsOrArray':
+      return (value, context) =>
+        context.silently(() =>
+          Array.isArray(value) ? value.map((item) => schema(item, context)) : schema(value, context),
+        );
+    default:
+      return (value, context) => (Array.isArray(value) ? value : context.silently(() => schema(value, context)));
+  }
+}
 
 /** The check of a type, compiled on first use. */
 export const checkOfType: (table: TypeTable, typeId: string) => Check = compilePerTable(createCheckers);

@@ -1,4 +1,5 @@
 import { goQuote, microTimeText } from '@trireme/api-machinery';
+import type { Bytes } from '@trireme/base';
 import type { Metrics } from '@trireme/base/metrics';
 import type { HttpResponse, Time } from '@trireme/ports';
 import type { TypeTable } from '@trireme/schema';
@@ -7,7 +8,6 @@ import type { AuditSink } from './audit-event.ts';
 import { type AuditPolicy, findAuditRule } from './audit-policy.ts';
 import { type AuditRecord, type ReceivedRequest, startRecord } from './audit-record.ts';
 import { type BlockingWrites, createBlockingWrites } from './blocking-writes.ts';
-import { holdAnswer } from './hold-answer.ts';
 
 /** Which requests a server records, and where. */
 export interface Audit {
@@ -133,4 +133,24 @@ function createTimestamps(): (ms: number) => string {
     }
     return `${prefix}${String(Math.floor((ms - second * 1000) * 1000)).padStart(6, '0')}Z`;
   };
+}
+
+/** Delays the beginning of an answer, and the end of a streamed one, until the events up to then are `written`. */
+async function holdAnswer(response: HttpResponse, written: () => Promise<void>): Promise<HttpResponse> {
+  await written();
+  const { body } = response;
+  if (body instanceof Uint8Array) return response;
+  // Not a generator, whose `return` would wait for the next piece of an idle watch.
+  const held = (): AsyncIterator<Bytes> => {
+    const source = body[Symbol.asyncIterator]();
+    return {
+      async next() {
+        const next = await source.next();
+        if (next.done) await written();
+        return next;
+      },
+      return: async () => (await source.return?.()) ?? { done: true, value: undefined },
+    };
+  };
+  return { ...response, body: { [Symbol.asyncIterator]: held } };
 }

@@ -3,7 +3,24 @@ import { sleep, type Time, type Timer } from '@trireme/ports';
 import { formatJson } from '@trireme/schema';
 import type { AuditSink } from './audit-event.ts';
 import { type AuditEvent, truncatedAnnotation } from './audit-event.ts';
-import { createThrottle, type ThrottleLimits } from './throttle.ts';
+
+interface ThrottleLimits {
+  /** On average. */
+  readonly perSecond: number;
+  /** At once, after a quiet time. */
+  readonly burst: number;
+}
+
+/** Returns a function that takes a turn at a monotonic time, and tells how many milliseconds later the turn begins. */
+function createThrottle({ perSecond, burst }: ThrottleLimits): (nowMs: number) => number {
+  const intervalMs = 1000 / perSecond;
+  /** When the full burst is available again. */
+  let restedMs = Number.NEGATIVE_INFINITY;
+  return (nowMs) => {
+    restedMs = Math.max(restedMs, nowMs) + intervalMs;
+    return Math.max(0, restedMs - burst * intervalMs - nowMs);
+  };
+}
 
 /** 'blocking': requests wait for the delivery of their events. 'blocking-strict': a lost event also refuses its request. */
 export const auditModes = ['batch', 'blocking', 'blocking-strict'] as const;

@@ -1,6 +1,8 @@
 import { parseFieldSelector } from '@trireme/api-machinery';
 import { nodeLeaseNamespace, registriesSecret } from '@trireme/rules/nodes';
-import { isMirrorPod, podReferences } from '@trireme/rules/pods';
+import { claimNamesOf, isMirrorPod, podReferences } from '@trireme/rules/pods';
+import type { ApiObject, ResourceRef } from '@trireme/schema';
+import { persistentvolumeclaims, persistentvolumes } from '@trireme/schema/resources';
 import type { PersistentVolume, Pod } from '@trireme/schema/types/core/v1';
 import type { UserInfo } from '../auth/user-info.ts';
 import { objectKey } from '../store/keys.ts';
@@ -16,7 +18,6 @@ import { nodeRules } from './bootstrap-policy/node-rules.ts';
 import { isListenerSecret } from './listener-secrets.ts';
 import { createNodePods, type NodePods } from './node-pods.ts';
 import { ruleAllows } from './policy-rules.ts';
-import { isVolumeSecret } from './volume-secrets.ts';
 
 const nodePrefix = 'system:node:';
 
@@ -227,4 +228,22 @@ function ownByName({ node, verb, resource }: Question, one: string, kind: string
   }
   if (verb === 'create' || resource.name === node) return allow;
   return refuse(`can only access ${kind} with the same name as the requesting node`);
+}
+
+/** True if the kubelet needs the secret to mount a volume of the pod. Other secrets of a volume are for its controllers. */
+function isVolumeSecret(
+  feed: ObjectFeed,
+  pod: Pod,
+  secret: { readonly namespace: string; readonly name: string },
+): boolean {
+  const find = <T extends ApiObject>(ref: ResourceRef<T>, name: string, namespace?: string): T | undefined =>
+    feed.cache(ref).get(objectKey(ref, namespace, name))?.object as T | undefined;
+  return claimNamesOf(pod).some((name) => {
+    const claim = find(persistentvolumeclaims, name, pod.metadata.namespace);
+    const { csi, iscsi, claimRef } = find(persistentvolumes, claim?.spec.volumeName ?? '')?.spec ?? {};
+    if (!claim || claimRef?.uid !== claim.metadata.uid) return false;
+    const chap = iscsi?.secretRef && { namespace: pod.metadata.namespace, ...iscsi.secretRef };
+    const secrets = [csi?.nodePublishSecretRef, csi?.nodeStageSecretRef, csi?.nodeExpandSecretRef, chap];
+    return secrets.some((found) => found?.name === secret.name && found.namespace === secret.namespace);
+  });
 }

@@ -1,13 +1,13 @@
-import { dayText, isStatus, tokenTracking } from '@trireme/api-machinery';
-import { cidrAddressAt, ipFamilyOf, messageOf, parseCidr, splitRanges } from '@trireme/base';
+import { dayText, isStatus, setCondition, timeText, tokenTracking } from '@trireme/api-machinery';
+import { cidrAddressAt, formatCidr, ipFamilyOf, messageOf, parseCidr, splitRanges } from '@trireme/base';
 import { defaultFlowControl, type Kind, standardStorageClass, systemPriorityClasses } from '@trireme/kinds';
 import { type Logger, sleep, type Time } from '@trireme/ports';
 import { type ApiObject, apiVersionOf } from '@trireme/schema';
+import type { ServiceCIDR } from '@trireme/schema/types/networking/v1';
 import { mastersGroup, type UserInfo } from '../auth/user-info.ts';
 import type { ApiCatalogue } from '../catalogue/api-catalogue.ts';
 import type { Registry } from '../registry/registry.ts';
 import type { WriteContext } from '../registry/write-request.ts';
-import { defaultServiceCidr, extendedServiceCidr, withReadyCondition } from './default-service-cidr.ts';
 import { defaultRbacObjects } from './rbac-objects.ts';
 import { reconciledFlowControl } from './reconcile-flow-control.ts';
 import { reconciledRbac } from './reconcile-rbac.ts';
@@ -150,4 +150,31 @@ function kubernetesService({ serviceCidr, securePort }: BootstrapOptions): ApiOb
     metadata: { name: 'kubernetes', namespace: 'default', labels },
     spec,
   } as ApiObject;
+}
+
+/** The ServiceCIDR with the ranges of the server. */
+function defaultServiceCidr(ranges: string): ServiceCIDR {
+  return {
+    apiVersion: 'networking.k8s.io/v1',
+    kind: 'ServiceCIDR',
+    metadata: { name: 'kubernetes' },
+    spec: { cidrs: splitRanges(ranges).map((range) => formatCidr(parseCidr(range))) },
+  };
+}
+
+/** Adds the second range of a server that has become dual-stack. Other changes of the ranges are not allowed. */
+function extendedServiceCidr(current: ApiObject, wanted: ApiObject): ApiObject {
+  const { cidrs: before = [] } = (current as ServiceCIDR).spec;
+  const { cidrs = [] } = (wanted as ServiceCIDR).spec;
+  const gainsFamily = before.length === 1 && cidrs.length === 2 && before[0] === cidrs[0];
+  return gainsFamily ? ({ ...current, spec: { cidrs } } as ApiObject) : current;
+}
+
+/** The server always uses its own range, so the condition is true from the start. */
+function withReadyCondition(object: ApiObject, nowMs: number): ApiObject {
+  const { status } = object as ServiceCIDR;
+  const ready = { type: 'Ready', status: 'True', reason: '', message: 'Kubernetes default Service CIDR is ready' };
+  const nowIso = timeText(nowMs);
+  const conditions = setCondition(status?.conditions, { ...ready, lastTransitionTime: nowIso }, nowIso);
+  return conditions === status?.conditions ? object : ({ ...object, status: { ...status, conditions } } as ApiObject);
 }

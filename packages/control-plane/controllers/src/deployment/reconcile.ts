@@ -2,20 +2,39 @@ import { controllerOf, objectKey, selectorOf, splitObjectKey } from '@trireme/ap
 import { deployments, pods, replicasets } from '@trireme/schema/resources';
 import type { Deployment, ReplicaSet } from '@trireme/schema/types/apps/v1';
 import type { Pod } from '@trireme/schema/types/core/v1';
-import { eventAction, updateStatusAction } from '../actions.ts';
+import { eventAction, targetOf, updateStatusAction } from '../actions.ts';
+import type { Action } from '../controller.ts';
 import { type Controller, nothing, type Plan, type View, watchOf, watchSelf } from '../controller.ts';
 import { claim, claimFirst } from '../workload/claim.ts';
 import type { OwnerKind } from '../workload/owner-kind.ts';
 import { watchOwned } from '../workload/watch-owned.ts';
-import { expiredSets } from './expired-sets.ts';
 import { newSetConditions, pausedConditions } from './progress-conditions.ts';
 import { recreateStep } from './recreate.ts';
+import { byRevision } from './revision.ts';
 import { rollingUpdateStep } from './rolling-update.ts';
-import { addNewSet, createRollout, newSetName, type Rollout } from './rollout.ts';
+import { addNewSet, createRollout, newSetName, type Rollout, replicasOf } from './rollout.ts';
 import { planOf } from './rollout-plan.ts';
 import { isScalingEvent, scaleRollout } from './scaling.ts';
 import { deploymentStatus, isComplete, rolloutStatus } from './status.ts';
 import { isNewSetOf } from './template.ts';
+
+const noHistoryLimit = 2 ** 31 - 1;
+
+/** Deletes the oldest sets without pods beyond `revisionHistoryLimit`. */
+function expiredSets({ deployment, oldSets }: Rollout): readonly Action[] {
+  const limit = deployment.spec.revisionHistoryLimit ?? noHistoryLimit;
+  if (limit === noHistoryLimit) return [];
+  const alive = oldSets.filter((set) => !set.metadata.deletionTimestamp);
+  const surplus = alive.toSorted(byRevision).slice(0, Math.max(0, alive.length - limit));
+  return surplus
+    .filter(
+      (set) =>
+        (set.status?.replicas ?? 0) === 0 &&
+        replicasOf(set) === 0 &&
+        (set.metadata.generation ?? 0) <= (set.status?.observedGeneration ?? 0),
+    )
+    .map((set) => ({ type: 'delete', ref: replicasets, target: targetOf(set) }));
+}
 
 const deploymentKind: OwnerKind<Deployment> = {
   ref: deployments,

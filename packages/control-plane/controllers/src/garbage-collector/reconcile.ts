@@ -1,7 +1,10 @@
 import { hasFinalizer, withoutFinalizer } from '@trireme/api-machinery';
 import { equalJson, type JsonObject } from '@trireme/base';
 import type { ApiObject, ResourceRef } from '@trireme/schema';
+import { pods, replicasets } from '@trireme/schema/resources';
+import type { ReplicaSet } from '@trireme/schema/types/apps/v1';
 import { eventAction, unchangedTargetOf } from '../actions.ts';
+import type { Dependents } from '../controller.ts';
 import { type Action, type Controller, type Gone, nothing, type View } from '../controller.ts';
 import { patchOwners } from '../patch-owners.ts';
 import { isBlocked } from './blocking.ts';
@@ -14,7 +17,25 @@ import {
   isOrphaning,
   nodeKey,
 } from './graph.ts';
-import { ownDependents } from './own-dependents.ts';
+
+const createdBy: Readonly<Record<string, ResourceRef<ApiObject>>> = {
+  'apps/deployments': replicasets,
+  'apps/replicasets': pods,
+  'apps/statefulsets': pods,
+  'apps/daemonsets': pods,
+  'batch/jobs': pods,
+};
+
+/**
+ * The resource and selector that list the dependents of a workload. Undefined for other owners, whose dependents can be
+ * of any resource.
+ */
+function ownDependents({ group, resource }: ResourceRef<ApiObject>, owner: ApiObject): Dependents | undefined {
+  const ref = createdBy[`${group}/${resource}`];
+  if (!ref) return undefined;
+  const labels = Object.entries((owner as Partial<ReplicaSet>).spec?.selector?.matchLabels ?? {});
+  return { ref, labelSelector: labels.map(([key, value]) => `${key}=${value}`).join() };
+}
 
 /**
  * Deletes objects whose owners are all gone, and carries out foreground and orphaning deletion.

@@ -1,4 +1,5 @@
-import { goLabelSelector } from '@trireme/api-machinery';
+import { goLabelSelector, parseQuantity, quantityMilliValue } from '@trireme/api-machinery';
+import { sidecarsOf } from '@trireme/rules/pods';
 import type {
   MetricIdentifier,
   MetricSpec,
@@ -6,9 +7,9 @@ import type {
   MetricTarget,
   MetricValueStatus,
 } from '@trireme/schema/types/autoscaling/v2';
+import type { Pod } from '@trireme/schema/types/core/v1';
 import type { ApiAnswer } from '../controller.ts';
 import { customValues, externalMilli, milliOf, milliText, resourceValues } from './metric-values.ts';
-import { requestsOf } from './pod-requests.ts';
 import {
   type Count,
   type CountContext,
@@ -166,4 +167,29 @@ function externalName(metric: MetricIdentifier): string {
 
 function selectorText({ selector }: MetricIdentifier): string {
   return selector ? goLabelSelector(selector) : 'nil';
+}
+
+/** The requests of each pod in thousandths of the resource's unit, by pod name. `container`: only those of this container. */
+function requestsOf(
+  pods: readonly Pod[],
+  resource: string,
+  container: string | undefined,
+): ReadonlyMap<string, number> {
+  return new Map(pods.map((pod) => [pod.metadata.name ?? '', requestOf(pod, resource, container)]));
+}
+
+function requestOf({ metadata, spec }: Pod, resource: string, container: string | undefined): number {
+  const ofPod = container === undefined ? spec.resources?.requests?.[resource] : undefined;
+  if (ofPod !== undefined) return quantityMilliValue(parseQuantity(ofPod));
+  const counted = [...spec.containers, ...sidecarsOf(spec)].filter(
+    ({ name }) => container === undefined || name === container,
+  );
+  if (counted.length === 0) throw new NoCountError(`container ${container} not found in Pod ${metadata.name}`);
+  return counted.reduce((sum, { name, resources }) => {
+    const request = resources?.requests?.[resource];
+    if (request === undefined) {
+      throw new NoCountError(`missing request for ${resource} in container ${name} of Pod ${metadata.name}`);
+    }
+    return sum + quantityMilliValue(parseQuantity(request));
+  }, 0);
 }

@@ -4,17 +4,36 @@ import {
   aliasedService,
   dependenciesOf,
   httpService,
+  ingressController,
   ingressProblems,
   isOurs,
   neighboursOf,
+  triremeIngressClass,
 } from '@trireme/http-routing';
 import { endpointslices, ingressclasses, ingresses, namespaces, secrets, services } from '@trireme/schema/resources';
 import type { Service } from '@trireme/schema/types/core/v1';
 import type { Ingress } from '@trireme/schema/types/networking/v1';
-import { eventAction, updateStatusAction } from '../actions.ts';
+import { createAction, eventAction, targetOf, updateStatusAction } from '../actions.ts';
 import { type Controller, nothing, type Plan, type View, watchOf, watchSelf } from '../controller.ts';
 import { reconcileHttpService } from './http-service.ts';
-import { reconcileIngressClass } from './ingress-class.ts';
+
+const defaultAnnotation = 'ingressclass.kubernetes.io/is-default-class';
+
+/** Creates the class of the built-in data path, as the default one unless the cluster has another. Deletes it with 'off'. */
+function reconcileIngressClass(view: View, serves: 'on' | 'off'): Plan {
+  const { name } = triremeIngressClass.metadata;
+  const present = view.get(ingressclasses, name);
+  if (serves === 'off') {
+    if (present?.spec.controller !== ingressController) return nothing;
+    return { actions: [{ type: 'delete', ref: ingressclasses, target: targetOf(present) }] };
+  }
+  if (present) return nothing;
+  const hasDefault = view
+    .list(ingressclasses)
+    .some(({ metadata }) => metadata.annotations?.[defaultAnnotation] === 'true');
+  const created = hasDefault ? { ...triremeIngressClass, metadata: { name } } : triremeIngressClass;
+  return { actions: [createAction(ingressclasses, created, { ignoreExists: true })] };
+}
 
 /** Not a key of an Ingress, which has a namespace. */
 const serviceKey = httpService.name;

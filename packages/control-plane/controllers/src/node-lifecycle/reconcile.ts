@@ -3,11 +3,37 @@ import type { JsonObject } from '@trireme/base';
 import { isNodeReady, nodeLeaseNamespace } from '@trireme/rules/nodes';
 import { isPodReady } from '@trireme/rules/pods';
 import { leases, nodes, pods } from '@trireme/schema/resources';
+import type { Lease } from '@trireme/schema/types/coordination/v1';
 import type { Node, NodeCondition, Pod } from '@trireme/schema/types/core/v1';
 import { eventAction, unchangedTargetOf, updateStatusAction } from '../actions.ts';
 import { type Action, type Controller, nothing, type Plan, type View, watchOf, watchSelf } from '../controller.ts';
-import { createHeartbeats, type Heartbeats } from './heartbeats.ts';
 import { taintsFor } from './taints.ts';
+
+/**
+ * Remembers when each node last sent a heartbeat, by this process's own clock, because the node's clock may be wrong. A new
+ * leader starts without this memory, which gives every node the full grace period again.
+ */
+interface Heartbeats {
+  /** When the node's latest heartbeat was first seen. */
+  observe(node: Node, lease: Lease | undefined, nowMs: number): number;
+  forget(nodeName: string): void;
+}
+
+function createHeartbeats(): Heartbeats {
+  const seen = new Map<string, { readonly sign: string; readonly atMs: number }>();
+  return {
+    observe(node, lease, nowMs) {
+      const { name, uid } = node.metadata;
+      const reported = getCondition(node.status?.conditions, 'Ready')?.lastHeartbeatTime;
+      const sign = [uid, lease?.spec.renewTime, reported].join('|');
+      const known = seen.get(name);
+      if (known?.sign === sign) return known.atMs;
+      seen.set(name, { sign, atMs: nowMs });
+      return nowMs;
+    },
+    forget: (nodeName) => void seen.delete(nodeName),
+  };
+}
 
 export interface NodeLifecycleOptions {
   /** A node without a heartbeat for this long counts as lost. Default 40 000. */

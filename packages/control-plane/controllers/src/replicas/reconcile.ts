@@ -1,5 +1,6 @@
-import { controllerOf, semanticEqual, splitObjectKey } from '@trireme/api-machinery';
-import { isPodActive, isPodAvailable } from '@trireme/rules/pods';
+import { controllerOf, parseTime, semanticEqual, splitObjectKey } from '@trireme/api-machinery';
+import { backoffMs } from '@trireme/base';
+import { containerStatusesOf, isPodActive, isPodAvailable } from '@trireme/rules/pods';
 import { pods } from '@trireme/schema/resources';
 import type { Pod } from '@trireme/schema/types/core/v1';
 import { after, updateStatusAction } from '../actions.ts';
@@ -9,9 +10,27 @@ import { claim, claimFirst } from '../workload/claim.ts';
 import { rankForDeletion } from '../workload/deletion-rank.ts';
 import { createPod, deletePod, podFailureEvents, podFromTemplate } from '../workload/pods.ts';
 import { watchOwned } from '../workload/watch-owned.ts';
-import { rejectionBackoffMs } from './rejection-backoff.ts';
 import type { ReplicaKind, ReplicaOwner } from './replica-kind.ts';
 import { replicaStatus } from './status.ts';
+
+/** So many rejections can be chance, such as a race between the scheduler and a static pod. */
+const freeRejections = 10;
+const windowMs = 600_000;
+const limits = { initialMs: 2000, maxMs: 60_000 };
+
+/**
+ * The time until an owner may create pods again. A kubelet can reject each new pod at once, for example if the template names a
+ * full node. Without a delay, the owner would replace these pods in a hot loop.
+ */
+function rejectionBackoffMs(owned: readonly Pod[], nowMs: number): number {
+  const createdMs = owned
+    .filter((pod) => pod.status?.phase === 'Failed' && !containerStatusesOf(pod).some(({ containerID }) => containerID))
+    .map(({ metadata }) => parseTime(metadata.creationTimestamp) ?? 0)
+    .filter((atMs) => nowMs - atMs < windowMs);
+  if (createdMs.length <= freeRejections) return 0;
+  const lastMs = createdMs.reduce((a, b) => Math.max(a, b));
+  return Math.max(0, lastMs + backoffMs(createdMs.length - freeRejections, limits) - nowMs);
+}
 
 /** Limits the pods that one plan creates or deletes, so that a typo in `replicas` does not flood the cluster. */
 const maxPodChanges = 500;

@@ -1,9 +1,10 @@
 import { objectKey } from '@trireme/api-machinery';
 import { messageOf } from '@trireme/base';
 import type { ApiClient, EventRecorder } from '@trireme/client';
-import { type Action, after, inOrder } from '@trireme/controllers';
+import { type Action, after, eventAction, inOrder, markDisrupted, targetOf } from '@trireme/controllers';
 import { createPlanExecutor, type InformerView, type OwnWrite, type PlanExecutor } from '@trireme/controllers/host';
 import type { Logger, Time } from '@trireme/ports';
+import { pods } from '@trireme/schema/resources';
 import type { Pod } from '@trireme/schema/types/core/v1';
 import type { ExtenderConfiguration } from '../config/configuration.ts';
 import { refusalMessage } from '../framework/explain.ts';
@@ -12,13 +13,34 @@ import { podKey } from '../framework/pod-index.ts';
 import { type Profile, profileOf } from '../framework/profile.ts';
 import type { Placed, Unschedulable } from '../framework/schedule.ts';
 import { findNode } from '../framework/snapshot.ts';
+import { preemptionReason } from '../plugins/default-preemption/plugin.ts';
 import type { SchedulingQueue, TakenPod } from '../scheduling-queue.ts';
 import type { AttemptLoop } from './attempt-loop.ts';
 import { type BindingProgress, bindPod } from './bind-pod.ts';
 import type { ClusterState } from './cluster-state.ts';
-import { evictionsFor } from './evictions-for.ts';
 import { reportUnschedulable } from './report-unschedulable.ts';
 import type { AttemptResult, SchedulerMetrics } from './scheduler-metrics.ts';
+
+interface Preemption {
+  readonly victims: readonly Pod[];
+  /** The victims that must be evicted. The others have returned to the queue. */
+  readonly bound: readonly Pod[];
+  readonly nodeName: string | undefined;
+}
+
+/**
+ * Evicts the bound victims with their own grace period, and records an event that names the preemptor for every victim.
+ */
+function evictionsFor(preemptor: Pod, { victims, bound, nodeName }: Preemption, nowMs: number): readonly Action[] {
+  const scheduler = preemptor.spec.schedulerName || 'default-scheduler';
+  const message = `${scheduler}: preempting to accommodate a higher priority pod`;
+  const marks = bound.map((victim) => markDisrupted(victim, preemptionReason, message, nowMs));
+  const deletions = bound.map((victim): Action => ({ type: 'delete', ref: pods, target: targetOf(victim) }));
+  const text = `Preempted by pod ${preemptor.metadata.uid} on node ${nodeName}`;
+  const events = victims.map((victim) => eventAction(victim, 'Normal', 'Preempted', text));
+  // A part of the victims would make no room.
+  return [...marks, ...after(marks, [...deletions, ...events])];
+}
 
 /** Acts on the result of an attempt to place a pod. Each method calls `end` once. */
 export interface AttemptOutcomes {

@@ -1,7 +1,9 @@
 import { joinObjectKey } from '@trireme/api-machinery';
 import { equalJson } from '@trireme/base';
+import type { Discovery } from '@trireme/client';
 import { type ApiClient, createDiscovery, type InformerFactory } from '@trireme/client';
 import type { Time, Timer } from '@trireme/ports';
+import { type CancelSignal, sleep } from '@trireme/ports';
 import type { ApiObject, ResourceRef } from '@trireme/schema';
 import { configmaps, endpointslices, networkpolicies, nodes, secrets, services } from '@trireme/schema/resources';
 import { createSyncLoop, followServiceSlices, zoneOf } from '@trireme/service-proxy/host';
@@ -13,7 +15,33 @@ import type { ServicePort } from '../service-port.ts';
 import { createDataPathKeeper, type DataPathKeeperDeps } from './data-path-keeper.ts';
 import { createNamedObjects, type NamedObjects } from './named-objects.ts';
 import { createPolicyFilter, type PolicyFilterDeps } from './policy-filter.ts';
-import { whenServed } from './when-served.ts';
+
+const retryMs = 10_000;
+
+/**
+ * Resolves with true once the server serves all resources, such as those of the Gateway API, or with false after `signal`. Calls
+ * `onAbsent` each time the server answers without them.
+ */
+async function whenServed(
+  refs: readonly ResourceRef<ApiObject>[],
+  { discovery, time }: { readonly discovery: Discovery; readonly time: Time },
+  signal: CancelSignal,
+  onAbsent: () => void,
+): Promise<boolean> {
+  while (!signal.aborted) {
+    // A server that does not answer is asked again, like one without the resources.
+    const found = await discovery.read(signal).catch(() => undefined);
+    const isServed = (ref: ResourceRef<ApiObject>): boolean =>
+      (found ?? []).some(
+        (each) =>
+          each.ref.group === ref.group && each.ref.version === ref.version && each.ref.resource === ref.resource,
+      );
+    if (refs.every(isServed)) return true;
+    if (found) onAbsent();
+    await sleep(time, retryMs, signal);
+  }
+  return false;
+}
 
 export interface HttpHostDeps extends DataPathKeeperDeps, PolicyFilterDeps {
   readonly client: ApiClient;

@@ -1,3 +1,5 @@
+import { once } from 'node:events';
+import { createServer } from 'node:http';
 import { availableParallelism } from 'node:os';
 import {
   acceptTraffic,
@@ -10,10 +12,29 @@ import {
 } from '@trireme/adapter-host-network';
 import { ipFamilyOf, splitRanges } from '@trireme/base';
 import { networkPolicyTable, nftFamily, tunnelTable, wireGuard } from '@trireme/service-proxy';
+import type { OpenHealthPort } from '@trireme/service-proxy/host';
 import { createPolicyHost, createProxyHost, createSyncLoop } from '@trireme/service-proxy/host';
 import { readWireGuardKey } from '../node-wireguard.ts';
 import type { NodeContext, NodePart } from './node-part.ts';
-import { openHealthPort } from './open-health-port.ts';
+
+/** Closes connections of clients that send too slowly. */
+const requestTimeoutMs = 5000;
+
+const openHealthPort: OpenHealthPort = async (host, port, answer) => {
+  const server = createServer({ requestTimeout: requestTimeoutMs }, (request, response) => {
+    const { status, headers, body } = answer(request.url ?? '/');
+    response.writeHead(status, { ...headers, 'content-length': Buffer.byteLength(body) }).end(body);
+  });
+  server.maxConnections = 256;
+  server.listen(port, host);
+  await once(server, 'listening');
+  return {
+    async close() {
+      server.closeAllConnections();
+      await new Promise((resolve) => server.close(resolve));
+    },
+  };
+};
 
 /** A firewall that starts or reloads removes the rules for pods. They return after this time at the latest. */
 const firewallRepeatMs = 30_000;

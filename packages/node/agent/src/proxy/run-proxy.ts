@@ -1,12 +1,14 @@
+import { createVirtualAddresses } from '@trireme/adapter-host-network';
 import { createHttpsTransport } from '@trireme/adapter-http';
 import { createProcessTasks, createSystemWorld, metricsSocket, serveMetrics } from '@trireme/adapter-system';
 import { CodedError } from '@trireme/base';
 import { createMetrics } from '@trireme/base/metrics';
 import { createApiClient, createInformerFactory, createRequestMetrics } from '@trireme/client';
+import { createAddressHost } from '@trireme/service-proxy/host';
 import { followIdentity } from '../identity/held-identity.ts';
-import { createNodeAddresses } from './node-addresses.ts';
 import { createNodeDns } from './node-dns.ts';
 import { createNodeHttp } from './node-http.ts';
+import type { NodeContext, NodePart } from './node-part.ts';
 import { createNodeServices } from './node-services.ts';
 import type { ProxyOptions } from './proxy-options.ts';
 
@@ -40,4 +42,10 @@ export async function runProxy(options: ProxyOptions): Promise<void> {
   await Promise.all([http, ...parts].map((part) => part.stop()));
   informers.stop();
   process.exit();
+}
+
+/** The addresses of Services that this node has beside its own, if the cluster has a pool of them. */
+function createNodeAddresses(context: NodeContext): NodePart {
+  const addresses = createVirtualAddresses(context);
+  return createAddressHost({ ...context, addresses }, { nodeName: context.identity.nodeName });
 }

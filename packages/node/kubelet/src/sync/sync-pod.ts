@@ -1,11 +1,12 @@
+import { boundedSeconds } from '@trireme/api-machinery';
 import { isSidecar } from '@trireme/rules/pods';
 import type { PodStatus } from '@trireme/schema/types/core/v1';
+import { fenceGraceSeconds } from '../node/fence.ts';
 import { podStatus } from '../status/pod-status.ts';
 import { containerPlan } from './container-plan.ts';
 import { deadlineFailure, deadlineMs, type Ending, endingOf } from './ending.ts';
 import { endingPlan, killStages, removals } from './ending-plan.ts';
-import { fencedPlan, revokedFailure } from './fenced-plan.ts';
-import type { PodMemory } from './memory.ts';
+import type { Failure, PodMemory } from './memory.ts';
 import { type ObservedPod, type ObservedSandbox, runningContainers } from './observed.ts';
 import type { PodAction } from './pod-action.ts';
 import { containerResizes, needsResize } from './resize.ts';
@@ -13,6 +14,23 @@ import { resizeEvents } from './resize-events.ts';
 import { currentRound, isRestartingAll } from './restart-all.ts';
 import { nextRestartCount, type Step, step, withoutOutdatedDelays } from './start-decision.ts';
 import type { SyncInput } from './sync-input.ts';
+
+const revokedFailure: Failure = {
+  reason: 'Failover',
+  message: 'Pod was stopped because its node did not renew its lease in time.',
+  maxGraceSeconds: 0,
+};
+
+/** Starts nothing, and stops the containers if the Lease of the node has expired. */
+function fencedPlan(input: SyncInput, memory: PodMemory): Step {
+  const stages =
+    input.fence === 'expired' ? killStages(input, 'The lease of the node has expired. Stopping container') : [];
+  const gracePeriodSeconds = Math.min(
+    fenceGraceSeconds,
+    boundedSeconds(input.pod.spec.terminationGracePeriodSeconds ?? fenceGraceSeconds),
+  );
+  return step(memory, stages.length > 0 ? [{ type: 'kill-pod', stages, gracePeriodSeconds }] : []);
+}
 
 export interface SyncPlan {
   /** To be performed in order. After the last action the pod is observed and planned again. */

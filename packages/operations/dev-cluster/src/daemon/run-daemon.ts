@@ -1,5 +1,8 @@
-import { mkdirSync } from 'node:fs';
+import { existsSync, fstatSync, mkdirSync, readFileSync } from 'node:fs';
 import type { Server } from 'node:http';
+import { certificateServes } from '@trireme/adapter-credentials';
+import { applyNetworkPlan } from '@trireme/adapter-host-network';
+import { removeDirectory } from '@trireme/adapter-node-os';
 import {
   createSupervisor,
   firstLife,
@@ -10,24 +13,93 @@ import {
   thisProgram,
 } from '@trireme/adapter-supervisor';
 import { createProcessTasks, createSystemWorld, type World } from '@trireme/adapter-system';
-import { CodedError } from '@trireme/base';
+import { CodedError, messageOf } from '@trireme/base';
+import { trustIdOf } from '@trireme/membership';
+import type { Logger, Time } from '@trireme/ports';
 import { sleep } from '@trireme/ports';
+import { createSyncLoop, type SyncLoop } from '@trireme/service-proxy/host';
 import { adminTransport } from '../admin-client.ts';
+import { withClusterLock } from '../cluster-lock.ts';
 import { type ClusterSpec, clusterRanges } from '../cluster-spec.ts';
+import { podLimitsMs } from '../down/down-options.ts';
+import { endProcesses } from '../down/end-processes.ts';
+import { removeNodes } from '../down/remove-nodes.ts';
+import { stopPods } from '../down/stop-pods.ts';
+import type { Home } from '../home.ts';
 import { homeOf, requireSpec } from '../home.ts';
 import { keeperLockDescriptor, lockKeeper } from '../keeper-lock.ts';
-import { readClusterSecrets } from '../refresh-access.ts';
+import { networkPlanOf } from '../node-plan.ts';
+import { readClusterSecrets, refreshAccess } from '../refresh-access.ts';
 import type { DaemonOptions } from './daemon-options.ts';
 import { startDnsRelay } from './dns-relay.ts';
 import { dropRemoved } from './drop-removed.ts';
-import { keepAccess } from './keep-access.ts';
-import { keepNetwork } from './keep-network.ts';
 import { readLoopbackRegistries, withLoopbackRegistries } from './loopback-registries.ts';
 import { writeMachineTokens } from './machine-tokens.ts';
 import { processSpecs } from './process-specs.ts';
 import { pullProxyPassword, startPullProxy } from './pull-proxy.ts';
 import { createRegistryDialer, type RegistryDialer, reservedRanges } from './registry-dialer.ts';
-import { cleanUpRemovedCluster, untilRemoved } from './removed-home.ts';
+
+const pollMs = 2000;
+
+/**
+ * Resolves when the user has deleted the cluster's directory without `down`: the keeper's open lock file then has no
+ * links. No command can find such a cluster, so it would run for ever.
+ */
+async function untilRemoved(time: Time, lock: number): Promise<void> {
+  while (fstatSync(lock).nlink > 0) await sleep(time, pollMs);
+}
+
+/** Does the work of `down --purge`, unless a new cluster has the name by now. */
+async function cleanUpRemovedCluster(time: Time, home: Home, spec: ClusterSpec): Promise<void> {
+  const change = { clusterName: spec.name, command: 'daemon', onWait: () => undefined };
+  await withClusterLock(change, async () => {
+    if (existsSync(home.specFile)) return;
+    if (spec.runtime === 'containerd') await stopPods(time, home, spec, { limitMs: podLimitsMs.deletingData });
+    await endProcesses(time, home);
+    if (spec.runtime === 'containerd') await removeNodes(home, spec);
+    await removeDirectory(home.directory);
+  });
+}
+
+const repeatMs = 30_000;
+
+/** Periodically restores the node network's rules, which a firewall removes when it reloads. Undefined without real nodes. */
+function keepNetwork(
+  world: { readonly time: Time; readonly logger: Logger },
+  home: Home,
+  spec: ClusterSpec,
+): SyncLoop | undefined {
+  if (spec.runtime !== 'containerd') return undefined;
+  const { upkeep } = networkPlanOf(home, spec);
+  const options = { minPauseMs: repeatMs, resyncMs: repeatMs, what: 'keep the network of the nodes open' };
+  const loop = createSyncLoop(world, options, () => applyNetworkPlan(upkeep));
+  loop.request();
+  return loop;
+}
+
+const everyMs = 5000;
+
+/** Renews the administrator's certificate and kubeconfigs while the cluster runs. */
+async function keepAccess(
+  { time, logger }: { readonly time: Time; readonly logger: Logger },
+  home: Home,
+  spec: ClusterSpec,
+  signal: AbortSignal,
+): Promise<void> {
+  let refreshed: string | undefined;
+  for (await sleep(time, everyMs, signal); !signal.aborted; await sleep(time, everyMs, signal)) {
+    try {
+      const secrets = readClusterSecrets(home, spec);
+      const trustId = secrets && trustIdOf(secrets);
+      const isDue = !certificateServes(readFileSync(home.etcdClient.cert, 'utf8'), {}, time.now());
+      if (!secrets || (!isDue && trustId === refreshed)) continue;
+      await refreshAccess(home, spec, secrets, time.now());
+      refreshed = trustId;
+    } catch (error) {
+      logger.log('debug', "cannot renew the administrator's access, retrying", { error: messageOf(error) });
+    }
+  }
+}
 
 /**
  * Keeps all servers and agents of the cluster running until a signal asks it to end, then ends them. If this keeper dies, its

@@ -1,9 +1,36 @@
+import type { Deferred } from '@trireme/base';
 import { type Bytes, createDeferred, raceWith } from '@trireme/base';
 import type { FrameWriter } from './frame-writer.ts';
 import type { SpdyHeaders } from './header-block.ts';
 import { createSendWindow, type SendWindow } from './send-window.ts';
 import { createSpdyStream, type InnerStream } from './spdy-stream.ts';
-import { createUnreadBudget, type UnreadBudget } from './unread-budget.ts';
+
+/** Limits the unread data of all streams of a connection. */
+interface UnreadBudget {
+  add(sizeBytes: number): void;
+  release(sizeBytes: number): void;
+  /** Resolves when the unread data is below the limit. */
+  room(): Promise<void>;
+}
+
+function createUnreadBudget(limitBytes: number): UnreadBudget {
+  let heldBytes = 0;
+  let full: Deferred<void> | undefined;
+  return {
+    add(sizeBytes) {
+      heldBytes += sizeBytes;
+    },
+    release(sizeBytes) {
+      heldBytes -= sizeBytes;
+      if (heldBytes < limitBytes) full?.resolve();
+    },
+    room() {
+      if (heldBytes < limitBytes) return Promise.resolve();
+      full = createDeferred();
+      return full.promise;
+    },
+  };
+}
 
 /** The open streams of a connection, with their shared window and memory limit. */
 export interface StreamTable {

@@ -1,5 +1,6 @@
-import { createHash } from 'node:crypto';
+import { createHash, createHmac, timingSafeEqual } from 'node:crypto';
 import { createSystemRandom, createSystemTime, systemCiphers, verifySignature } from '@trireme/adapter-system';
+import type { TokenSigner } from '@trireme/apiserver';
 import { toBase64 } from '@trireme/base';
 import { createAnsweringProber, createMemoryNodeFiles, withProcFiles } from '@trireme/kubelet/testing';
 import type { ConnectRemoteServer, HttpHandler, HttpTransport, Logger, Random, Time, Timers } from '@trireme/ports';
@@ -21,7 +22,6 @@ import { createLifetime } from '../lifetime.ts';
 import type { ClusterWorld, NodePlace } from '../world.ts';
 import { createMemoryMachine } from './memory-machine.ts';
 import { createSkippableTime } from './skippable-time.ts';
-import { createLocalTokenSigner } from './token-signer.ts';
 
 /** The parts of a world that differ between the real and the virtual clock. */
 interface Pace {
@@ -159,4 +159,22 @@ function promptTimers(time: Timers, soon: Timers['soon']): Timers {
 /** Each part has a source of its own, derived from its name, so adding a part does not change the numbers of the others. */
 export function seededFor(seed: number, part: string): SeededRandom {
   return createSeededRandom(createHash('sha256').update(`${seed}/${part}`).digest().readUInt32LE());
+}
+
+/**
+ * Service account tokens that only this cluster can verify. They name the algorithm RS256, which clients expect, but carry an HMAC with a
+ * secret of this process: that needs no key generation, and the same seed gives the same tokens.
+ */
+function createLocalTokenSigner(secret: Uint8Array): TokenSigner {
+  const keyId = 'local';
+  const mac = (data: Uint8Array): Uint8Array => new Uint8Array(createHmac('sha256', secret).update(data).digest());
+  return {
+    keyId,
+    sign: async (data) => mac(data),
+    async verify(data, signature, wanted) {
+      const right = mac(data);
+      return (wanted ?? keyId) === keyId && signature.length === right.length && timingSafeEqual(signature, right);
+    },
+    publicKeys: () => [],
+  };
 }

@@ -2,6 +2,7 @@ import { type Bytes, emptyBytes, fromBase64, utf8Length } from '@trireme/base';
 import type { AuthChange, CancelSignal, StoreCaller } from '@trireme/ports';
 import {
   type AuthenticateRequestMessage,
+  authError,
   headerToMessage,
   type NamedRequestMessage,
   ownBytes,
@@ -14,12 +15,33 @@ import {
   type UserAddRequestMessage,
   type UserRoleRequestMessage,
 } from '../mapping/index.ts';
-import type { Access } from './access.ts';
+import type { Access, UserDeps } from './access.ts';
 import { authReadMethods } from './auth-reads.ts';
-import { authenticate, passwordForNoPasswordUser } from './authenticate.ts';
 import { closedAuthMethods } from './closed-auth-service.ts';
 import { type RpcCaller, type RpcMethod, unary } from './rpc.ts';
 import { headerOf, type ServiceDeps } from './service-deps.ts';
+
+/** etcd has no status for this error and sends its plain text. */
+const passwordForNoPasswordUser = 'auth: authentication failed, password was given for no password user';
+
+/** Checks a password and returns a token. */
+async function authenticate(
+  { store, passwords, signedTokens }: UserDeps,
+  name: string,
+  password: string,
+  signal: CancelSignal,
+): Promise<string> {
+  for (;;) {
+    const { isEnabled, revision, users } = await store.currentState({ signal });
+    if (!isEnabled) throw authError('auth-not-enabled');
+    const user = users.get(name);
+    if (user?.hasNoPassword) throw new RpcError('unknown', passwordForNoPasswordUser);
+    if (!user || !(await passwords.matches(password, user.password))) throw authError('authentication-failed');
+    const token = await (signedTokens?.sign({ user: name, revision }) ?? store.createToken(name, { signal }));
+    // The password may have changed while it was compared.
+    if (store.state().revision === revision) return token;
+  }
+}
 
 /** bcrypt ignores all further bytes. */
 const maxPasswordBytes = 72;

@@ -7,12 +7,15 @@ import { RpcError } from '../mapping/index.ts';
 import type { RpcMethod, RpcServer } from '../service/index.ts';
 import { createCallMetrics } from './call-metrics.ts';
 import { createGrpcAcceptor } from './grpc-acceptor.ts';
+import type { AcceptPlainCall } from './http-call.ts';
 import { type ConnectionLimits, defaultLimits } from './http2/http2-connection.ts';
 import { type EtcdServerTls, type ListenAddress, type Listener, openListener } from './http2/listener.ts';
+import type { JsonCalls } from './json/json-calls.ts';
 import { createJsonCalls } from './json/json-calls.ts';
 import { createMethodCalls } from './method-calls.ts';
 import type { Pages } from './pages.ts';
-import { createPlainAcceptor } from './plain-acceptor.ts';
+import { notFound, pageFailed } from './pages.ts';
+import { deaf, refuse } from './refusals.ts';
 import { serveMethod } from './served-method.ts';
 
 export interface GrpcServerOptions {
@@ -62,3 +65,18 @@ export async function serveGrpc(options: GrpcServerOptions): Promise<RpcServer> 
   logger.log('info', 'serving the etcd v3 API', { urls });
   return { urls, close };
 }
+
+/** Answers requests that are not gRPC: method calls with JSON, and pages. */
+function createPlainAcceptor(json: JsonCalls, pages: Pages): AcceptPlainCall {
+  return (http, otherwise) => {
+    const call = json(http);
+    if (call) return call;
+    if (http.method !== 'GET' && http.method !== 'HEAD') return refuse(http, otherwise);
+    const page = pages(http.path) ?? Promise.resolve(notFound);
+    page.catch(pageFailed).then((found) => http.answer(found), gone);
+    return deaf;
+  };
+}
+
+/** Ignores errors of an answer whose client has disconnected. */
+function gone(): void {}

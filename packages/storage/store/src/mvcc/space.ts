@@ -2,7 +2,6 @@ import { type Bytes, createSortedKeys, emptyBytes, type SortedKeys } from '@trir
 import { type KeyValue, KvError, type KvEvent, type Revision, type WatchRequest } from '@trireme/ports';
 import { ChangeLog } from './change-log.ts';
 import { type DamagedValue, DamagedValueError } from './damaged-value.ts';
-import { Handout } from './handout.ts';
 import { type KeyEntry, KeyTable, keyBytes } from './key-table.ts';
 import { unpackLeases } from './lease-list.ts';
 import { createLeases, type Leases } from './leases.ts';
@@ -10,6 +9,31 @@ import { createMarks, type Marks } from './marks.ts';
 import { isWhole, readHead, recordHeadBytes, type VersionFields } from './record.ts';
 import { RecordCache } from './record-cache.ts';
 import { type VersionRow, VersionTable } from './version-table.ts';
+
+const chunkBytes = 8 << 10;
+const largest = 2 << 10;
+
+/**
+ * Copies values for readers. Small values share a buffer of 8 KiB, because creating a buffer for each takes several
+ * times as long. A reader that keeps a value keeps at most that buffer in memory.
+ */
+class Handout {
+  #chunk = new Uint8Array(0);
+  #used = 0;
+
+  copy(bytes: Uint8Array, from: number, to: number): Uint8Array<ArrayBuffer> {
+    const length = to - from;
+    if (length > largest) return bytes.slice(from, to) as Uint8Array<ArrayBuffer>;
+    if (this.#used + length > this.#chunk.length) {
+      this.#chunk = new Uint8Array(chunkBytes);
+      this.#used = 0;
+    }
+    const copy = new Uint8Array(this.#chunk.buffer, this.#used, length);
+    copy.set(bytes.subarray(from, to));
+    this.#used += length;
+    return copy;
+  }
+}
 
 /** Access to the stored records of a key space. */
 export interface StoredRecords {

@@ -1,10 +1,10 @@
-import { setCondition, withFinalizer } from '@trireme/api-machinery';
+import { goQuote, setCondition, withFinalizer } from '@trireme/api-machinery';
 import { customresourcedefinitions } from '@trireme/schema/resources';
 import type { CustomResourceDefinition, CustomResourceDefinitionStatus } from '@trireme/schema/types/apiextensions/v1';
+import { isKnownFormat, someSchema } from '@trireme/structural-schema';
 import { nameColumn } from '../../cells.ts';
 import { defineKind } from '../../define-kind.ts';
 import { fill, over } from '../../fill.ts';
-import { formatWarnings } from './format-warnings.ts';
 import { validateNewDefinition, validateStatus, validateUpdatedDefinition } from './validate.ts';
 
 /** Removed by the server when the last object of the definition is gone. */
@@ -77,3 +77,26 @@ export const customResourceDefinitionKind = defineKind<CustomResourceDefinition>
     },
   ],
 });
+
+/** Warns of new formats that the server does not know and therefore does not check. */
+function formatWarnings(
+  definition: CustomResourceDefinition,
+  old: CustomResourceDefinition | undefined,
+): readonly string[] {
+  const known = new Set(old ? unknownFormats(old) : []);
+  return unknownFormats(definition)
+    .filter((format) => !known.has(format))
+    .map((format) => `unrecognized format ${goQuote(format)}`);
+}
+
+function unknownFormats({ spec }: CustomResourceDefinition): readonly string[] {
+  const found: string[] = [];
+  for (const { schema } of spec.versions) {
+    if (!schema?.openAPIV3Schema) continue;
+    someSchema(schema.openAPIV3Schema, ({ type = '', format = '' }) => {
+      if (format !== '' && !isKnownFormat(type, format)) found.push(format);
+      return false;
+    });
+  }
+  return found;
+}

@@ -1,4 +1,4 @@
-import { compareVersions, semanticEqual } from '@trireme/api-machinery';
+import { compareVersions, goQuote, qualifiedNameErrors, semanticEqual } from '@trireme/api-machinery';
 import type { JsonValue } from '@trireme/base';
 import { type ApiObject, apiVersionOf, builtinTypes, isNumber } from '@trireme/schema';
 import type {
@@ -9,9 +9,25 @@ import type {
 import { fillDefaults, findValues, parseJsonPath, type SchemaNode, shapeOfSchema } from '@trireme/structural-schema';
 import type { FieldReader, Kind, Verb } from '../../kind.ts';
 import { customColumns } from './columns.ts';
-import { finalizerWarnings } from './finalizer-warnings.ts';
 import { customScale } from './scale.ts';
 import { validateChange, validateNew, validateStatusChange } from './validate.ts';
+
+const standard: ReadonlySet<string> = new Set(['orphan', 'foregroundDeletion', 'kubernetes']);
+
+/** Warns of new finalizers whose names may collide with those of other controllers. */
+function* finalizerWarnings(object: ApiObject, old: ApiObject | undefined): Iterable<string> {
+  const known = new Set(old?.metadata.finalizers);
+  for (const name of [...new Set(object.metadata.finalizers)].sort()) {
+    if (known.has(name)) continue;
+    const warn = (text: string): string => `metadata.finalizers: ${goQuote(name)}: ${text}`;
+    yield* qualifiedNameErrors(name).map(warn);
+    if (name.includes('/') || standard.has(name)) continue;
+    const path = name.includes('.') ? ' including a path (/)' : '';
+    yield warn(
+      `prefer a domain-qualified finalizer name${path} to avoid accidental conflicts with other finalizer writers`,
+    );
+  }
+}
 
 const verbs: readonly Verb[] = ['create', 'delete', 'deletecollection', 'get', 'list', 'patch', 'update', 'watch'];
 

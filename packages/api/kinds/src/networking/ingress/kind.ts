@@ -1,11 +1,11 @@
-import { fieldPath } from '@trireme/api-machinery';
+import { dnsSubdomainErrors, fieldErrors, fieldPath } from '@trireme/api-machinery';
 import { ingresses } from '@trireme/schema/resources';
 import type { Ingress } from '@trireme/schema/types/networking/v1';
 import { defineKind } from '../../define-kind.ts';
-import { ipWarnings } from '../../ip-rules.ts';
+import { type Findings, mustFit } from '../../field-rules.ts';
+import { ipErrors, ipWarnings, strictIpErrors } from '../../ip-rules.ts';
 import { ingressColumns } from './columns.ts';
 import { classAnnotation, tolerancesFor, validateClassAnnotation, validateIngress } from './validate.ts';
-import { validateBalancer } from './validate-status.ts';
 
 function* warnings(ingress: Ingress, old: Ingress | undefined): Iterable<string> {
   if (!old) {
@@ -35,3 +35,18 @@ export const ingressKind = defineKind<Ingress>({
   warnings,
   columns: ingressColumns,
 });
+
+/** Checks the addresses of the load balancer. Addresses that the status has already may stay. */
+function* validateBalancer({ status }: Ingress, old: Ingress): Findings {
+  const known = new Set((old.status?.loadBalancer?.ingress ?? []).map(({ ip }) => ip));
+  const path = fieldPath('status', 'loadBalancer', 'ingress');
+  for (const [i, { ip, hostname }] of (status?.loadBalancer?.ingress ?? []).entries()) {
+    if (ip && !known.has(ip)) yield* mustFit(strictIpErrors, path.index(i).child('ip'), ip);
+    if (!hostname) continue;
+    const hostPath = path.index(i).child('hostname');
+    yield* mustFit(dnsSubdomainErrors, hostPath, hostname);
+    if (ipErrors(hostname).length === 0) {
+      yield fieldErrors.invalid(hostPath, hostname, 'must be a DNS name, not an IP address');
+    }
+  }
+}

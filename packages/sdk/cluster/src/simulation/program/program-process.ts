@@ -1,9 +1,8 @@
 import type { ChildProcess } from 'node:child_process';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { startUserProgram } from '@trireme/adapter-system';
-import { isComputing } from './is-computing.ts';
 
 /** An operator's program, one process at a time. */
 export interface ProgramProcess {
@@ -98,5 +97,26 @@ function killGroup(child: ChildProcess | undefined): void {
     if (child?.pid) process.kill(-child.pid, 'SIGKILL');
   } catch {
     // All processes of the group have ended.
+  }
+}
+
+/** True if a thread of the process or of its descendants runs, or waits for a CPU. Always false without Linux's /proc. */
+function isComputing(pid: number | string): boolean {
+  return attempt(() =>
+    readdirSync(`/proc/${pid}/task`).some((thread) => {
+      const read = (name: string): string => readFileSync(`/proc/${pid}/task/${thread}/${name}`, 'utf8');
+      // The state follows the name, which is in parentheses and may contain any character.
+      const runs = attempt(() => /\) R [^)]*$/.test(read('stat')));
+      return runs || attempt(() => read('children').split(' ').filter(Boolean).some(isComputing));
+    }),
+  );
+}
+
+/** Processes and threads can end at any time. */
+function attempt(test: () => boolean): boolean {
+  try {
+    return test();
+  } catch {
+    return false;
   }
 }

@@ -1,3 +1,4 @@
+import type { WatchResponse, WatchStream } from '@trireme/ports';
 import { type CallOptions, type Kv, StoreAuthError, type StoreCaller } from '@trireme/ports';
 import {
   checkRange as checkAccess,
@@ -10,7 +11,6 @@ import { checkRange, checkTxn } from '../../mvcc/index.ts';
 import type { Core } from '../core.ts';
 import type { ReadBarrier } from '../reads/index.ts';
 import { isReadOnly } from '../replica/index.ts';
-import { watchWhenAllowed } from './watch-when-allowed.ts';
 
 export interface CallerKvDeps {
   /** The store without limits. */
@@ -88,5 +88,30 @@ export function createCallerKv(
       return kv.compact(revision, callOptions);
     },
     status: (callOptions?: CallOptions) => kv.status(callOptions),
+  };
+}
+
+/** A watch that starts when its reader asks for the first response and `check` has passed. Else the reader gets its error. */
+function watchWhenAllowed(open: () => WatchStream, check: () => Promise<void>): WatchStream {
+  let stream: WatchStream | undefined;
+  let isCancelled = false;
+  let wantsProgress = false;
+  const responses = async function* (): AsyncGenerator<WatchResponse> {
+    await check();
+    if (isCancelled) return;
+    stream = open();
+    if (wantsProgress) stream.requestProgress();
+    yield* stream;
+  };
+  return {
+    cancel() {
+      isCancelled = true;
+      stream?.cancel();
+    },
+    requestProgress() {
+      if (stream) stream.requestProgress();
+      else wantsProgress = true;
+    },
+    [Symbol.asyncIterator]: responses,
   };
 }

@@ -1,5 +1,5 @@
 import { semanticEqual, statusErrors } from '@trireme/api-machinery';
-import { nodeLeaseNamespace } from '@trireme/rules/nodes';
+import { forbiddenLabelChanges, nodeLeaseNamespace } from '@trireme/rules/nodes';
 import type { ApiObject } from '@trireme/schema';
 import { nodes, pods } from '@trireme/schema/resources';
 import type { Node, PersistentVolumeClaim, Pod } from '@trireme/schema/types/core/v1';
@@ -8,7 +8,6 @@ import { nodeNameOf } from '../../../authz/node-authorizer.ts';
 import type { ObjectStore } from '../../../store/object-store.ts';
 import type { AdmissionPlugin, AdmissionRequest } from '../../admission.ts';
 import { mirrorPodProblem } from './mirror-pod.ts';
-import { ownNodeProblem } from './own-node.ts';
 import { podCertificateProblem } from './pod-certificate.ts';
 
 /** Restricts kubelets to their own Node, the pods and devices on it, and their own Lease and CSINode. */
@@ -114,4 +113,26 @@ async function evictionProblem(
   if (!stored) throw statusErrors.notFound(pods, name);
   if ((stored.object as Pod).spec.nodeName === node) return undefined;
   return `node ${node} can only evict pods with spec.nodeName set to itself`;
+}
+
+/** Why a node may not write its Node like this, or undefined if it may. `old` is absent for a creation. */
+function ownNodeProblem(object: Node, old: Node | undefined, node: string): string | undefined {
+  const self = `node ${JSON.stringify(node)}`;
+  const labels = forbiddenLabelChanges(object.metadata.labels, old?.metadata.labels);
+  if (!old) {
+    // The node could read the object that a configuration source refers to.
+    if (object.spec?.configSource) return `${self} is not allowed to create pods with a non-nil configSource`;
+    return labels.length > 0 ? `${self} is not allowed to set the following labels: ${labels.join(', ')}` : undefined;
+  }
+  const source = object.spec?.configSource;
+  if (source && !semanticEqual(source, old.spec?.configSource)) {
+    return `${self} is not allowed to update configSource to a new non-nil configSource`;
+  }
+  // Taints and labels determine which workloads run on a node, so the node must not choose them.
+  if (!semanticEqual(object.spec?.taints ?? [], old.spec?.taints ?? []))
+    return `${self} is not allowed to modify taints`;
+  if (!semanticEqual(object.metadata.ownerReferences ?? [], old.metadata.ownerReferences ?? [])) {
+    return `${self} is not allowed to modify ownerReferences`;
+  }
+  return labels.length > 0 ? `is not allowed to modify labels: ${labels.join(', ')}` : undefined;
 }

@@ -10,14 +10,62 @@ import {
   violationsOf,
   violationsText,
 } from '@trireme/rules/pod-security';
+import type { ApiObject, ResourceRef } from '@trireme/schema';
 import { namespaces, pods } from '@trireme/schema/resources';
-import type { Pod } from '@trireme/schema/types/core/v1';
+import type { Pod, PodTemplate } from '@trireme/schema/types/core/v1';
 import type { ObjectStore } from '../../../store/object-store.ts';
 import type { AdmissionPlugin, AdmissionRequest } from '../../admission.ts';
 import { writesOf } from '../../writes-of.ts';
 import { checkNamespace } from './check-namespace.ts';
-import { podTemplateOf } from './pod-template-of.ts';
-import { changesSecurity } from './significant-update.ts';
+
+interface Named {
+  readonly name: string;
+  readonly image?: string | undefined;
+}
+
+/**
+ * True if an update can make a pod violate a standard that it met before. Of the fields that the standards read, only
+ * images and the list of ephemeral containers can change.
+ */
+function changesSecurity({ spec }: Pod, { spec: old }: Pod): boolean {
+  if (spec === old) return false;
+  return (
+    changesImages(spec.containers, old.containers) ||
+    changesImages(spec.initContainers ?? [], old.initContainers ?? []) ||
+    (spec.ephemeralContainers ?? []).some(
+      ({ name, image }) => !old.ephemeralContainers?.some((one) => one.name === name && one.image === image),
+    )
+  );
+}
+
+function changesImages(containers: readonly Named[], old: readonly Named[]): boolean {
+  return containers.length !== old.length || containers.some(({ image }, index) => image !== old[index]?.image);
+}
+
+const withTemplateInSpec = new Set([
+  'replicationcontrollers',
+  'replicasets.apps',
+  'deployments.apps',
+  'statefulsets.apps',
+  'daemonsets.apps',
+  'jobs.batch',
+]);
+
+interface Workload {
+  readonly spec?: {
+    readonly template?: CheckedPod | undefined;
+    readonly jobTemplate?: { readonly spec?: { readonly template?: CheckedPod | undefined } | undefined } | undefined;
+  };
+}
+
+/** The template of the pods that a workload creates. Undefined for other kinds. */
+function podTemplateOf({ group, resource }: ResourceRef, object: ApiObject): CheckedPod | undefined {
+  const name = group === '' ? resource : `${resource}.${group}`;
+  if (name === 'podtemplates') return (object as PodTemplate).template as CheckedPod;
+  const { spec } = object as Workload;
+  if (name === 'cronjobs.batch') return spec?.jobTemplate?.spec?.template;
+  return withTemplateInSpec.has(name) ? spec?.template : undefined;
+}
 
 /** Subresources of pods that change no container. */
 const harmless = new Set(['exec', 'attach', 'binding', 'eviction', 'log', 'portforward', 'proxy', 'status']);
