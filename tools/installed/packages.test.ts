@@ -45,7 +45,7 @@ describe('what is packed for people outside this repository', () => {
     const files = [...Object.keys(examples), 'operator-test'].map((name) => `${name}.ts`);
     const strict = ['--strict', '--skipLibCheck', 'false', '--types', 'node', '--module', 'nodenext'];
     run(join(root, 'node_modules/.bin/tsc'), ...strict, '--target', 'es2024', ...files);
-  }, 600_000);
+  });
   afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
   it.each([

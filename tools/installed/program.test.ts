@@ -56,11 +56,11 @@ function install(packed: string): Installed {
   return { directory, run };
 }
 
-describe('the package trireme', { timeout: 900_000 }, () => {
+describe('the package trireme', () => {
   let fromGit: Installed;
   beforeAll(() => {
     fromGit = install(gitUrl());
-  }, 900_000);
+  });
 
   it('is installed from a git URL alone, and raises a cluster', () => {
     expect(fromGit.run('node', 'cluster.js')).toBe('node-1\n');

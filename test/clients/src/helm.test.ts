@@ -15,7 +15,7 @@ beforeAll(async () => {
   clients = await installClients();
   cluster = await createCluster({ https: true, images: { prepare: { program: exitAfter(10, 0) } } });
   writeFileSync(join(directory, 'kubeconfig'), cluster.kubeconfig, { mode: 0o600 });
-}, 900_000);
+});
 afterAll(async () => {
   await cluster?.stop();
   rmSync(directory, { recursive: true, force: true });
@@ -23,7 +23,7 @@ afterAll(async () => {
 
 async function helm(...args: readonly string[]): Promise<string> {
   const env = { HOME: directory, KUBECONFIG: join(directory, 'kubeconfig') };
-  const { code, stdout, stderr } = await run(clients.helm, args, { env, timeoutMs: 300_000 });
+  const { code, stdout, stderr } = await run(clients.helm, args, { env });
   if (code !== 0) throw new Error(`helm ${args.join(' ')} ended with ${code}: ${stderr}`);
   return stdout;
 }

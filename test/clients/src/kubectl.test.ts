@@ -16,7 +16,7 @@ beforeAll(async () => {
   clients = await installClients();
   cluster = await createCluster({ https: true, images: { web: { program: logLines('ready') } } });
   writeFileSync(kubeconfig, cluster.kubeconfig, { mode: 0o600 });
-}, 900_000);
+});
 afterAll(async () => {
   await cluster?.stop();
   rmSync(directory, { recursive: true, force: true });
@@ -100,7 +100,7 @@ const stepsOf = (minor: number, namespace: string): readonly Step[] => [
 ];
 
 describe.each(minors)('kubectl 1.%i', (minor) => {
-  it('runs, shows and deletes workloads', { timeout: 600_000 }, async () => {
+  it('runs, shows and deletes workloads', async () => {
     const namespace = `v${minor}`;
     const kubectl = clients.kubectls.get(minor) ?? '';
     for (const [command, printed, input = ''] of stepsOf(minor, namespace)) {
@@ -108,7 +108,6 @@ describe.each(minors)('kubectl 1.%i', (minor) => {
       const { code, stdout, stderr } = await run(kubectl, args, {
         input,
         env: { HOME: directory },
-        timeoutMs: 300_000,
       });
       expect(stdout, `kubectl ${command} ended with ${code}: ${stderr}`).toMatch(printed);
     }

@@ -42,7 +42,7 @@ beforeAll(async () => {
   copyFileSync(join(import.meta.dirname, '../programs/operator.mjs'), program);
   operator = start(process.execPath, [program], { env });
   await operator.printed(/ready/);
-}, 900_000);
+});
 afterAll(async () => {
   const ended = await operator?.stop();
   if (ended?.stderr) console.error(`errors of the operator:\n${ended.stderr}`);
@@ -52,7 +52,7 @@ afterAll(async () => {
 
 async function kubectl(command: string, input = '') {
   const args = ['--kubeconfig', join(directory, 'kubeconfig'), ...command.split(' ')];
-  return run(clients.kubectls.get(36) ?? '', args, { input, timeoutMs: 300_000 });
+  return run(clients.kubectls.get(36) ?? '', args, { input });
 }
 
 const gadget = (name: string, size: number): string => `

@@ -13,7 +13,7 @@ beforeAll(async () => {
   operator = join((await installClients()).directory, 'tenant-operator.mjs');
   copyFileSync(join(import.meta.dirname, '../programs/tenant-operator.mjs'), operator);
   trireme = bundledProgram();
-}, 900_000);
+});
 
 async function simulate(bug: string, flags: string): Promise<ProgramOutcome> {
   const args = `simulate --setup setup.yaml -f tenants.yaml --service-account tenants -o json ${flags}`.split(' ');
@@ -22,7 +22,6 @@ async function simulate(bug: string, flags: string): Promise<ProgramOutcome> {
     [trireme, ...args, '--', process.execPath, operator, bug],
     {
       cwd: join(import.meta.dirname, '../testdata/tenants'),
-      timeoutMs: 290_000,
     },
   );
   expect(stdout, stderr).not.toBe('');

@@ -83,7 +83,7 @@ describe.skipIf(!hasPrograms('the dashboard in a browser', 'chromium'))('the das
     return [...found, ...(await check(other, ['color-contrast']))];
   }
 
-  it('has no finding of axe in any view, in either theme', { timeout: 900_000 }, async () => {
+  it('has no finding of axe in any view, in either theme', async () => {
     const findings: string[] = [];
     await open(asAdmin);
     // The test of a drain checks its dialog, so only one copy of the cluster is simulated.

@@ -23,7 +23,7 @@ describe.skipIf(process.env.E2E_SKIP).concurrent('controllers', () => {
     const [port] = (await space.getJson<Service>('service shop')).spec.ports ?? [];
     const [host] = (await nodeAddresses()).values();
     const target = { host, port: port?.nodePort };
-    await eventually('the first page', 60_000, () => requestPage(target));
+    await eventually('the first page', () => requestPage(target));
     const requests = startSteadyRequests(target, 10);
     try {
       await Promise.all([requests.seen('version 1'), requests.seen('version 2')]);
@@ -70,7 +70,7 @@ describe.skipIf(process.env.E2E_SKIP).concurrent('controllers', () => {
     await space.kubectl(`annotate deployment web ${annotations}`);
     await space.kubectl('rollout status deployment/web');
     const until = (what: string, command: string, text: string) =>
-      eventually(what, 120_000, async () => (await space.kubectl(command)).includes(text) || undefined);
+      eventually(what, async () => (await space.kubectl(command)).includes(text) || undefined);
     await until('the digests are stored', 'get secrets', 'config-digests-');
     await space.kubectl('patch configmap greeting -p {"data":{"TEXT":"goodbye"}}');
     await until('the pod has the new text', 'exec deployment/web -- env', 'TEXT=goodbye');

@@ -28,7 +28,7 @@ const budget = {
 
 async function predict({ namespace }: Space, args: readonly string[], items: readonly object[] = []) {
   const input = JSON.stringify({ apiVersion: 'v1', kind: 'List', items });
-  const done = await trireme(['what-if', ...args, '-n', namespace, '-o', 'json'], { input, timeoutMs: 300_000 });
+  const done = await trireme(['what-if', ...args, '-n', namespace, '-o', 'json'], { input });
   expect(done.code, done.stderr).toBe(0);
   const { pods, blocked } = JSON.parse(done.stdout) as Outcome;
   const own = pods.filter(({ workload }) => workload.startsWith(`${namespace}/`));
@@ -50,7 +50,7 @@ function stateOf({ spec, status }: Pod): string {
 
 /** Waits until exactly these pods are new, and returns the names of all pods. */
 function untilNew(space: Space, known: readonly string[], expected: readonly string[]): Promise<readonly string[]> {
-  return eventually('the expected pods', 120_000, async () => {
+  return eventually('the expected pods', async () => {
     const { items } = await space.getJson<{ items: Pod[] }>('pods');
     const fresh = items.filter(({ metadata }) => !known.includes(metadata.name));
     expect(fresh.map((pod) => `${pod.metadata.labels?.app} ${stateOf(pod)} ${pod.spec.nodeName}`)).toEqual(expected);

@@ -1,7 +1,7 @@
 import { chmodSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { eventually } from '@trireme/programs';
+import { eventually, waitLimit } from '@trireme/programs';
 import type { Deployment, ReplicaSet } from '@trireme/schema/types/apps/v1';
 import type { Pod } from '@trireme/schema/types/core/v1';
 import { describe, expect, it } from 'vitest';
@@ -16,7 +16,7 @@ const isReady = (pod: Pod): boolean =>
 describe.skipIf(process.env.E2E_SKIP)('workloads', () => {
   it('apply -f runs three replicas on both nodes', async () => {
     expect(await mustKubectl(['apply', '-f', 'examples/hello.yaml'])).toContain('deployment.apps/hello created');
-    await mustKubectl(['rollout', 'status', 'deployment/hello', '--timeout=90s'], { timeoutMs: 100_000 });
+    await mustKubectl(['rollout', 'status', 'deployment/hello', waitLimit]);
     const pods = await podsOf('app=hello');
     expect(pods.filter(isReady)).toHaveLength(3);
     expect(new Set(pods.map((pod) => pod.spec.nodeName))).toEqual(new Set(['node-1', 'node-2']));
@@ -44,12 +44,10 @@ describe.skipIf(process.env.E2E_SKIP)('workloads', () => {
     const script = 'trap "exit 0" TERM; while true; do sleep 0.2; done';
     await mustKubectl(['create', 'deployment', 'sleeper', '--image=busybox:1.36', '--', 'sh', '-c', script]);
     await mustKubectl(['scale', 'deployment/sleeper', '--replicas=4']);
-    await mustKubectl(['rollout', 'status', 'deployment/sleeper', '--timeout=90s'], { timeoutMs: 100_000 });
+    await mustKubectl(['rollout', 'status', 'deployment/sleeper', waitLimit]);
     expect((await podsOf('app=sleeper')).filter(isReady)).toHaveLength(4);
     await mustKubectl(['scale', 'deployment/sleeper', '--replicas=1']);
-    await eventually('one pod left', 90_000, async () =>
-      (await podsOf('app=sleeper')).length === 1 ? true : undefined,
-    );
+    await eventually('one pod left', async () => ((await podsOf('app=sleeper')).length === 1 ? true : undefined));
   });
 
   it('wait and run: a pod that ends', async () => {
@@ -63,9 +61,7 @@ describe.skipIf(process.env.E2E_SKIP)('workloads', () => {
       '-c',
       'echo done; exit 3',
     ]);
-    await mustKubectl(['wait', 'pod/once', '--for=jsonpath={.status.phase}=Failed', '--timeout=60s'], {
-      timeoutMs: 70_000,
-    });
+    await mustKubectl(['wait', 'pod/once', '--for=jsonpath={.status.phase}=Failed', waitLimit]);
     const pod = await getJson<Pod>('pod', 'once');
     expect(pod.status?.containerStatuses?.[0]?.state?.terminated).toMatchObject({ exitCode: 3, reason: 'Error' });
     expect(await mustKubectl(['logs', 'once'])).toBe('done\n');
@@ -93,8 +89,8 @@ describe.skipIf(process.env.E2E_SKIP)('workloads', () => {
     const imageOf = async (): Promise<string | undefined> =>
       (await getJson<Deployment>('deployment', 'hello')).spec.template.spec?.containers[0]?.image;
     await mustKubectl(['set', 'image', 'deployment/hello', 'web=busybox:latest']);
-    const status = ['rollout', 'status', 'deployment/hello', '--timeout=90s'];
-    expect(await mustKubectl(status, { timeoutMs: 100_000 })).toMatch(
+    const status = ['rollout', 'status', 'deployment/hello', waitLimit];
+    expect(await mustKubectl(status)).toMatch(
       /^Waiting for deployment "hello" rollout to finish: [\s\S]*\ndeployment "hello" successfully rolled out\n$/,
     );
     expect(await imageOf()).toBe('busybox:latest');
@@ -102,7 +98,7 @@ describe.skipIf(process.env.E2E_SKIP)('workloads', () => {
     const sets = (await getJson<{ items: readonly ReplicaSet[] }>('rs', '-l', 'app=hello')).items;
     expect(sets.map((set) => set.spec.replicas).sort()).toEqual([0, 3]);
     await mustKubectl(['rollout', 'undo', 'deployment/hello']);
-    await mustKubectl(['rollout', 'status', 'deployment/hello', '--timeout=90s'], { timeoutMs: 100_000 });
+    await mustKubectl(['rollout', 'status', 'deployment/hello', waitLimit]);
     expect(await imageOf()).toBe('trireme.local/busybox');
     expect(await mustKubectl(['rollout', 'history', 'deployment/hello'])).toMatch(/\n2\s[\s\S]*\n3\s/);
   });
@@ -175,15 +171,13 @@ describe.skipIf(process.env.E2E_SKIP)('workloads', () => {
       },
     };
     await mustKubectl(['apply', '-f', '-'], { input: JSON.stringify(pod) });
-    await mustKubectl(['wait', 'pod/reader', '--for=jsonpath={.status.phase}=Succeeded', '--timeout=60s'], {
-      timeoutMs: 70_000,
-    });
+    await mustKubectl(['wait', 'pod/reader', '--for=jsonpath={.status.phase}=Succeeded', waitLimit]);
     expect(await mustKubectl(['logs', 'reader'])).toMatch(/^open sesame \/ bright \/ \d{3,}\n$/);
   });
 
   it('delete deployment deletes its pods, and get events shows it', async () => {
     await mustKubectl(['delete', 'deployment', 'sleeper']);
-    await eventually('no sleeper pod left', 90_000, async () =>
+    await eventually('no sleeper pod left', async () =>
       (await podsOf('app=sleeper')).length === 0 ? true : undefined,
     );
     expect((await getJson<{ items: unknown[] }>('rs', '-l', 'app=sleeper')).items).toEqual([]);

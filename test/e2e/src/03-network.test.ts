@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs';
-import { eventually } from '@trireme/programs';
+import { eventually, waitLimit } from '@trireme/programs';
 import type { Node, Service } from '@trireme/schema/types/core/v1';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { applyHello, getJson, mustKubectl } from './run.ts';
@@ -8,14 +8,14 @@ describe.skipIf(process.env.E2E_SKIP)('services', () => {
   beforeAll(async () => {
     await applyHello();
     await mustKubectl(['run', 'client', '--image=busybox:1.36', '--', 'sleep', '3600']);
-    await mustKubectl(['wait', 'pod/client', '--for=condition=Ready', '--timeout=60s'], { timeoutMs: 70_000 });
+    await mustKubectl(['wait', 'pod/client', '--for=condition=Ready', waitLimit]);
   });
 
   it("a pod with the host's network has the name of its node, and can resolve it", async () => {
     const overrides = JSON.stringify({ spec: { hostNetwork: true, nodeName: 'node-2' } });
     const run = ['run', 'named', '--image=trireme.local/busybox', '--restart=Never', `--overrides=${overrides}`];
     await mustKubectl([...run, '--', 'sh', '-c', 'hostname -i > /dev/null && hostname']);
-    await mustKubectl(['wait', 'pod/named', '--for=jsonpath={.status.phase}=Succeeded', '--timeout=60s']);
+    await mustKubectl(['wait', 'pod/named', '--for=jsonpath={.status.phase}=Succeeded', waitLimit]);
     expect(await mustKubectl(['logs', 'named'])).toBe('node-2\n');
     await mustKubectl(['delete', 'pod/named', '--wait=false']);
   });
@@ -32,7 +32,7 @@ describe.skipIf(process.env.E2E_SKIP)('services', () => {
     const nodes = (await getJson<{ items: readonly Node[] }>('nodes')).items;
     for (const node of nodes) {
       const address = node.status?.addresses?.find((each) => each.type === 'InternalIP')?.address;
-      const page = await eventually(`a page from ${address}:${port}`, 90_000, async () =>
+      const page = await eventually(`a page from ${address}:${port}`, async () =>
         (await fetch(`http://${address}:${port}/`, { signal: AbortSignal.timeout(20_000) })).text(),
       );
       expect(page).toMatch(/^Hello from hello-\w+-\w+ on node-\d/);
@@ -50,7 +50,7 @@ describe.skipIf(process.env.E2E_SKIP)('services', () => {
       '--target-port=8080',
     ]);
     const { clusterIP } = (await getJson<Service>('service', 'hello-inside')).spec;
-    const byAddress = await eventually('a page by address', 90_000, () => fetchInside(`http://${clusterIP}/`));
+    const byAddress = await eventually('a page by address', () => fetchInside(`http://${clusterIP}/`));
     expect(byAddress).toContain('Hello from hello-');
     for (const name of ['hello-inside', 'hello-inside.default', 'hello-inside.default.svc.cluster.local']) {
       expect(await fetchInside(`http://${name}/`)).toContain('Hello from hello-');
@@ -63,7 +63,7 @@ describe.skipIf(process.env.E2E_SKIP)('services', () => {
     const { clusterIPs = [] } = (await getJson<Service>('service', 'hello-inside')).spec;
     expect(clusterIPs).toEqual([expect.stringMatching(/^10\./), expect.stringMatching(/^fd00:11:/)]);
     for (const host of [clusterIPs[0], `[${clusterIPs[1]}]`]) {
-      const page = await eventually(`a page from ${host}`, 90_000, () => fetchInside(`http://${host}/`));
+      const page = await eventually(`a page from ${host}`, () => fetchInside(`http://${host}/`));
       expect(page).toContain('Hello from hello-');
     }
   });
@@ -121,7 +121,7 @@ describe.skipIf(process.env.E2E_SKIP)('services', () => {
 
   it('delete service ends it', async () => {
     await mustKubectl(['delete', 'service', 'hello-inside', 'hello-nodeport']);
-    await eventually('the name is gone', 90_000, async () => {
+    await eventually('the name is gone', async () => {
       const done = await fetchInside('http://hello-inside/').then(
         () => 'answered',
         () => 'refused',

@@ -1,7 +1,7 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { eventually, run } from '@trireme/programs';
+import { eventually, run, waitLimit } from '@trireme/programs';
 import type { Pod, Service } from '@trireme/schema/types/core/v1';
 import type { EndpointSlice } from '@trireme/schema/types/discovery/v1';
 import { describe, expect } from 'vitest';
@@ -25,7 +25,7 @@ const fetchIn = ({ kubectl }: Space, pod: string, url: string): Promise<string> 
   kubectl(`exec ${pod} -- timeout 20 wget -q -O - ${url}`);
 
 const untilFails = (what: string, ask: () => Promise<unknown>): Promise<true> =>
-  eventually(what, 60_000, () =>
+  eventually(what, () =>
     ask().then(
       () => undefined,
       () => true as const,
@@ -55,7 +55,7 @@ describe.skipIf(process.env.E2E_SKIP).concurrent('tutorials', () => {
     const behavior = { scaleDown: { stabilizationWindowSeconds: 0 } };
     await space.kubectl(['patch', 'hpa', 'busy', '-p', JSON.stringify({ spec: { behavior } })]);
     const scaledTo = (count: number) =>
-      eventually(`${count} replicas`, 400_000, () =>
+      eventually(`${count} replicas`, () =>
         space.until(`jsonpath={.status.readyReplicas}=${count}`, 'deployment/busy'),
       );
     await scaledTo(2);
@@ -86,7 +86,7 @@ describe.skipIf(process.env.E2E_SKIP).concurrent('tutorials', () => {
     const [[, address = ''] = []] = [...(await nodeAddresses())];
     const port = await nodePortOf(space, 'bootcamp');
     const page = (): Promise<string> => pageAt(address, port);
-    expect(await eventually('the page', 60_000, page)).toBe(`Hello from ${name}\n`);
+    expect(await eventually('the page', page)).toBe(`Hello from ${name}\n`);
     await space.kubectl(`label pods ${name} version=v1`);
     expect(await space.kubectl('get pods -l version=v1 -o name')).toBe(`pod/${name}\n`);
     await space.kubectl('delete service -l app=bootcamp');
@@ -96,7 +96,7 @@ describe.skipIf(process.env.E2E_SKIP).concurrent('tutorials', () => {
     await space.kubectl('set image deployment/bootcamp c=busybox:latest');
     await space.kubectl('rollout status deployment/bootcamp');
     await space.kubectl('set image deployment/bootcamp c=localhost:1/no/such:image');
-    const refused = await eventually('the refused image', 60_000, async () =>
+    const refused = await eventually('the refused image', async () =>
       (await podsOf(space, 'bootcamp')).find(({ status }) =>
         status?.containerStatuses?.some(({ state }) => state?.waiting?.reason === 'ImagePullBackOff'),
       ),
@@ -121,8 +121,8 @@ describe.skipIf(process.env.E2E_SKIP).concurrent('tutorials', () => {
     const [frontend] = await podsOf(space, 'frontend');
     const ask = (path: string): Promise<string> =>
       fetchIn(space, frontend?.metadata.name ?? '', `http://frontend/cgi-bin/${path}`);
-    await eventually('an entry', 60_000, () => ask('add?hello'));
-    expect(await eventually('the entries', 60_000, () => ask('list'))).toContain('hello\n');
+    await eventually('an entry', () => ask('add?hello'));
+    expect(await eventually('the entries', () => ask('list'))).toContain('hello\n');
     await space.kubectl('scale deployment frontend --replicas=5');
     await space.until('jsonpath={.status.readyReplicas}=5', 'deployment/frontend');
     await space.kubectl('scale deployment frontend --replicas=2');
@@ -152,12 +152,12 @@ describe.skipIf(process.env.E2E_SKIP).concurrent('tutorials', () => {
     expect(await space.kubectl(`exec ${name} -- nslookup my-web.${space.namespace}.svc.cluster.local`)).toContain(
       clusterIP,
     );
-    expect(await eventually('the service', 60_000, () => fetchIn(space, name, 'http://my-web/'))).toBe('Welcome');
+    expect(await eventually('the service', () => fetchIn(space, name, 'http://my-web/'))).toBe('Welcome');
 
     await space.kubectl('expose deployment/my-web --name=secure --type=NodePort --port=443 --target-port=8443');
     const port = await nodePortOf(space, 'secure');
     for (const host of (await nodeAddresses()).values()) {
-      expect(await eventually('the page over TLS', 60_000, () => requestPage({ host, port, ...tls }))).toBe('Welcome');
+      expect(await eventually('the page over TLS', () => requestPage({ host, port, ...tls }))).toBe('Welcome');
     }
   });
 
@@ -178,7 +178,7 @@ describe.skipIf(process.env.E2E_SKIP).concurrent('tutorials', () => {
     const seen = (text: string): string | undefined => /(\d+\.){3}\d+/.exec(text)?.[0];
     for (const { metadata, status } of await podsOf(space, 'client')) {
       const ask = (): Promise<string> => fetchIn(space, metadata.name, 'http://source-ip/cgi-bin/client');
-      expect(seen(await eventually('the address of a pod', 60_000, ask))).toBe(status?.podIP);
+      expect(seen(await eventually('the address of a pod', ask))).toBe(status?.podIP);
     }
 
     const nodes = await nodeAddresses();
@@ -188,13 +188,13 @@ describe.skipIf(process.env.E2E_SKIP).concurrent('tutorials', () => {
     const port = await nodePortOf(space, 'outside');
     const clientAt = async (node: string): Promise<string | undefined> =>
       seen(await pageAt(node, port, '/cgi-bin/client'));
-    expect(await eventually('an answer through the other node', 60_000, () => clientAt(away))).toBe(away);
+    expect(await eventually('an answer through the other node', () => clientAt(away))).toBe(away);
 
     await space.kubectl(['patch', 'service', 'outside', '-p', '{"spec":{"externalTrafficPolicy":"Local"}}']);
     const { healthCheckNodePort = 0 } = (await space.getJson<Service>('service outside')).spec;
     const health = async (node: string): Promise<number> =>
       (await fetch(`http://${node}:${healthCheckNodePort}/healthz`, { signal: AbortSignal.timeout(20_000) })).status;
-    await eventually('the health checks', 60_000, async () =>
+    await eventually('the health checks', async () =>
       (await health(home)) === 200 && (await health(away)) === 503 ? true : undefined,
     );
     const client = await clientAt(home);
@@ -210,7 +210,7 @@ describe.skipIf(process.env.E2E_SKIP).concurrent('tutorials', () => {
     await space.kubectl(['create', 'deployment', 'hello-world', '--image=busybox:1.36', '--', 'sh', '-c', serve]);
     await space.kubectl('rollout status deployment/hello-world');
     expect(await space.kubectl('get deployments,pods')).toMatch(/hello-world +1\/1 [\s\S]* 1\/1 +Running/);
-    await eventually('an event', 60_000, async () => /Scheduled/.exec(await space.kubectl('get events'))?.[0]);
+    await eventually('an event', async () => /Scheduled/.exec(await space.kubectl('get events'))?.[0]);
     await space.kubectl('expose deployment hello-world --type=LoadBalancer --name=my-service --port=8080');
     await space.until('jsonpath={.status.loadBalancer.ingress[0].ip}', 'service/my-service');
     const { status } = await space.getJson<Service>('service my-service');
@@ -221,7 +221,7 @@ describe.skipIf(process.env.E2E_SKIP).concurrent('tutorials', () => {
       await space.until(`jsonpath={.status.readyReplicas}=${replicas}`, 'deployment/hello-world');
       const pods = (await podsOf(space, 'hello-world')).filter(({ metadata }) => !metadata.deletionTimestamp);
       for (const address of addresses) {
-        await eventually(`answers of exactly ${replicas} pods through ${address}`, 60_000, async () => {
+        await eventually(`answers of exactly ${replicas} pods through ${address}`, async () => {
           const seen = new Set<string>();
           for (let count = 0; count < 30; count++) seen.add((await pageAt(address, 8080)).trim());
           expect(seen).toEqual(new Set(pods.map(({ metadata }) => metadata.name)));
@@ -247,7 +247,7 @@ describe.skipIf(process.env.E2E_SKIP).concurrent('tutorials', () => {
       ).items
         .flatMap(({ endpoints = [] }) => endpoints)
         .map((endpoint) => ({ old: endpoint.targetRef?.name === name, ...endpoint.conditions }));
-    const both = await eventually('both endpoints', 60_000, async () => {
+    const both = await eventually('both endpoints', async () => {
       const all = await conditions();
       return all.length === 2 && JSON.stringify(all).includes('"ready":true') ? all : undefined;
     });
@@ -255,7 +255,7 @@ describe.skipIf(process.env.E2E_SKIP).concurrent('tutorials', () => {
     expect(both).toContainEqual({ old: false, ready: true, serving: true, terminating: false });
     await space.kubectl(`exec ${name} -- touch /tmp/end`);
     await space.until('delete', `pod/${name}`);
-    await eventually('one endpoint', 60_000, async () => ((await conditions()).length === 1 ? true : undefined));
+    await eventually('one endpoint', async () => ((await conditions()).length === 1 ? true : undefined));
     await space.kubectl('exec deployment/web -- touch /tmp/end');
   });
 
@@ -287,9 +287,9 @@ describe.skipIf(process.env.E2E_SKIP).concurrent('tutorials', () => {
     try {
       const [, port] = await forward.printed(/127\.0\.0\.1:(\d+)/);
       const page = (): Promise<string> => pageAt('127.0.0.1', Number(port));
-      expect(await eventually('the page', 60_000, page)).toBe('red');
+      expect(await eventually('the page', page)).toBe('red');
       await space.kubectl(['patch', 'configmap', 'color', '-p', '{"data":{"color":"blue"}}']);
-      await eventually('the new page', 120_000, async () => ((await page()) === 'blue' ? true : undefined));
+      await eventually('the new page', async () => ((await page()) === 'blue' ? true : undefined));
     } finally {
       await forward.stop('SIGINT');
     }
@@ -364,7 +364,7 @@ describe.skipIf(process.env.E2E_SKIP).concurrent('tutorials', () => {
     expect(await space.kubectl('get pvc -o jsonpath={.items[*].status.phase}')).toBe('Bound Bound');
     const [pod] = await podsOf(space, 'wordpress');
     const ask = (): Promise<string> => fetchIn(space, pod?.metadata.name ?? '', 'http://wordpress/cgi-bin/site');
-    expect(await eventually('the site', 60_000, ask)).toBe('posts\n');
+    expect(await eventually('the site', ask)).toBe('posts\n');
     await space.kubectl(`delete -k ${directory}`);
     expect(await space.kubectl('get pvc,deployments,secrets -o name')).toBe('');
   });
@@ -403,9 +403,7 @@ describe.skipIf(process.env.E2E_SKIP).concurrent('tutorials', () => {
 
     await space.kubectl(['exec', 'web-1', '--', 'sh', '-c', 'echo kept > /data/index.html']);
     await space.kubectl('delete pod web-1');
-    expect(await eventually('the page', 60_000, () => fetchIn(space, 'web-0', 'http://web-1.web:8080/'))).toBe(
-      'kept\n',
-    );
+    expect(await eventually('the page', () => fetchIn(space, 'web-0', 'http://web-1.web:8080/'))).toBe('kept\n');
     await space.kubectl(['patch', 'statefulset', 'web', '-p', '{"spec":{"replicas":4}}']);
     await space.until('jsonpath={.status.readyReplicas}=4', 'statefulset/web');
     await space.kubectl('scale statefulset web --replicas=3');
@@ -450,11 +448,10 @@ describe.skipIf(process.env.E2E_SKIP).concurrent('tutorials', () => {
 
   // On a cluster of its own, because it needs three nodes and cordons them.
   it('running ZooKeeper', async ({ expect, onTestFinished }) => {
-    const command = (...args: readonly string[]) =>
-      trireme([...args, '--name', `${clusterName}-zk`], { timeoutMs: 500_000 });
+    const command = (...args: readonly string[]) => trireme([...args, '--name', `${clusterName}-zk`]);
     onTestFinished(async () => void (await command('down', '--purge', '--grace-period=0')));
     await command('down', '--purge');
-    const up = await command('up', '--members', '1', '--nodes', '3', '--timeout', '8m');
+    const up = await command('up', '--members', '1', '--nodes', '3', waitLimit);
     expect(up.code, up.stderr).toBe(0);
     const space = inNamespace('default', (await command('kubeconfig')).stdout.trim());
     const apart = { topologyKey: 'kubernetes.io/hostname', labelSelector: { matchLabels: { app: 'zk' } } };
@@ -480,14 +477,14 @@ describe.skipIf(process.env.E2E_SKIP).concurrent('tutorials', () => {
 
     const drain = (ordinal: number): string => `drain ${nodes[ordinal]} --ignore-daemonsets --force`;
     expect(await space.kubectl(drain(0))).toContain('drained');
-    await eventually('a pod that waits', 60_000, () => space.until('condition=PodScheduled=false', 'pod/zk-0'));
+    await eventually('a pod that waits', () => space.until('condition=PodScheduled=false', 'pod/zk-0'));
     const refusal = () => space.kubectl(`${drain(1)} --timeout=1s`).catch(String);
     await expect.poll(refusal).toContain("would violate the pod's disruption budget");
     await space.kubectl(`uncordon ${nodes[0]}`);
     await allReady();
     expect(await space.kubectl(drain(1))).toContain('drained');
     const read = () => fetchIn(space, 'zk-2', 'http://zk-0.zk.default.svc.cluster.local:8080/hello');
-    expect(await eventually('the value', 60_000, read)).toBe('world\n');
+    expect(await eventually('the value', read)).toBe('world\n');
   });
 
   it('set up Ingress', async ({ space, expect }) => {
@@ -503,12 +500,12 @@ describe.skipIf(process.env.E2E_SKIP).concurrent('tutorials', () => {
     const address = await space.kubectl('get ingress example -o jsonpath={.status.loadBalancer.ingress[0].ip}');
 
     const plain = () => requestPage({ host: address, headers: { host } });
-    expect(await eventually('the page without TLS', 60_000, plain)).toBe('Hello from web\n');
+    expect(await eventually('the page without TLS', plain)).toBe('Hello from web\n');
     const to = { host: address, ...(await createTlsSecret(space, host)) };
     const tls = [{ hosts: [host], secretName: 'certificate' }];
     await space.kubectl(['patch', 'ingress', 'example', '-p', JSON.stringify({ spec: { tls } })]);
 
-    const pageAtPath = (path: string) => eventually(path, 60_000, () => requestPage({ ...to, path }));
+    const pageAtPath = (path: string) => eventually(path, () => requestPage({ ...to, path }));
     expect(await pageAtPath('/')).toBe('Hello from web\n');
     expect(await pageAtPath('/v2/')).toBe('Hello from web2\n');
 
@@ -517,7 +514,7 @@ describe.skipIf(process.env.E2E_SKIP).concurrent('tutorials', () => {
     await space.kubectl(['create', 'secret', 'generic', 'users', `--from-literal=auth=${users}`]);
     const prefix = 'nginx.ingress.kubernetes.io';
     await space.kubectl(`annotate ingress example ${prefix}/auth-type=basic ${prefix}/auth-secret=users`);
-    await expect.poll(() => requestPage(to).catch(String), { timeout: 60_000 }).toContain('401');
+    await expect.poll(() => requestPage(to).catch(String)).toContain('401');
     expect(await requestPage({ ...to, auth: 'alice:secret' })).toBe('Hello from web\n');
     await space.kubectl('delete ingress example');
   });
@@ -542,9 +539,7 @@ describe.skipIf(process.env.E2E_SKIP).concurrent('tutorials', () => {
     const proxy = startKubectl(['proxy', '--port=0']);
     onTestFinished(async () => void (await proxy.stop()));
     const port = Number((await proxy.printed(/127\.0\.0\.1:(\d+)/))[1]);
-    expect(await eventually('the page', 60_000, () => pageAt('127.0.0.1', port, path))).toContain(
-      '<title>Trireme</title>',
-    );
+    expect(await eventually('the page', () => pageAt('127.0.0.1', port, path))).toContain('<title>Trireme</title>');
     const root = `http://127.0.0.1:${port}${path}`;
     const statusOf = async (resource: string, cookie: string) =>
       (await fetch(`${root}k8s/api/v1/namespaces/${space.namespace}/${resource}`, { headers: { cookie } })).status;
@@ -581,7 +576,7 @@ describe.skipIf(process.env.E2E_SKIP).concurrent('tutorials', () => {
     await Promise.all(['shop', 'cart'].map((name) => space.kubectl(`rollout status deployment/${name}`)));
     await space.until('condition=Programmed', 'gateway/web');
     const address = await space.kubectl('get gateway web -o jsonpath={.status.addresses[0].value}');
-    const page = (at: string) => eventually(at, 60_000, () => pageAt(address, 8088, at));
+    const page = (at: string) => eventually(at, () => pageAt(address, 8088, at));
     expect(await page('/')).toBe('Hello from shop\n');
     expect(await page('/cart')).toBe('Hello from cart\n');
     await space.kubectl('delete gateway web');
@@ -601,7 +596,7 @@ describe.skipIf(process.env.E2E_SKIP).concurrent('tutorials', () => {
     await space.kubectl('rollout status deployment/web');
     await space.until('condition=Ready', 'pod -l app=visitor');
     const ask = (name: string): Promise<string> => space.kubectl(`exec ${name} -- timeout 3 wget -q -O - http://web/`);
-    for (const name of ['friend', 'stranger']) await eventually('the page', 60_000, () => ask(name));
+    for (const name of ['friend', 'stranger']) await eventually('the page', () => ask(name));
 
     await space.apply({
       apiVersion: 'networking.k8s.io/v1',
@@ -619,7 +614,7 @@ describe.skipIf(process.env.E2E_SKIP).concurrent('tutorials', () => {
     await space.kubectl('rollout status deployment/web');
     await expect(ask('stranger')).rejects.toThrow('exit code 143');
     await space.kubectl('label pod stranger access=true');
-    expect(await eventually('access', 60_000, () => ask('stranger'))).toBe('hello\n');
+    expect(await eventually('access', () => ask('stranger'))).toBe('hello\n');
   });
 
   it('network policies between namespaces', async ({ space, onTestFinished }) => {
@@ -639,9 +634,7 @@ describe.skipIf(process.env.E2E_SKIP).concurrent('tutorials', () => {
       other.kubectl(['exec', 'deployment/visitor', '--', 'sh', '-c', `timeout 3 wget -q -O - '${url}'; echo $?`]);
     const allAnswer = (text: string) =>
       Promise.all(
-        urls.map((url) =>
-          eventually(`${text} at ${url}`, 60_000, async () => (await answerAt(url)) === text || undefined),
-        ),
+        urls.map((url) => eventually(`${text} at ${url}`, async () => (await answerAt(url)) === text || undefined)),
       );
     const [page, timedOut] = ['hello\n0\n', '143\n'];
     expect(await allAnswer(page)).not.toHaveLength(0);

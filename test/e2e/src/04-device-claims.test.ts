@@ -1,7 +1,7 @@
 import { dirname, join } from 'node:path';
 import { createGrpcCodec } from '@trireme/adapter-grpc';
 import { type GrpcServer, serveGrpc } from '@trireme/adapter-grpc/testing';
-import { eventually } from '@trireme/programs';
+import { eventually, waitLimit } from '@trireme/programs';
 import type { Node } from '@trireme/schema/types/core/v1';
 import { afterAll, describe, expect, it } from 'vitest';
 import { getJson, mustKubectl } from './run.ts';
@@ -93,10 +93,10 @@ describe.skipIf(process.env.E2E_SKIP)('device claims', () => {
   it('has a driver prepare the device of a pod, and take it back before the pod is gone', async () => {
     const [node] = (await getJson<{ items: Node[] }>('nodes')).items as [Node];
     await startDriver(node);
-    await eventually('the registration', 30_000, async () => calls[0]);
+    await eventually('the registration', async () => calls[0]);
     const input = JSON.stringify({ apiVersion: 'v1', kind: 'List', items: objects(node.metadata.name) });
     await mustKubectl(['apply', '-f', '-'], { input });
-    await mustKubectl(['wait', '--for=condition=Ready', 'pod/widget-user', '--timeout=90s']);
+    await mustKubectl(['wait', '--for=condition=Ready', 'pod/widget-user', waitLimit]);
     const path = '{.status.containerStatuses[0].allocatedResourcesStatus[0].resources[0].resourceID}';
     expect(await mustKubectl(['get', 'pod/widget-user', '-o', `jsonpath=${path}`])).toBe(`${name}/p/w0`);
     await mustKubectl(['delete', '--ignore-not-found', '-f', '-'], { input });

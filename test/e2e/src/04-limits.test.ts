@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { eventually } from '@trireme/programs';
+import { eventually, waitLimit } from '@trireme/programs';
 import type { Pod } from '@trireme/schema/types/core/v1';
 import { describe, expect, it } from 'vitest';
 import { clusterName, getJson, mustKubectl } from './run.ts';
@@ -21,7 +21,7 @@ const shell = (script: string, more: object = {}): object => ({
 });
 
 const until = (name: string, condition: string): Promise<string> =>
-  mustKubectl(['wait', `pod/${name}`, `--for=${condition}`, '--timeout=60s'], { timeoutMs: 70_000 });
+  mustKubectl(['wait', `pod/${name}`, `--for=${condition}`, waitLimit]);
 
 const succeeded = 'jsonpath={.status.phase}=Succeeded';
 
@@ -67,7 +67,7 @@ describe.skipIf(process.env.E2E_SKIP)('limits and isolation of real pods', () =>
     const hoard = 'x=$(head -c 60000000 /dev/zero | tr "\\0" x); echo "$x" | wc -c';
     const resources = { limits: { memory: '32Mi', cpu: '500m' } };
     await create('whole', { restartPolicy: 'Never', resources, containers: [shell(hoard)] });
-    const ended = await eventually('the end of the pod', 60_000, async () => {
+    const ended = await eventually('the end of the pod', async () => {
       const [status] = (await getJson<Pod>('pod', 'whole')).status?.containerStatuses ?? [];
       return status?.state?.terminated;
     });
@@ -117,7 +117,7 @@ describe.skipIf(process.env.E2E_SKIP)('limits and isolation of real pods', () =>
       ],
       containers: [shell('ls /x', { volumeMounts: [{ name: 'data', mountPath: '/x', subPath: 'out' }] })],
     });
-    const waiting = await eventually('the refusal', 60_000, async () => {
+    const waiting = await eventually('the refusal', async () => {
       const [status] = (await getJson<Pod>('pod', 'escape')).status?.containerStatuses ?? [];
       return status?.state?.waiting?.reason === 'CreateContainerConfigError' ? status.state.waiting : undefined;
     });

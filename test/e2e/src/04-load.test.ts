@@ -6,6 +6,7 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { waitLimit } from '@trireme/programs';
 import { afterAll, describe, expect, it, onTestFinished } from 'vitest';
 import { clusterName, mustKubectl, trireme } from './run.ts';
 
@@ -34,7 +35,7 @@ describe.skipIf(process.env.E2E_SKIP)('images from local archives', () => {
     );
     const list = JSON.stringify({ apiVersion: 'v1', kind: 'List', items: pods });
     await mustKubectl(['create', '-f', '-'], { input: list });
-    await mustKubectl(['wait', '--for=condition=Ready', 'pod', '-l', 'test=loaded', '--timeout=5m']);
+    await mustKubectl(['wait', '--for=condition=Ready', 'pod', '-l', 'test=loaded', waitLimit]);
     await mustKubectl(['delete', 'pod', '-l', 'test=loaded']);
   });
 
@@ -47,7 +48,7 @@ configs: {"${host}": {auth: {username: ann, password: secret}}}`;
     const set = await trireme(['registries', 'set', '-', '--name', clusterName], { input });
     expect(set).toMatchObject({ code: 0, stdout: expect.stringMatching(/node-1 +applied\nnode-2 +applied/) });
     await mustKubectl(['run', 'mirrored', '--image=mirrored.example/app:1']);
-    await mustKubectl(['wait', '--for=condition=Ready', 'pod/mirrored', '--timeout=5m']);
+    await mustKubectl(['wait', '--for=condition=Ready', 'pod/mirrored', waitLimit]);
     await mustKubectl(['delete', 'pod/mirrored', '--grace-period=1']);
     expect(await trireme(['registries', 'remove', '--name', clusterName])).toMatchObject({ code: 0 });
   });

@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs';
-import { eventually } from '@trireme/programs';
+import { eventually, waitLimit } from '@trireme/programs';
 import type { ContainerStatus, Pod } from '@trireme/schema/types/core/v1';
 import { describe, expect, it } from 'vitest';
 import { getJson, kubectl, mustKubectl } from './run.ts';
@@ -17,7 +17,7 @@ const statusOf = async (name: string): Promise<ContainerStatus | undefined> =>
   (await getJson<Pod>('pod', name)).status?.containerStatuses?.[0];
 
 const ready = (name: string): Promise<string> =>
-  mustKubectl(['wait', `pod/${name}`, '--for=condition=Ready', '--timeout=60s'], { timeoutMs: 70_000 });
+  mustKubectl(['wait', `pod/${name}`, '--for=condition=Ready', waitLimit]);
 
 describe.skipIf(process.env.E2E_SKIP)('pods in real containers', () => {
   it('run init containers one after the other, and share a volume', async () => {
@@ -31,9 +31,7 @@ describe.skipIf(process.env.E2E_SKIP)('pods in real containers', () => {
       ],
       containers: [{ ...shell('main', 'cat /shared/order; mount | grep " /shared "'), volumeMounts }],
     });
-    await mustKubectl(['wait', 'pod/prepared', '--for=jsonpath={.status.phase}=Succeeded', '--timeout=60s'], {
-      timeoutMs: 70_000,
-    });
+    await mustKubectl(['wait', 'pod/prepared', '--for=jsonpath={.status.phase}=Succeeded', waitLimit]);
     expect(await mustKubectl(['logs', 'prepared'])).toMatch(/^first\nsecond\ntmpfs on \/shared type tmpfs .*\n$/);
     await mustKubectl(['delete', 'pod', 'prepared']);
   });
@@ -49,7 +47,7 @@ describe.skipIf(process.env.E2E_SKIP)('pods in real containers', () => {
     const endsContainer = existsSync('/sys/fs/cgroup/cgroup.controllers');
     const done = await kubectl(['exec', 'limited', '--', 'sh', '-c', hoard]);
     expect([done.code, done.stdout]).toEqual([endsContainer ? expect.any(Number) : 137, '']);
-    const restarts = await eventually('the container runs', 60_000, async () => {
+    const restarts = await eventually('the container runs', async () => {
       const status = await statusOf('limited');
       return status?.state?.running && (!endsContainer || status.restartCount > 0) ? status.restartCount : undefined;
     });
@@ -69,7 +67,7 @@ describe.skipIf(process.env.E2E_SKIP)('pods in real containers', () => {
     const before = await statusOf('sized');
     const patch = JSON.stringify({ spec: { containers: [{ name: 'c', ...sized('48Mi') }] } });
     await mustKubectl(['patch', 'pod', 'sized', '--subresource=resize', '-p', patch]);
-    const after = await eventually('the resize', 60_000, async () => {
+    const after = await eventually('the resize', async () => {
       const status = await statusOf('sized');
       return status?.resources?.limits?.memory === '48Mi' ? status : undefined;
     });
@@ -77,9 +75,7 @@ describe.skipIf(process.env.E2E_SKIP)('pods in real containers', () => {
     const read = 'cat /sys/fs/cgroup/memory.max 2>/dev/null || cat /sys/fs/cgroup/memory/memory.limit_in_bytes';
     expect((await mustKubectl(['exec', 'sized', '--', 'sh', '-c', read])).trim()).toBe(String(48 << 20));
 
-    await mustKubectl(['wait', 'pod/greedy', '--for=jsonpath={.status.reason}=Evicted', '--timeout=60s'], {
-      timeoutMs: 70_000,
-    });
+    await mustKubectl(['wait', 'pod/greedy', '--for=jsonpath={.status.reason}=Evicted', waitLimit]);
     await mustKubectl(['delete', 'pod', 'greedy', 'sized', '--now']);
   });
 
@@ -95,7 +91,7 @@ describe.skipIf(process.env.E2E_SKIP)('pods in real containers', () => {
     await ready('sick');
     const first = (await statusOf('sick'))?.containerID;
     await mustKubectl(['exec', 'sick', '--', 'rm', '/tmp/alive']);
-    const restarted = await eventually('a restart', 60_000, async () => {
+    const restarted = await eventually('a restart', async () => {
       const status = await statusOf('sick');
       return status?.restartCount === 1 && status.state?.running ? status : undefined;
     });
@@ -108,7 +104,7 @@ describe.skipIf(process.env.E2E_SKIP)('pods in real containers', () => {
 
   it('that fail at once restart with increasing delay and report it', async () => {
     await create('broken', { containers: [shell('c', 'echo no use; exit 4')] });
-    const status = await eventually('CrashLoopBackOff', 60_000, async () => {
+    const status = await eventually('CrashLoopBackOff', async () => {
       const found = await statusOf('broken');
       return found?.state?.waiting?.reason === 'CrashLoopBackOff' ? found : undefined;
     });
@@ -123,7 +119,8 @@ describe.skipIf(process.env.E2E_SKIP)('pods in real containers', () => {
   it('receive SIGTERM and get their grace period', async () => {
     const script = 'trap "echo asked; sleep 1; echo done; exit 0" TERM; echo up; while true; do sleep 0.1; done';
     await create('polite', {
-      terminationGracePeriodSeconds: 100,
+      // Longer than any test, so the deletion returns only if the kubelet notices the exit.
+      terminationGracePeriodSeconds: 3600,
       containers: [
         {
           ...shell('c', script),
@@ -132,10 +129,8 @@ describe.skipIf(process.env.E2E_SKIP)('pods in real containers', () => {
       ],
     });
     await ready('polite');
-    const log = kubectl(['logs', '-f', 'polite'], { timeoutMs: 200_000 });
-    const startMs = performance.now();
-    await mustKubectl(['delete', 'pod', 'polite'], { timeoutMs: 200_000 });
-    expect(performance.now() - startMs).toBeLessThan(90_000);
+    const log = kubectl(['logs', '-f', 'polite']);
+    await mustKubectl(['delete', 'pod', 'polite']);
     expect((await log).stdout).toBe('up\nbefore\nasked\ndone\n');
   });
 });

@@ -1,4 +1,4 @@
-import { eventually, type Running } from '@trireme/programs';
+import { eventually, type Running, waitLimit } from '@trireme/programs';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { applyHello, mustKubectl, startKubectl } from './run.ts';
 
@@ -22,13 +22,11 @@ describe.skipIf(process.env.E2E_SKIP)('kubectl proxy', () => {
   beforeAll(async () => {
     await applyHello();
     await mustKubectl(['run', 'site', '--image=busybox:1.36', '--port=8080', '--', 'sh', '-c', site]);
-    await mustKubectl(['wait', 'pod/site', '--for=condition=Ready', '--timeout=60s'], { timeoutMs: 70_000 });
+    await mustKubectl(['wait', 'pod/site', '--for=condition=Ready', waitLimit]);
     proxy = startKubectl(['proxy', '--port=0']);
     const [, address] = await proxy.printed(/Starting to serve on (\S+)/);
     base = `http://${address}/api/v1/namespaces/default`;
-    await eventually('the web server of the pod', 30_000, async () =>
-      (await ask('/pods/site/proxy/')).ok ? true : undefined,
-    );
+    await eventually('the web server of the pod', async () => ((await ask('/pods/site/proxy/')).ok ? true : undefined));
   });
   afterAll(() => proxy?.stop('SIGINT'));
 
@@ -42,7 +40,7 @@ describe.skipIf(process.env.E2E_SKIP)('kubectl proxy', () => {
 
   it('reaches the pods behind a service', async () => {
     const seen = new Set<string>();
-    await eventually('an answer of each pod', 60_000, async () => {
+    await eventually('an answer of each pod', async () => {
       seen.add(await (await ask('/services/hello:http/proxy/')).text());
       return seen.size === 3 ? true : undefined;
     });
@@ -72,7 +70,7 @@ describe.skipIf(process.env.E2E_SKIP)('kubectl proxy', () => {
     await answer.body?.getReader().read();
     expect(await running()).toBe(true);
     gone.abort();
-    await eventually('the end of the script', 20_000, async () => ((await running()) ? undefined : true));
+    await eventually('the end of the script', async () => ((await running()) ? undefined : true));
   });
 
   it('reaches the kubelet of a node', async () => {

@@ -3,7 +3,7 @@ import { mkdir, mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { startPathDriver } from '@trireme/adapter-csi/testing';
-import { eventually, run } from '@trireme/programs';
+import { eventually, run, waitLimit } from '@trireme/programs';
 import type { Node } from '@trireme/schema/types/core/v1';
 import type { VolumeAttachment } from '@trireme/schema/types/storage/v1';
 import { afterAll, describe, expect, it } from 'vitest';
@@ -96,22 +96,20 @@ describe.skipIf(process.env.E2E_SKIP)('storage drivers', () => {
     await mustKubectl(['create', '-f', '-'], { input });
 
     // The test stands in for the program that attaches the driver's volumes.
-    const attachment = await eventually('a VolumeAttachment', 60_000, async () => {
+    const attachment = await eventually('a VolumeAttachment', async () => {
       const { items } = await getJson<{ items: VolumeAttachment[] }>('volumeattachments');
       return items.find(({ spec }) => spec.attacher === driver)?.metadata.name;
     });
     const status = { attached: true, attachmentMetadata: { device: 'on-host-7' } };
     const patch = ['--subresource=status', '--type=merge', '-p', JSON.stringify({ status })];
     await mustKubectl(['patch', 'volumeattachment', attachment, ...patch]);
-    await mustKubectl(['wait', 'pod/disk-writer', '--for=condition=Ready', '--timeout=60s'], { timeoutMs: 70_000 });
+    await mustKubectl(['wait', 'pod/disk-writer', '--for=condition=Ready', waitLimit]);
     const file = join(directory, 'disk-1', 'file');
-    await eventually('the file of the pod', 10_000, async () => existsSync(file) || undefined);
+    await eventually('the file of the pod', async () => existsSync(file) || undefined);
     expect(await readFile(file, 'utf8')).toBe('hello\n');
 
     await mustKubectl(['delete', 'pod', 'disk-writer', '--now']);
-    await mustKubectl(['wait', `volumeattachment/${attachment}`, '--for=delete', '--timeout=60s'], {
-      timeoutMs: 70_000,
-    });
+    await mustKubectl(['wait', `volumeattachment/${attachment}`, '--for=delete', waitLimit]);
     expect(calls.slice(-2)).toEqual(['NodeUnpublishVolume', 'NodeUnstageVolume']);
     expect(existsSync(file), 'the data stays').toBe(true);
     await mustKubectl(['delete', 'pvc/disk', 'pv/disk-1']);

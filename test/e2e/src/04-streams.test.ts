@@ -1,4 +1,4 @@
-import { run } from '@trireme/programs';
+import { run, waitLimit } from '@trireme/programs';
 import type { LogLine, Usage } from '@trireme/telemetry';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { shell, workload } from './manifests.ts';
@@ -10,7 +10,7 @@ describe.skipIf(process.env.E2E_SKIP)('streams', () => {
     await applyHello();
     const talk = 'i=0; while true; do echo line $i; i=$((i+1)); sleep 0.2; done';
     await mustKubectl(['run', 'talker', '--image=busybox:1.36', '--', 'sh', '-c', talk]);
-    await mustKubectl(['wait', 'pod/talker', '--for=condition=Ready', '--timeout=60s'], { timeoutMs: 70_000 });
+    await mustKubectl(['wait', 'pod/talker', '--for=condition=Ready', waitLimit]);
   });
 
   it('logs -f follows the log', async () => {
@@ -83,7 +83,7 @@ describe.skipIf(process.env.E2E_SKIP)('usage and logs of a workload', () => {
     const script = String.raw`echo start $HOSTNAME; printf '%020000d long\n' 1; printf '\033]0;title\007\033[31mred\n' >&2
       while true; do echo tick; sleep 0.5; done`;
     await space.apply(workload('DaemonSet', 'web', { containers: [shell(script)] }));
-    await space.kubectl('rollout status ds/web --timeout=140s');
+    await space.kubectl(`rollout status ds/web ${waitLimit}`);
   });
   afterAll(() => mustKubectl(['delete', 'namespace', space.namespace, '--wait=false']));
 
@@ -96,7 +96,7 @@ describe.skipIf(process.env.E2E_SKIP)('usage and logs of a workload', () => {
       );
       return new Set(complete.map(({ node }) => node)).size;
     };
-    await expect.poll(measured, { timeout: 120_000, interval: 3000 }).toBeGreaterThan(1);
+    await expect.poll(measured, { interval: 1000 }).toBeGreaterThan(1);
     expect(await output('top', 'ds/web')).toMatch(
       /^web-\w+ +·+[▁-█].*^c +none → \d+m +none → \d+Mi +\w+ of \d pods$/ms,
     );

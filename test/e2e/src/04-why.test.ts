@@ -52,7 +52,7 @@ const failures: readonly (readonly [string, object, RegExp])[] = [
   ],
 ];
 
-describe.skipIf(process.env.E2E_SKIP)('why on real containers', { timeout: 150_000 }, () => {
+describe.skipIf(process.env.E2E_SKIP)('why on real containers', () => {
   beforeAll(async () => {
     const volumes = [{ name: 'data', emptyDir: { medium: 'Memory', sizeLimit: '1Mi' } }];
     await mustKubectl(['create', 'namespace', space.namespace]);

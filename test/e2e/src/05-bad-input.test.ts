@@ -97,7 +97,7 @@ describe.skipIf(process.env.E2E_SKIP)('bad input gets the same answer as in Kube
       '--overrides',
       '{"spec":{"containers":[{"name":"giant","image":"busybox:1.36","resources":{"requests":{"cpu":"512"}}}]}}',
     ]);
-    const text = await eventually('the reason', 60_000, async () => {
+    const text = await eventually('the reason', async () => {
       const described = await mustKubectl(['describe', 'pod', 'giant']);
       return described.includes('FailedScheduling') ? described : undefined;
     });
@@ -107,7 +107,7 @@ describe.skipIf(process.env.E2E_SKIP)('bad input gets the same answer as in Kube
 
   it('an image that does not exist is ErrImagePull, then backs off', async () => {
     await mustKubectl(['run', 'nothing', '--image=localhost:1/no/such:image']);
-    const reason = await eventually('the reason', 60_000, async () => {
+    const reason = await eventually('the reason', async () => {
       const pod = await getJson<Pod>('pod', 'nothing');
       const waiting = pod.status?.containerStatuses?.[0]?.state?.waiting?.reason;
       return waiting === 'ErrImagePull' || waiting === 'ImagePullBackOff' ? waiting : undefined;

@@ -1,4 +1,4 @@
-import { eventually } from '@trireme/programs';
+import { eventually, waitLimit } from '@trireme/programs';
 import type { Deployment } from '@trireme/schema/types/apps/v1';
 import type { Node, Pod } from '@trireme/schema/types/core/v1';
 import { beforeAll, describe, expect, it } from 'vitest';
@@ -22,7 +22,7 @@ async function runsNewPodOn(node: string): Promise<void> {
   const name = `after-fault-${node}`;
   const overrides = JSON.stringify({ spec: { nodeName: node } });
   await mustKubectl(['run', name, '--image=busybox:1.36', '--overrides', overrides, '--', 'sleep', '3600']);
-  await mustKubectl(['wait', `pod/${name}`, '--for=condition=Ready', '--timeout=60s'], { timeoutMs: 70_000 });
+  await mustKubectl(['wait', `pod/${name}`, '--for=condition=Ready', waitLimit]);
   expect(await mustKubectl(['exec', name, '--', 'hostname'])).toBe(`${name}\n`);
   await mustKubectl(['delete', 'pod', name, '--now']);
 }
@@ -47,10 +47,10 @@ describe.skipIf(process.env.E2E_SKIP)('faults', () => {
     console.log(
       `${outcome.acknowledged.length} writes acknowledged; the longest pause was ${outcome.longestPauseMs.toFixed(0)} ms`,
     );
-    await eventually('all members ready again', 60_000, async () =>
+    await eventually('all members ready again', async () =>
       (await status()).members.every((member) => member.state === 'ready') ? true : undefined,
     );
-    await eventually('all pods ready', 60_000, allReady);
+    await eventually('all pods ready', allReady);
   });
 
   it('kill -9 of a kubelet touches no container', async () => {
@@ -64,24 +64,24 @@ describe.skipIf(process.env.E2E_SKIP)('faults', () => {
         .sort();
     const before = await startsOf();
     process.kill(await pidOf('agent-1'), 'SIGKILL');
-    await eventually('the kubelet is back', 60_000, async () => {
+    await eventually('the kubelet is back', async () => {
       const found = (await status()).processes.find((each) => each.name === 'agent-1');
       return found?.state === 'running' && found.restarts > 0 ? true : undefined;
     });
-    await eventually('node Ready', 90_000, nodesReady);
-    await eventually('all pods ready', 90_000, allReady);
+    await eventually('node Ready', nodesReady);
+    await eventually('all pods ready', allReady);
     expect(await startsOf()).toEqual(before);
     await runsNewPodOn('node-1');
   });
 
   it("kill -9 of one node's containerd, and every pod is Ready again", async () => {
     process.kill(await pidOf('node-2/containerd'), 'SIGKILL');
-    await eventually('containerd is back', 60_000, async () => {
+    await eventually('containerd is back', async () => {
       const found = (await status()).processes.find((each) => each.name === 'node-2/containerd');
       return found?.state === 'running' && found.restarts > 0 ? true : undefined;
     });
-    await eventually('nodes Ready', 90_000, nodesReady);
-    await eventually('all pods ready', 90_000, allReady);
+    await eventually('nodes Ready', nodesReady);
+    await eventually('all pods ready', allReady);
     await runsNewPodOn('node-2');
   });
 });

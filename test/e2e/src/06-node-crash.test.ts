@@ -54,8 +54,8 @@ describe.skipIf(process.env.E2E_SKIP)('under constant requests to load balancers
     const restarts = [...(await nodeAddresses())].map(async ([node, host], index) => {
       const old = await pidOf(`${node}/proxy`);
       process.kill(old, index === 0 ? 'SIGKILL' : 'SIGTERM');
-      await eventually('a new proxy', 60_000, async () => (await pidOf(`${node}/proxy`)) !== old || undefined);
-      await eventually('its rules', 60_000, () => requestPage({ host, port: 10256, path: '/healthz' }));
+      await eventually('a new proxy', async () => (await pidOf(`${node}/proxy`)) !== old || undefined);
+      await eventually('its rules', () => requestPage({ host, port: 10256, path: '/healthz' }));
     });
     await Promise.all(restarts);
     await allSee();

@@ -38,11 +38,11 @@ describe.skipIf(process.env.E2E_SKIP)('the paths of a node', () => {
     // A new agent joins the namespace of its containers, where it sees their mounts.
     const old = await pidOf('agent-1');
     process.kill(old, 'SIGKILL');
-    const owner = await eventually('the mount in the new agent', 60_000, async () => {
+    const owner = await eventually('the mount in the new agent', async () => {
       const pid = await pidOf('agent-1');
       return pid === old ? undefined : await readFile(`/proc/${pid}/root${mounted}/owner`, 'utf8');
     });
     expect([owner, existsSync(mounted)]).toEqual(['node-1\n', false]);
-    for (const { metadata } of pods) await eventually('exec', 60_000, () => inPod(metadata.name, `umount ${mounted}`));
+    for (const { metadata } of pods) await eventually('exec', () => inPod(metadata.name, `umount ${mounted}`));
   });
 });

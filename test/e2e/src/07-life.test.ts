@@ -1,7 +1,7 @@
 import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { eventually, freePorts, type Running, run } from '@trireme/programs';
+import { eventually, freePorts, type Running, run, waitLimit } from '@trireme/programs';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { status } from './cluster-state.ts';
 import { applyHello, clusterName, getJson, kubectl, mustKubectl, startTrireme, trireme } from './run.ts';
@@ -14,7 +14,7 @@ const helloReady = async (): Promise<true | undefined> => {
 
 describe.skipIf(process.env.E2E_SKIP)('the life of a cluster', () => {
   it('up is safe to repeat', async () => {
-    const again = await trireme(['up', '--name', clusterName, '--timeout', '8m'], { timeoutMs: 500_000 });
+    const again = await trireme(['up', '--name', clusterName, waitLimit]);
     expect(again).toMatchObject({ code: 0 });
     expect(again.stderr).toContain('they were running');
     const other = await trireme(['up', '--name', clusterName, '--members', '5']);
@@ -30,10 +30,10 @@ describe.skipIf(process.env.E2E_SKIP)('the life of a cluster', () => {
     // The keeper first, since it would restart the others.
     for (const pid of pids) process.kill(pid, 'SIGKILL');
     expect((await kubectl(['get', 'nodes', '--request-timeout=2s'])).code).not.toBe(0);
-    const up = await trireme(['up', '--name', clusterName, '--timeout', '8m'], { timeoutMs: 500_000 });
+    const up = await trireme(['up', '--name', clusterName, waitLimit]);
     expect(up.code, up.stderr).toBe(0);
     expect((await getJson<{ data: object }>('configmap', 'kept')).data).toEqual({ word: 'still here' });
-    await eventually('the pods are ready again', 90_000, helloReady);
+    await eventually('the pods are ready again', helloReady);
   });
 
   it('the first member loses its directory and joins its old cluster instead of creating a new one', async ({
@@ -45,7 +45,7 @@ describe.skipIf(process.env.E2E_SKIP)('the life of a cluster', () => {
     const pid = processes.find((process) => process.name === 'server-1')?.pid ?? 0;
     process.kill(pid, 'SIGKILL');
     rmSync(directory, { recursive: true });
-    await eventually('all members are ready again', 60_000, async () => {
+    await eventually('all members are ready again', async () => {
       const { members } = await status();
       return existsSync(directory) && members.every(({ state }) => state === 'ready') ? true : undefined;
     });
@@ -64,22 +64,22 @@ describe.skipIf(process.env.E2E_SKIP)('the life of a cluster', () => {
     const spec = { restartPolicy: 'Never', containers: [saver], volumes: [{ name: 'd', emptyDir: {} }] };
     await mustKubectl(['run', 'saver', `--image=${saver.image}`, `--overrides=${JSON.stringify({ spec })}`]);
     const printed = (text: string) => async () => ((await mustKubectl(['logs', 'saver'])) === text ? true : undefined);
-    await eventually('the pod runs', 60_000, printed('start\n'));
+    await eventually('the pod runs', printed('start\n'));
     // Other tests leave pods that ignore SIGTERM.
-    const down = await trireme(['down', '--name', clusterName, '--grace-period=4s'], { timeoutMs: 500_000 });
+    const down = await trireme(['down', '--name', clusterName, '--grace-period=4s']);
     expect(down.code, down.stderr).toBe(0);
     expect(down.stderr).not.toContain('default/saver');
     expect((await status()).processes.filter((process) => process.state === 'running')).toEqual([]);
     const namespaces = await run('ip', ['netns', 'list']);
     expect(namespaces.stdout).not.toContain(`trireme-${clusterName}-`);
-    const up = await trireme(['up', '--name', clusterName, '--timeout', '8m'], { timeoutMs: 500_000 });
+    const up = await trireme(['up', '--name', clusterName, waitLimit]);
     expect(up.code, up.stderr).toBe(0);
     expect((await getJson<{ data: object }>('configmap', 'kept')).data).toEqual({ word: 'still here' });
     // Pods did not run meanwhile, and their status in the API may be outdated, so request a page.
     const fetchPage = ['exec', 'deployment/hello', '--', 'timeout', '5', 'wget', '-q', '-O', '-', 'http://hello/'];
-    expect(await eventually('a page from a pod', 90_000, () => mustKubectl(fetchPage))).toMatch(/^Hello from hello-/);
-    await eventually('the pods are ready again', 90_000, helloReady);
-    await eventually('the pod runs again', 60_000, printed('start\nprestop\nsaved\nstart\n'));
+    expect(await eventually('a page from a pod', () => mustKubectl(fetchPage))).toMatch(/^Hello from hello-/);
+    await eventually('the pods are ready again', helloReady);
+    await eventually('the pod runs again', printed('start\nprestop\nsaved\nstart\n'));
   });
 
   it('a second, simulated cluster runs beside it, and a member and a node join it by hand', async () => {
@@ -90,12 +90,10 @@ describe.skipIf(process.env.E2E_SKIP)('the life of a cluster', () => {
     onTestFinished(async () => {
       // SIGTERM, not SIGKILL: the server then also ends the processes that it supervises.
       for (const process of started) await process.stop();
-      await trireme(['down', '--purge', '--name', name], { timeoutMs: 300_000 });
+      await trireme(['down', '--purge', '--name', name]);
       rmSync(directory, { recursive: true, force: true });
     });
-    const up = await trireme(['up', '--name', name, '--members', '1', '--nodes', '1', '--runtime', 'simulated'], {
-      timeoutMs: 500_000,
-    });
+    const up = await trireme(['up', '--name', name, '--members', '1', '--nodes', '1', '--runtime', 'simulated']);
     expect(up.code, up.stderr).toBe(0);
     expect(up.stderr).toContain('nothing really runs');
     const second = async (...args: readonly string[]): Promise<string> => {
@@ -104,7 +102,7 @@ describe.skipIf(process.env.E2E_SKIP)('the life of a cluster', () => {
       return done.stdout;
     };
     await second('create', 'deployment', 'web', '--image=nginx', '--replicas=2');
-    await second('rollout', 'status', 'deployment/web', '--timeout=120s');
+    await second('rollout', 'status', 'deployment/web', waitLimit);
     expect(await second('get', 'pods', '-o', 'wide')).toMatch(/web-\w+-\w+\s+1\/1\s+Running/);
 
     const lines = (await trireme(['token', '--name', name])).stdout.trim().split('\n');
@@ -132,11 +130,11 @@ describe.skipIf(process.env.E2E_SKIP)('the life of a cluster', () => {
       'simulated',
     ];
     started.push(startTrireme([...words(agentLine), '--data-dir', join(directory, 'agent'), ...node]));
-    await eventually('the node is Ready', 60_000, async () =>
+    await eventually('the node is Ready', async () =>
       (await second('get', 'nodes')).match(/hand-made\s+Ready/) ? true : undefined,
     );
     // The new member serves the same objects, from its own copy.
-    const answer = await eventually('the member serves', 60_000, async () => {
+    const answer = await eventually('the member serves', async () => {
       const done = await trireme([
         'kubectl',
         '--name',
@@ -159,11 +157,11 @@ describe.skipIf(process.env.E2E_SKIP)('the life of a cluster', () => {
     };
     const caBundle = await second('get', 'configmap', 'kube-root-ca.crt', '-o', 'jsonpath={.data}');
     await certificate('rotate-ca', '--overlap', '0s');
-    await eventually('the rotation is finished', 90_000, async () =>
+    await eventually('the rotation is finished', async () =>
       (await certificate('status')).includes('No rotation is under way') ? true : undefined,
     );
     // The CA of the API and that of the kubelets, without the former ones.
-    await eventually('pods get the new CA', 60_000, async () => {
+    await eventually('pods get the new CA', async () => {
       const now = await second('get', 'configmap', 'kube-root-ca.crt', '-o', 'jsonpath={.data}');
       return now !== caBundle && now.split('BEGIN').length === 3 ? true : undefined;
     });

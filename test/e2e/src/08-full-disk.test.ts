@@ -22,7 +22,7 @@ async function startMember(mountPoint: string): Promise<{ readonly member: Runni
     ...['--advertise-address', '127.0.0.1'],
   ];
   const member = startTrireme(['server', '--data-dir', directory, '--name', 'small', ...listen]);
-  const secrets = await eventually('the member has its secrets', 120_000, async () => {
+  const secrets = await eventually('the member has its secrets', async () => {
     const text = readFileSync(join(directory, 'pki/cluster-secrets.json'), 'utf8');
     return JSON.parse(text) as { ca: { certificatePem: string; privateKeyPem: string } };
   });
@@ -60,7 +60,7 @@ describe.skipIf(process.env.E2E_SKIP)('a full disk', () => {
         // Random, so that the file system cannot compress it.
         data: { value: randomBytes(bytes).toString('base64') },
       });
-    await eventually('the member is ready', 120_000, async () => {
+    await eventually('the member is ready', async () => {
       const ready = await send(access, agent, 'GET', '/readyz');
       return ready.status === 200 ? true : undefined;
     });
@@ -88,7 +88,7 @@ describe.skipIf(process.env.E2E_SKIP)('a full disk', () => {
     expect(acknowledged.filter((name) => !there.has(name))).toEqual([]);
 
     await run('mount', ['-o', 'remount,size=400m', mountPoint]);
-    await eventually('writes are taken again', 120_000, async () =>
+    await eventually('writes are taken again', async () =>
       (await write('after', 10)).status === 201 ? true : undefined,
     );
   });

@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs';
-import { canRunContainers } from '@trireme/programs';
+import { canRunContainers, waitLimit } from '@trireme/programs';
 import { clusterName, trireme } from './run.ts';
 import { showLogs } from './show-logs.ts';
 
@@ -9,8 +9,8 @@ export async function setup(): Promise<() => Promise<void>> {
     process.env.E2E_SKIP = '1';
     return async () => undefined;
   }
-  await trireme(['down', '--purge', '--grace-period=0', '--name', clusterName], { timeoutMs: 300_000 });
-  const up = await trireme(['up', '--name', clusterName, '--timeout', '10m', ...dualStack()], { timeoutMs: 700_000 });
+  await trireme(['down', '--purge', '--grace-period=0', '--name', clusterName]);
+  const up = await trireme(['up', '--name', clusterName, waitLimit, ...dualStack()]);
   process.stderr.write(up.stderr);
   if (up.code !== 0) {
     await showLogs();
@@ -35,6 +35,6 @@ function dualStack(): readonly string[] {
 }
 
 async function down(): Promise<void> {
-  const done = await trireme(['down', '--purge', '--grace-period=0', '--name', clusterName], { timeoutMs: 300_000 });
+  const done = await trireme(['down', '--purge', '--grace-period=0', '--name', clusterName]);
   if (done.code !== 0) console.error(`./trireme down failed:\n${done.stderr}`);
 }

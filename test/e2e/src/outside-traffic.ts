@@ -42,7 +42,6 @@ export async function startOutsideTraffic(space: Space): Promise<readonly Outsid
   const targets = [...(await nodeAddresses())].flatMap(([node, host]) =>
     ways.map(([way, options]) => ({ way, node, options: { ...options, host } })),
   );
-  for (const { way, node, options } of targets)
-    await eventually(`${way} at ${node}`, 60_000, () => requestPage(options));
+  for (const { way, node, options } of targets) await eventually(`${way} at ${node}`, () => requestPage(options));
   return targets.map(({ options, ...target }) => ({ ...target, ...startSteadyRequests(options, pauseMs) }));
 }

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { join } from 'node:path';
-import { type Done, type Running, type RunOptions, run, start } from '@trireme/programs';
+import { type Done, type Running, type RunOptions, run, start, waitLimit } from '@trireme/programs';
 
 const root = join(import.meta.dirname, '../../..');
 /** The same for each run of a checkout, so that a run removes the cluster of a killed run, but no other checkout's. */
@@ -45,7 +45,7 @@ export async function getJson<T>(...args: readonly string[]): Promise<T> {
 /** Starts the example's three web servers. Each file that needs them calls this, so every file can run alone. */
 export async function applyHello(): Promise<void> {
   await mustKubectl(['apply', '-f', 'examples/hello.yaml']);
-  await mustKubectl(['rollout', 'status', 'deployment/hello', '--timeout=90s'], { timeoutMs: 100_000 });
+  await mustKubectl(['rollout', 'status', 'deployment/hello', waitLimit]);
 }
 
 function env(name: string): string {

@@ -1,3 +1,4 @@
+import { waitLimit } from '@trireme/programs';
 import { test } from 'vitest';
 import { mustKubectl } from './run.ts';
 
@@ -12,14 +13,10 @@ export interface Space {
   getJson<T>(target: string): Promise<T>;
 }
 
-/** A command that exceeds this time hangs, even on a busy machine. */
-const limitSeconds = 150;
-
 /** `kubeconfig`: the file of another cluster than the shared one. */
 export function inNamespace(namespace: string, kubeconfig?: string): Space {
   const kubectl: Space['kubectl'] = (args, input) =>
     mustKubectl(['--namespace', namespace, ...(typeof args === 'string' ? args.split(' ') : args)], {
-      timeoutMs: limitSeconds * 1000,
       ...(kubeconfig !== undefined && { env: { KUBECONFIG: kubeconfig } }),
       ...(input !== undefined && { input }),
     });
@@ -27,7 +24,7 @@ export function inNamespace(namespace: string, kubeconfig?: string): Space {
     namespace,
     kubectl,
     apply: (...items) => kubectl('apply -f -', JSON.stringify({ apiVersion: 'v1', kind: 'List', items })),
-    until: (condition, target) => kubectl(`wait --for=${condition} ${target} --timeout=${limitSeconds - 10}s`),
+    until: (condition, target) => kubectl(`wait --for=${condition} ${target} ${waitLimit}`),
     getJson: async <T>(target: string) => JSON.parse(await kubectl(`get ${target} -o json`)) as T,
   };
 }

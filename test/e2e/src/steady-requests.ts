@@ -38,7 +38,7 @@ export function startSteadyRequests(options: RequestOptions, pauseMs: number): S
     async seen(text = '') {
       // The next page may belong to a request that has begun already.
       const first = pages.length + 1;
-      await eventually(`a page with "${text}" from ${options.host}:${options.port}`, 60_000, async () =>
+      await eventually(`a page with "${text}" from ${options.host}:${options.port}`, async () =>
         pages.slice(first).find((page) => page.includes(text)),
       );
     },

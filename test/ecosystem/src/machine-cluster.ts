@@ -33,7 +33,6 @@ export async function startMachines(trial: Trial, count: number): Promise<Machin
   first.start([...program, 'server', '--cluster-name', name]);
   const token = await eventually(
     'the server runs',
-    0,
     async () => /trireme\.agent\.\S+/.exec(await trireme('token'))?.[0],
   );
   return {

@@ -29,7 +29,7 @@ export async function checkPodTraffic(trial: Trial, cluster: Cluster): Promise<v
   await startPods(cluster);
   const [client, server] = [await addressOf(cluster, 'client'), await addressOf(cluster, 'server')];
   const reaches = (host: string) =>
-    eventually(`ask ${host}`, 0, async () => {
+    eventually(`ask ${host}`, async () => {
       assert.equal(await ask(cluster, host), client);
       return true;
     });
@@ -44,8 +44,8 @@ export async function checkNetworkPolicy(trial: Trial, cluster: Cluster, claim: 
   const isOpen = (): Promise<boolean> => ask(cluster, 'server').then(Boolean, () => false);
   await trial.check(claim, async () => {
     await cluster.apply(policy);
-    await eventually('the policy blocks', 0, async () => !(await isOpen()) || undefined);
+    await eventually('the policy blocks', async () => !(await isOpen()) || undefined);
     await cluster.kubectl('delete networkpolicy closed');
-    await eventually('the way is open again', 0, async () => (await isOpen()) || undefined);
+    await eventually('the way is open again', async () => (await isOpen()) || undefined);
   });
 }

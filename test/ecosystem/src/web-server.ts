@@ -39,7 +39,7 @@ export function ingressOf(name: string, host: string, more: { annotations?: obje
 }
 
 export async function untilServed(page: string, ...target: Parameters<typeof request>): Promise<void> {
-  await eventually(`get ${target[1]}`, 0, async () => {
+  await eventually(`get ${target[1]}`, async () => {
     const { status, body } = await request(...target);
     assert.deepEqual({ status, body }, { status: 200, body: page });
     return true;

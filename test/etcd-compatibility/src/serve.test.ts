@@ -370,7 +370,7 @@ describe('store serve', () => {
     a.start();
     await eventually(() => put(client([a]), '1')).toMatchObject({ succeeded: true });
     const env = { ETCDCTL_API: '3', ETCDCTL_ENDPOINTS: a.clientUrl };
-    const { stdout, stderr } = await run('etcdctl', ['check', 'datascale', '--load', 's'], { env, timeoutMs: 280_000 });
+    const { stdout, stderr } = await run('etcdctl', ['check', 'datascale', '--load', 's'], { env });
     expect(stdout, stderr).toMatch(/PASS: Approximate system memory used/);
   });
 });

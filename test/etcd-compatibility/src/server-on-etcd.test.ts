@@ -5,7 +5,7 @@ import { bundledProgram, eventually, freePorts, hasPrograms, run, start, startEt
 import { describe, expect, it, onTestFinished } from 'vitest';
 
 describe.skipIf(!hasPrograms('servers on an existing etcd', 'etcd', 'etcdctl'))('servers on an existing etcd', () => {
-  it('form a cluster, rotate keys, and refuse what needs the store', { timeout: 600_000 }, async () => {
+  it('form a cluster, rotate keys, and refuse what needs the store', async () => {
     const root = mkdtempSync(join(tmpdir(), 'trireme-on-etcd-'));
     onTestFinished(() => rmSync(root, { recursive: true, force: true }));
     const etcd = await startEtcd(join(root, 'etcd'));
@@ -26,11 +26,11 @@ describe.skipIf(!hasPrograms('servers on an existing etcd', 'etcd', 'etcdctl'))(
       const args = words.startsWith('kubectl')
         ? argsOf(words, name)
         : [program, ...words.split(' '), '--data-dir', join(root, name)];
-      const { stdout, stderr, code } = await run(process.execPath, args, { env, timeoutMs: 120_000 });
+      const { stdout, stderr, code } = await run(process.execPath, args, { env });
       return `${stdout}${stderr}exit ${code}`;
     };
     const prints = (words: string, wanted: RegExp, name = 'a') =>
-      eventually(words, 120_000, async () => {
+      eventually(words, async () => {
         const text = await trireme(words, name);
         expect(text).toMatch(wanted);
         return text;

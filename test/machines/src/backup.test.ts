@@ -1,6 +1,6 @@
 import { copyFileSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { canRunContainers, canUseS3, eventually, s3Credentials, s3ServerArgs } from '@trireme/programs';
+import { canRunContainers, canUseS3, eventually, s3Credentials, s3ServerArgs, waitLimit } from '@trireme/programs';
 import { describe, expect, it } from 'vitest';
 import { createSystemdMachines, type Machine } from './machines.ts';
 
@@ -27,23 +27,21 @@ spec:
 `;
 
 const inDatabase = (machine: Machine, words: string): Promise<string> =>
-  eventually(words, 120_000, () => machine.type(`trireme kubectl exec db-0 -- busybox ${words}`));
+  eventually(words, () => machine.type(`trireme kubectl exec db-0 -- busybox ${words}`));
 
 async function refusal(machine: Machine, line: string): Promise<string> {
-  const { code, stderr } = await machine.run(line, { timeoutMs: 120_000 });
+  const { code, stderr } = await machine.run(line);
   expect(code, stderr).toBe(1);
   return stderr;
 }
 
 describe.skipIf(!canRunContainers(title) || !canUseS3(title))('a cluster with a repository', () => {
-  it('comes back with its claims after the loss of all machines, and from its last server', {
-    timeout: 900_000,
-  }, async () => {
+  it('comes back with its claims after the loss of all machines, and from its last server', async () => {
     const [m1, m2, nas] = (await createSystemdMachines(clusterName, 'm1', 'm2', 'nas')) as [Machine, Machine, Machine];
     mkdirSync(join(nas.disk, 's3/bucket'), { recursive: true });
     const startS3 = () => nas.start(`rclone ${s3ServerArgs(`${nas.address}:9000`, '/var/lib/s3').join(' ')}`);
     startS3();
-    await eventually('S3 listens', 60_000, async () => nas.log().includes(':9000') || undefined);
+    await eventually('S3 listens', async () => nas.log().includes(':9000') || undefined);
     writeFileSync(m1.path('/etc/s3.env'), s3Credentials);
     const repository = `--backup-repository s3:http://${nas.address}:9000/bucket --backup-credentials-file /etc/s3.env`;
     await m1.type(`./trireme setup --cluster-name ${clusterName} --ingress off ${repository}`);
@@ -51,7 +49,7 @@ describe.skipIf(!canRunContainers(title) || !canUseS3(title))('a cluster with a 
     await m1.type('trireme kubectl apply -f /var/lib/db.yaml');
     for (const words of ['cp /etc/hostname /data/rows', 'chown 999 /data/rows', 'chmod 710 /data /data/rows'])
       await inDatabase(m1, words);
-    await eventually('the claim is saved', 120_000, () => m1.type('trireme backup save-claim default/data-db-0'));
+    await eventually('the claim is saved', () => m1.type('trireme backup save-claim default/data-db-0'));
     expect(await refusal(m1, 'trireme backup restore-claim default/data-db-0')).toContain('in use by the pod db-0');
     await m1.type('trireme backup save /var/lib/saved');
     copyFileSync(join(m1.disk, 'saved'), join(m2.disk, 'saved'));
@@ -62,7 +60,7 @@ describe.skipIf(!canRunContainers(title) || !canUseS3(title))('a cluster with a 
     await m2.type('./trireme backup restore /var/lib/saved --passphrase-file /var/lib/passphrase');
     await m2.type('./trireme setup');
     await m2.type('trireme node remove m1');
-    await eventually('the claim is restored', 120_000, () => m2.type('trireme backup restore-claim default/data-db-0'));
+    await eventually('the claim is restored', () => m2.type('trireme backup restore-claim default/data-db-0'));
     // The garbage collector would take a minute.
     await m2.type('trireme kubectl delete pod db-0 --force --ignore-not-found');
     const facts = 'stat -c %n:%a:%u /data /data/rows';
@@ -74,20 +72,20 @@ describe.skipIf(!canRunContainers(title) || !canUseS3(title))('a cluster with a 
     await nas.powerOn();
     rmSync(join(m2.disk, 'trireme/agent/nodes/m2/kubelet/persistent-volumes'), { recursive: true });
     await m2.powerOn();
-    await eventually('the pod waits', 120_000, async () =>
+    await eventually('the pod waits', async () =>
       (await m2.type('trireme kubectl get events'))
         .match(/FailedMount .* the pod waits for its backup: .* mkdir /)
         ?.at(0),
     );
     await m2.type('trireme kubectl run other --image trireme.local/busybox -- sleep 9999');
-    await m2.type('trireme kubectl wait --for=condition=Ready pod/other --timeout=60s');
+    await m2.type(`trireme kubectl wait --for=condition=Ready pod/other ${waitLimit}`);
     startS3();
     expect(await inDatabase(m2, facts)).toBe(expected);
 
     await m1.powerOn();
     const line = (await m2.type('trireme token')).split('\n')[0]?.replace('trireme server', 'trireme setup');
     await m1.type(`${line} --runtime simulated --ingress off`);
-    await eventually('both vote', 60_000, async () => (await m2.type('trireme member list')).match(/voter/g)?.[1]);
+    await eventually('both vote', async () => (await m2.type('trireme member list')).match(/voter/g)?.[1]);
     expect(await refusal(m2, 'trireme recover --yes')).toContain('needs no recovery');
     await m1.powerOff();
     expect(await refusal(m2, 'trireme recover')).toContain('nothing was changed');
@@ -96,6 +94,6 @@ describe.skipIf(!canRunContainers(title) || !canUseS3(title))('a cluster with a 
     );
     await m2.type('trireme kubectl create configmap after');
     await m1.powerOn();
-    await eventually('m1 stays out', 120_000, async () => /start the member in .*it was removed/.exec(m1.log())?.[0]);
+    await eventually('m1 stays out', async () => /start the member in .*it was removed/.exec(m1.log())?.[0]);
   });
 });

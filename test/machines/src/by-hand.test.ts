@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { canRunContainers, eventually } from '@trireme/programs';
+import { canRunContainers, eventually, waitLimit } from '@trireme/programs';
 import { describe, expect, it } from 'vitest';
 import { createMachines, type Machine } from './machines.ts';
 
@@ -22,27 +22,27 @@ describe.skipIf(!canRunContainers('tests on several machines'))(
       const [first, second, third, ...nodes] = all as [Machine, Machine, Machine, Machine, Machine];
 
       first.start(`./trireme server --cluster-name ${clusterName}`);
-      const lines = await eventually('the first member has its tokens', 120_000, () => first.type('./trireme token'));
+      const lines = await eventually('the first member has its tokens', () => first.type('./trireme token'));
       const [serverLine = '', agentLine = ''] = lines.trim().split('\n');
       for (const machine of [second, third]) machine.start(serverLine);
       for (const machine of nodes) machine.start(agentLine);
       // No machine knew all members when it joined.
       const members = all.slice(0, 3).map(({ address }) => `https://${address}:6443`);
-      await eventually('the nodes know all members', 60_000, async () =>
+      await eventually('the nodes know all members', async () =>
         nodes.every((node) => members.every((url) => endpointsOf(node).includes(url))) ? true : undefined,
       );
       await kubectl(second, 'apply -f examples/hello.yaml');
-      await kubectl(second, 'rollout status deployment/hello --timeout=120s');
+      await kubectl(second, `rollout status deployment/hello ${waitLimit}`);
 
       const table = JSON.parse(readFileSync(join(first.disk, 'trireme/server/run/server.json'), 'utf8'));
       const killedMs = Date.now();
       await first.type(`kill -9 ${(table as { supervisor: { pid: number } }).supervisor.pid}`);
       await kubectl(second, 'scale deployment/hello --replicas=6');
-      await kubectl(second, 'rollout status deployment/hello --timeout=120s');
+      await kubectl(second, `rollout status deployment/hello ${waitLimit}`);
       const hello = await kubectl(second, 'get pods -o wide');
       for (const { name } of nodes) expect(hello).toMatch(new RegExp(`Running +0 +\\d+s +\\S+ +${name}`));
       for (const { name } of nodes) {
-        await eventually(`${name} says that it lives`, 90_000, async () => {
+        await eventually(`${name} says that it lives`, async () => {
           const renewed = await kubectl(third, `get lease -n kube-node-lease ${name} -o jsonpath={.spec.renewTime}`);
           return Date.parse(renewed) > killedMs ? true : undefined;
         });

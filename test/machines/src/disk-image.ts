@@ -35,7 +35,7 @@ export async function dropUnsyncedWrites(image: string, path: string): Promise<v
 
 /** The kernel unmounts some time after the last process has ended. An earlier mount would get the stopped file system again. */
 export async function untilUnmounted(image: string): Promise<void> {
-  await eventually(`${image} is unmounted`, 0, async () => (await loopDeviceOf(image)) === '' || undefined);
+  await eventually(`${image} is unmounted`, async () => (await loopDeviceOf(image)) === '' || undefined);
 }
 
 function loopDeviceOf(image: string): Promise<string> {
@@ -43,7 +43,7 @@ function loopDeviceOf(image: string): Promise<string> {
 }
 
 async function output(program: string, ...args: readonly string[]): Promise<string> {
-  const { code, stdout, stderr } = await run(program, args, { timeoutMs: 300_000 });
+  const { code, stdout, stderr } = await run(program, args);
   if (code !== 0) throw new Error(`${program} ended with ${code}: ${stderr}`);
   return stdout.trim();
 }

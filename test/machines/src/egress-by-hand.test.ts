@@ -1,4 +1,4 @@
-import { canRunContainers, eventually } from '@trireme/programs';
+import { canRunContainers, eventually, waitLimit } from '@trireme/programs';
 import { describe, expect, it } from 'vitest';
 import { createMachines, type Machine } from './machines.ts';
 
@@ -16,16 +16,14 @@ describe.skipIf(!canRunContainers('tests on several machines'))('a cluster that 
     for (const machine of [server, node]) await machine.type(`ip route add default via ${outside.address}`);
 
     server.start(`${trireme} server --cluster-name ${clusterName} --egress off`);
-    const lines = await eventually('the member has its tokens', 30_000, () => server.type('./trireme token'));
+    const lines = await eventually('the member has its tokens', () => server.type('./trireme token'));
     const agentLine = lines.split('\n').find((line) => line.includes(' agent ')) ?? '';
     node.start(agentLine.replace('./trireme', trireme));
     const kubectl = (words: string): Promise<string> => server.type(`./trireme kubectl ${words}`);
-    await eventually('the node is Ready', 60_000, async () =>
-      / Ready /.test(await kubectl('get nodes')) ? true : undefined,
-    );
+    await eventually('the node is Ready', async () => (/ Ready /.test(await kubectl('get nodes')) ? true : undefined));
     await kubectl('run pod --image=busybox:1.36 -- sleep 3600');
     await kubectl('run other --image=registry.example/other:1');
-    await kubectl('wait pod/pod --for=condition=Ready --timeout=50s');
+    await kubectl(`wait pod/pod --for=condition=Ready ${waitLimit}`);
 
     const page = `busybox wget -q -O - http://${webAddress}/`;
     expect(await node.type(page)).toBe(`seen from outside: ${node.address}\n`);
@@ -34,7 +32,7 @@ describe.skipIf(!canRunContainers('tests on several machines'))('a cluster that 
     expect((await exec('nslookup web.example')).code).not.toBe(0);
     expect(await exec('nslookup kubernetes.default.svc.cluster.local')).toMatchObject({ code: 0 });
     expect(await exec(`nc -w 2 ${server.address} 6443`)).toMatchObject({ code: 0 });
-    await eventually('the pull fails', 60_000, async () =>
+    await eventually('the pull fails', async () =>
       (await kubectl('get events --field-selector involvedObject.name=other')).includes('127.0.0.1:9')
         ? true
         : undefined,

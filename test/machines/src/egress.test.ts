@@ -1,6 +1,6 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { canRunContainers, type Done, eventually } from '@trireme/programs';
+import { canRunContainers, type Done, eventually, waitLimit } from '@trireme/programs';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { createMachines, type Machine } from './machines.ts';
 
@@ -27,7 +27,7 @@ async function connect(outside: Machine, laptop: Machine): Promise<void> {
   await laptop.type('iptables -P FORWARD DROP');
   writeFileSync(join(laptop.disk, 'firewall'), firewall);
   await laptop.type('nft -f /var/lib/firewall');
-  await eventually('the simulated internet is ready', 20_000, async () =>
+  await eventually('the simulated internet is ready', async () =>
     /the web is ready/.test(outside.log()) ? true : undefined,
   );
 }
@@ -56,7 +56,7 @@ async function checkCustomDns(
   });
   expect(await laptop.run(`./trireme kubectl --name ${clusterName} apply -f -`, { input })).toMatchObject({ code: 0 });
   const resolve = (name: string): Promise<string> => kubectl(`exec pod-1 -- nslookup -type=a ${name}.`);
-  expect(await eventually('the host', 60_000, () => resolve('nas.lan'))).toContain('Address: 192.168.1.20');
+  expect(await eventually('the host', () => resolve('nas.lan'))).toContain('Address: 192.168.1.20');
   expect(await resolve('api.example.com')).toContain('Address: 10.96.0.1\n');
   expect(await resolve('wiki.corp.example')).toContain(`Address: ${webAddress}`);
   expect(await outside.type('nft list table inet dead')).not.toContain('packets 0 ');
@@ -68,10 +68,7 @@ describe.skipIf(!canRunContainers('tests on several machines'))('egress of a clu
     const all = await createMachines(clusterName, 'internet', 'laptop');
     const [outside, laptop] = all as [Machine, Machine];
     onTestFinished(
-      async () =>
-        void (await laptop.run(`./trireme down --grace-period 0 --purge --name ${clusterName}`, {
-          timeoutMs: 120_000,
-        })),
+      async () => void (await laptop.run(`./trireme down --grace-period 0 --purge --name ${clusterName}`)),
     );
     await connect(outside, laptop);
     const kubectl = (words: string): Promise<string> => laptop.type(`./trireme kubectl --name ${clusterName} ${words}`);
@@ -87,7 +84,7 @@ describe.skipIf(!canRunContainers('tests on several machines'))('egress of a clu
       await kubectl(`run ${pod} --image=busybox:1.36 --overrides=${node} -- sleep 3600`);
     }
     await kubectl('create service externalname elsewhere --external-name web.example');
-    await kubectl(`wait pod ${pods.join(' ')} --for=condition=Ready --timeout=90s`);
+    await kubectl(`wait pod ${pods.join(' ')} --for=condition=Ready ${waitLimit}`);
     // In both directions, because each node has its own rules.
     const addresses = (await kubectl(`get pods ${pods.join(' ')} -o jsonpath={.items[*].status.podIP}`)).split(' ');
     for (const [index, pod] of pods.entries())
@@ -107,8 +104,8 @@ describe.skipIf(!canRunContainers('tests on several machines'))('egress of a clu
     await up();
     // The command fails if no member answers within a second.
     const status = (): Promise<string> => laptop.type(`./trireme status --name ${clusterName}`);
-    expect(await eventually('the status', 60_000, status)).toContain('Egress is off');
-    await kubectl(`wait pod ${pods.join(' ')} --for=condition=Ready --timeout=90s`);
+    expect(await eventually('the status', status)).toContain('Egress is off');
+    await kubectl(`wait pod ${pods.join(' ')} --for=condition=Ready ${waitLimit}`);
     const queries = (): number => all.flatMap(({ log }) => log().match(/^query/gm) ?? []).length;
     const before = queries();
     for (const pod of pods) {
@@ -120,7 +117,7 @@ describe.skipIf(!canRunContainers('tests on several machines'))('egress of a clu
     const ruleset = (): Promise<string> => laptop.type('nft list ruleset');
     expect(await ruleset()).toMatch(/trireme/i);
     await kubectl('run other --image=registry.example/other:1');
-    await eventually('the pull is refused', 60_000, async () => {
+    await eventually('the pull is refused', async () => {
       const events = await kubectl('get events --field-selector involvedObject.name=other');
       return events.includes('egress of this cluster is off') ? true : undefined;
     });

@@ -45,7 +45,7 @@ spec:
 const isolation = 'table inet cut {\n chain in { type filter hook input priority -300; iifname "eth0" drop; }\n}\n';
 
 describe.skipIf(!canRunContainers('tests on several machines'))('a Deployment with a ReadWriteOnce claim', () => {
-  it('moves from a node that is cut off, and never has two writers', { timeout: 600_000 }, async () => {
+  it('moves from a node that is cut off, and never has two writers', async () => {
     // Both machines reach the disk, also the one that is cut off.
     const disks = mkdtempSync(join(tmpdir(), 'e2e-disks-'));
     onTestFinished(() => rmSync(disks, { recursive: true }));
@@ -53,11 +53,11 @@ describe.skipIf(!canRunContainers('tests on several machines'))('a Deployment wi
     const [server, ...nodes] = (await createMachines(clusterName, 'server', 'a', 'b')) as [Machine, ...Machine[]];
     const kubectl = (words: string): Promise<string> => server.type(`./trireme kubectl ${words}`);
     server.start(`./trireme server --cluster-name ${clusterName}`);
-    const lines = await eventually('the member has its tokens', 60_000, () => server.type('./trireme token'));
+    const lines = await eventually('the member has its tokens', () => server.type('./trireme token'));
     const agentLine = lines.split('\n').find((line) => line.includes(' agent ')) ?? '';
     for (const node of nodes) node.start(agentLine);
     for (const { name, start } of nodes) {
-      await eventually(`${name} has its CSINode`, 120_000, () => kubectl(`get csinode ${name}`));
+      await eventually(`${name} has its CSINode`, () => kubectl(`get csinode ${name}`));
       const args = `${driver} ${name} /run/csi.sock ${disks} /var/lib/kubelet/plugins_registry/disks.sock`;
       start(`${process.execPath} packages/adapters/csi/src/testing/cli.ts ${args}`);
     }
@@ -70,7 +70,7 @@ describe.skipIf(!canRunContainers('tests on several machines'))('a Deployment wi
         .filter((name, index, all) => name !== all[index - 1]);
     /** The test stands in for the program that attaches the driver's volumes. */
     const untilWriters = (count: number) =>
-      eventually(`${count} nodes have written`, 180_000, async () => {
+      eventually(`${count} nodes have written`, async () => {
         const all = await attachments();
         for (const { metadata, spec } of all.filter(({ status }) => !status?.attached)) {
           const status = { attached: true, attachmentMetadata: { device: `on-${spec.nodeName}` } };
@@ -89,7 +89,7 @@ describe.skipIf(!canRunContainers('tests on several machines'))('a Deployment wi
     expect(await kubectl('get events --field-selector reason=Failover')).toContain('deployment/wiki');
 
     await lost.type('nft delete table inet cut');
-    await eventually('the old node releases the volume', 120_000, async () =>
+    await eventually('the old node releases the volume', async () =>
       lost.log().includes('NodeUnstageVolume') ? true : undefined,
     );
     expect(writers()).toEqual([lost.name, other.name]);

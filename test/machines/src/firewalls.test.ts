@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs';
-import { canRunContainers, eventually } from '@trireme/programs';
+import { canRunContainers, eventually, waitLimit } from '@trireme/programs';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { createMachines, type Machine } from './machines.ts';
 
@@ -29,7 +29,6 @@ const firewalls = {
       machine.start('firewalld --nofork --nopid --log-target console');
       await eventually(
         'firewalld runs',
-        60_000,
         async () => (await machine.run('firewall-cmd --state')).code === 0 || undefined,
       );
     },
@@ -45,7 +44,7 @@ describe.skipIf(!canRunContainers('tests with firewalls')).each(Object.entries(f
     it.runIf(isInstalled)('up brings a node to Ready, and down removes its rules', async () => {
       const [laptop] = (await createMachines(clusterName, 'laptop')) as [Machine];
       const down = `./trireme down --grace-period 0 --purge --name ${clusterName}`;
-      onTestFinished(async () => void (await laptop.run(down, { timeoutMs: 120_000 })));
+      onTestFinished(async () => void (await laptop.run(down)));
       await firewall.enable(laptop);
       await laptop.type(`./trireme up --name ${clusterName} --members 1 --nodes 1`);
       await laptop.type(down);
@@ -58,15 +57,15 @@ describe.skipIf(!canRunContainers('tests with firewalls')).each(Object.entries(f
         const [server, other] = (await createMachines(clusterName, 'server', 'other')) as [Machine, Machine];
         await firewall.enable(server);
         server.start(`./trireme server --cluster-name ${clusterName}`);
-        const token = await eventually('the server runs', 100_000, async () => {
+        const token = await eventually('the server runs', async () => {
           return /trireme\.agent\.\S+/.exec((await server.run('./trireme token')).stdout)?.[0];
         });
         server.start(`./trireme agent --join ${server.address} --token ${token} --log-dir /var/lib/log`);
         await server.type('./trireme kubectl run pod --image=busybox:1.36 -- sleep 3600');
-        await server.type('./trireme kubectl wait pod pod --for=condition=Ready --timeout=90s');
+        await server.type(`./trireme kubectl wait pod pod --for=condition=Ready ${waitLimit}`);
         const connect = () =>
           server.run('./trireme kubectl exec pod -- nc -w 2 kubernetes.default.svc.cluster.local 443 -e true');
-        await eventually('the pod connects', 60_000, async () => (await connect()).code === 0 || undefined);
+        await eventually('the pod connects', async () => (await connect()).code === 0 || undefined);
         await server.type(firewall.reload);
         expect(await connect()).toMatchObject({ code: 0 });
 

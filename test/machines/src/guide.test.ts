@@ -16,7 +16,7 @@ const patternOf = (line: string): RegExp =>
   new RegExp(`^${line.replaceAll(/[.|]/g, '\\$&').replaceAll('…', '.*')}$`, 'm');
 
 describe.skipIf(!canRunContainers('the guide to three machines'))('the guide to three machines', () => {
-  it('runs as printed', { timeout: 1_800_000 }, async () => {
+  it('runs as printed', async () => {
     const nas = mkdtempSync(join(tmpdir(), 'trireme-nas-'));
     onTestFinished(() => rmSync(nas, { recursive: true, force: true }));
     copyProgram(join(nas, 'trireme-new'), { build: 'new' });
@@ -39,7 +39,7 @@ describe.skipIf(!canRunContainers('the guide to three machines'))('the guide to 
           .replace('sudo ', 'SUDO_USER=ada ')
           .replace('trireme.server.…', token)
           .replaceAll('/mnt/nas', nas);
-        const { code, stdout, stderr } = await machine.run('sh', { input: `${typed}\n`, timeoutMs: 600_000 });
+        const { code, stdout, stderr } = await machine.run('sh', { input: `${typed}\n` });
         if (process.env.TRIREME_VERBOSE) process.stderr.write(`${line}\n${stderr}${stdout}\n`);
         expect(code, `${line}\n${stderr}${stdout}`).toBe(0);
         printed = stdout;

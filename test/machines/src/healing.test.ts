@@ -10,7 +10,7 @@ const count = (machine: Machine, text: string): number => machine.log().split(te
 async function start(machine: Machine, line = './trireme server', text = 'INFO  ready'): Promise<void> {
   const before = count(machine, text);
   machine.start(line);
-  await eventually(`${machine.name} logs "${text}"`, 120_000, async () => count(machine, text) > before || undefined);
+  await eventually(`${machine.name} logs "${text}"`, async () => count(machine, text) > before || undefined);
 }
 
 async function reboot(machine: Machine, address = machine.address): Promise<void> {
@@ -22,7 +22,7 @@ async function reboot(machine: Machine, address = machine.address): Promise<void
 /** Waits until the machines are exactly the voters, at their present addresses. */
 async function untilListed(machines: readonly Machine[]): Promise<void> {
   const wanted = machines.map(({ name, address }) => `${name} ${address}`).join();
-  await eventually(`the voters are ${wanted}`, 90_000, async () => {
+  await eventually(`the voters are ${wanted}`, async () => {
     const rows = [
       ...((await machines[0]?.type('./trireme member list')) ?? '').matchAll(/^(\S+) .*\/\/(.+):\d+ .*\bvoter\b/gm),
     ];
@@ -53,7 +53,7 @@ describe.skipIf(!canRunContainers('tests on several machines'))('servers', () =>
 
     // The address changes under a running server, which ends, so that its service would start it again.
     await s2.setAddress('10.0.0.22');
-    await eventually('s2 ends', 60_000, async () => count(s2, 'INFO  ending') || undefined);
+    await eventually('s2 ends', async () => count(s2, 'INFO  ending') || undefined);
     expect(s2.log()).toContain('has changed from 10.0.0.2 to 10.0.0.22');
     await reboot(s2);
     await start(s2);
@@ -68,7 +68,7 @@ describe.skipIf(!canRunContainers('tests on several machines'))('servers', () =>
 
     await s1.type('./trireme certificate rotate-ca --overlap 1h');
     await s1.type('./trireme certificate rotate-service-account-key --overlap 1h');
-    await eventually('both new keys sign', 60_000, async () =>
+    await eventually('both new keys sign', async () =>
       (await s1.type('./trireme certificate status')).match(/step 2 of 2/g)?.length === 2 ? true : undefined,
     );
 
@@ -76,7 +76,7 @@ describe.skipIf(!canRunContainers('tests on several machines'))('servers', () =>
     await reboot(s3, '10.0.0.33');
     await s3.type('mount -t tmpfs -o size=300m tmpfs /var/lib');
     const [again = ''] = (await s1.type('./trireme token')).split('\n');
-    const remedy = /\.\/trireme member remove \d+/.exec((await s3.run(again, { timeoutMs: 120_000 })).stderr)?.[0];
+    const remedy = /\.\/trireme member remove \d+/.exec((await s3.run(again)).stderr)?.[0];
     await s1.type(remedy ?? 'false');
     await start(s3, again);
     await untilListed(machines);
@@ -84,13 +84,13 @@ describe.skipIf(!canRunContainers('tests on several machines'))('servers', () =>
     // The supervisor writes its table when the controllers end.
     const table = () =>
       s3.type('cat /var/lib/trireme/server/run/server.json').then((text) => JSON.parse(text).processes[0]);
-    const { pid } = await eventually('the controllers run', 30_000, table);
+    const { pid } = await eventually('the controllers run', table);
     await s3.run('dd if=/dev/zero of=/var/lib/filler bs=1M');
     await s3.type(`kill -9 ${pid}`);
-    await eventually('s3 notices', 30_000, async () => count(s3, 'cannot write the table of processes') || undefined);
+    await eventually('s3 notices', async () => count(s3, 'cannot write the table of processes') || undefined);
     await s1.type('./trireme kubectl create configmap while-full');
     await s3.type('rm /var/lib/filler');
-    await eventually('the table is written', 30_000, async () => (await table()).restarts || undefined);
+    await eventually('the table is written', async () => (await table()).restarts || undefined);
     await s3.type('./trireme kubectl get configmap while-full');
     expect(s3.log()).not.toMatch(/^\s+at /m);
   });

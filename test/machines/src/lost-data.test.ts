@@ -14,7 +14,7 @@ async function start(machine: Machine, line = './trireme server'): Promise<void>
   const table = dataOf(machine, 'run/server.json');
   rmSync(table, { force: true });
   machine.start(line);
-  await eventually(`${machine.name} is ready`, 120_000, async () => existsSync(table) || undefined);
+  await eventually(`${machine.name} is ready`, async () => existsSync(table) || undefined);
 }
 
 async function crash(...machines: readonly Machine[]): Promise<void> {
@@ -26,7 +26,7 @@ async function crash(...machines: readonly Machine[]): Promise<void> {
 }
 
 async function refusal(machine: Machine, line: string): Promise<string> {
-  const { code, stderr } = await machine.run(line, { timeoutMs: 120_000 });
+  const { code, stderr } = await machine.run(line);
   expect(code, stderr).toBe(1);
   return stderr;
 }
@@ -43,7 +43,7 @@ describe.skipIf(!canRunContainers('tests on several machines'))('servers that we
     const first = await joinLine(s1);
     for (const machine of [s2, s3]) await start(machine, first);
     await kubectl(s1, 'create configmap precious');
-    await eventually('all three vote', 60_000, async () =>
+    await eventually('all three vote', async () =>
       (await s1.type('./trireme member list')).match(/voter/g)?.length === 3 ? true : undefined,
     );
     const line = await joinLine(s2);
@@ -72,12 +72,8 @@ describe.skipIf(!canRunContainers('tests on several machines'))('servers that we
     for (const { address } of [s2, s3]) await s1.type(`ip route add blackhole ${address}`);
     await start(s1);
     for (const { address } of [s2, s3]) await s1.type(`ip route del blackhole ${address}`);
-    await eventually('s1 ends', 60_000, async () => /replaced by an older copy.*INFO +ending/s.exec(s1.log())?.[0]);
-    await eventually(
-      's1 has ended',
-      60_000,
-      async () => (await s1.run('pgrep -f trireme.mjs')).code === 1 || undefined,
-    );
+    await eventually('s1 ends', async () => /replaced by an older copy.*INFO +ending/s.exec(s1.log())?.[0]);
+    await eventually('s1 has ended', async () => (await s1.run('pgrep -f trireme.mjs')).code === 1 || undefined);
     expect(await refusal(s1, './trireme server')).toContain('its data is older than what it had acknowledged');
 
     await start(s1, line);
@@ -85,7 +81,6 @@ describe.skipIf(!canRunContainers('tests on several machines'))('servers that we
     expect((await s1.type('./trireme member list')).match(/^s\d/gm)?.sort()).toEqual(['s1', 's2', 's3']);
     await eventually(
       'the join is in the audit log',
-      30_000,
       async () =>
         /"trireme.dev\/member":"s1".*"trireme.dev\/removed-member-ids":"1"/.exec(
           readFileSync(dataOf(s2, 'logs/audit.log'), 'utf8'),
@@ -115,7 +110,7 @@ describe.skipIf(!canRunContainers('tests on several machines'))('servers that we
       /^10\.77\./,
     );
     await start(s1, await joinLine(s2));
-    await eventually('both vote', 60_000, async () =>
+    await eventually('both vote', async () =>
       (await s1.type('./trireme member list')).match(/voter/g)?.length === 2 ? true : undefined,
     );
 

@@ -150,7 +150,7 @@ export function createMachine({ name, directory, systemd, plug, ...place }: Mach
     log: () => [logFile, ...pathsIn(join(system, 'log/journal'))].map((file) => readFileSync(file, 'utf8')).join(''),
     run: (line, options) => run('nsenter', inside(wordsOf(line)), { ...options, env: { ...env, ...options?.env } }),
     async type(line) {
-      const { code, stdout, stderr } = await machine.run(line, { timeoutMs: 200_000 });
+      const { code, stdout, stderr } = await machine.run(line);
       if (code !== 0) throw new Error(`${line} on ${name} ended with ${code}: ${stderr}`);
       return stdout;
     },

@@ -1,6 +1,6 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { canRunContainers, eventually } from '@trireme/programs';
+import { canRunContainers, eventually, waitLimit } from '@trireme/programs';
 import { describe, expect, it } from 'vitest';
 import { createMachines, type Machine } from './machines.ts';
 
@@ -51,16 +51,16 @@ describe.skipIf(!canRunContainers('tests on several machines'))('a node of real 
     const [server, node, newcomer] = all as [Machine, Machine, Machine];
 
     server.start(`./trireme server --cluster-name ${clusterName}`);
-    const lines = await eventually('the server has its tokens', 30_000, () => server.type('./trireme token'));
+    const lines = await eventually('the server has its tokens', () => server.type('./trireme token'));
     const agentLine = lines.trim().split('\n')[1] ?? '';
     node.start(agentLine);
-    await eventually('the node is known', 60_000, () => kubectl(server, 'get node node-1'));
-    await kubectl(server, 'wait --for=condition=Ready node/node-1 --timeout=60s');
+    await eventually('the node is known', () => kubectl(server, 'get node node-1'));
+    await kubectl(server, `wait --for=condition=Ready node/node-1 ${waitLimit}`);
 
     // The kubelet reads the Secret and requests the token with the node's credentials.
     writeFileSync(join(server.disk, 'reader.yaml'), manifest);
     await kubectl(server, 'apply -f /var/lib/reader.yaml');
-    await kubectl(server, 'wait --for=condition=Ready pod/reader --timeout=60s');
+    await kubectl(server, `wait --for=condition=Ready pod/reader ${waitLimit}`);
     expect(await kubectl(server, 'logs reader')).toMatch(/^for-pods-only\n\d{3,}\n$/);
     expect(await kubectl(server, 'exec reader -- cat /note/text')).toBe('for-pods-only');
 
@@ -77,21 +77,21 @@ describe.skipIf(!canRunContainers('tests on several machines'))('a node of real 
     newcomer.start(taking);
     const isNew = async (): Promise<boolean | undefined> =>
       (await kubectl(server, 'get node node-1 -o jsonpath={.metadata.uid}')) !== uid ? true : undefined;
-    await eventually('the newcomer has the name', 60_000, isNew);
-    await kubectl(server, 'wait --for=condition=Ready node/node-1 --timeout=60s');
+    await eventually('the newcomer has the name', isNew);
+    await kubectl(server, `wait --for=condition=Ready node/node-1 ${waitLimit}`);
     expect(await kubectl(server, 'get node node-1 -o wide')).toContain(newcomer.address);
 
     writeFileSync(join(server.disk, 'keeper.yaml'), keeper);
     const startKeeper = async (): Promise<void> => {
       await kubectl(server, 'apply -f /var/lib/keeper.yaml');
-      await kubectl(server, 'wait --for=condition=Ready pod/keeper --timeout=90s');
+      await kubectl(server, `wait --for=condition=Ready pod/keeper ${waitLimit}`);
     };
     await startKeeper();
     await kubectl(server, 'exec keeper -- touch /data/kept');
 
     // A removed machine cannot use its certificates any more, so its kubelet does not create the Node again.
     await server.type('./trireme node remove node-1');
-    await eventually('the agent of the removed machine ends', 60_000, async () =>
+    await eventually('the agent of the removed machine ends', async () =>
       (await newcomer.type('ss -Hltn sport = :10250')) === '' ? true : undefined,
     );
     expect(newcomer.log()).toContain('this agent must stop error="this machine was removed from the cluster');
@@ -99,16 +99,16 @@ describe.skipIf(!canRunContainers('tests on several machines'))('a node of real 
     await kubectl(server, 'delete pod keeper --force --ignore-not-found');
 
     // Only a new token adds it again. It keeps its volumes and its containerd, and its new proxy gets the ports of the old one.
-    await eventually('the agent refuses its old token', 60_000, async () =>
+    await eventually('the agent refuses its old token', async () =>
       (await newcomer.run(taking)).stderr.includes('print a new token') ? true : undefined,
     );
     newcomer.start(`${(await server.type('./trireme token')).trim().split('\n')[1]} --node-name node-1`);
     await startKeeper();
     expect(await kubectl(server, 'exec keeper -- ls /data')).toBe('kept\n');
-    await eventually('DNS answers', 60_000, () =>
+    await eventually('DNS answers', () =>
       kubectl(server, 'exec keeper -- nslookup -type=a kubernetes.default.svc.cluster.local'),
     );
-    await eventually('the former pod has ended', 60_000, async () =>
+    await eventually('the former pod has ended', async () =>
       (await newcomer.type('pgrep -cf ^sleep.7777')) === '1\n' ? true : undefined,
     );
     expect(await newcomer.type('pgrep -cx containerd')).toBe('1\n');

@@ -37,9 +37,9 @@ describe.skipIf(!canRunContainers('tests on several machines'))('the standard pa
     const [machine] = (await createMachines(clusterName, 'm1')) as [Machine];
     const { path, type } = machine;
     const kubectl = (words: string) => type(`${oneFile} kubectl ${words}`);
-    const logged = (text: string) => eventually(text, 90_000, async () => machine.log().includes(text) || undefined);
+    const logged = (text: string) => eventually(text, async () => machine.log().includes(text) || undefined);
     const starts = (text: string) =>
-      eventually(text, 120_000, async () => (await kubectl('exec db -- cat /data/starts')) === text || undefined);
+      eventually(text, async () => (await kubectl('exec db -- cat /data/starts')) === text || undefined);
     await downloadOneFile(machine);
     await removeNode(machine);
     await type(installOneFile);
@@ -49,14 +49,14 @@ describe.skipIf(!canRunContainers('tests on several machines'))('the standard pa
     writeFileSync(path('/var/lib/photos/1.jpg'), '');
     writeFileSync(path('/var/lib/db.yaml'), manifest);
     machine.start(`${oneFile} server --cluster-name ${clusterName}`);
-    const token = await eventually('the server runs', 100_000, async () => {
+    const token = await eventually('the server runs', async () => {
       return /trireme\.agent\.\S+/.exec((await machine.run(`${oneFile} token`)).stdout)?.[0];
     });
     // The real machine's disk may be nearly full.
     const agent = `${oneFile} agent --join ${machine.address} --token ${token} --eviction-hard memory.available<100Mi`;
     machine.start(agent);
     await logged('has files of another kubelet, such as /var/lib/kubelet/config.yaml');
-    await eventually('the pod is accepted', 60_000, () => kubectl('apply -f /var/lib/db.yaml'));
+    await eventually('the pod is accepted', () => kubectl('apply -f /var/lib/db.yaml'));
     await starts('start\n');
     expect(readdirSync(path('/var/lib/kubelet'))).toEqual(['config.yaml']);
 

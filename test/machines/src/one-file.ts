@@ -20,9 +20,7 @@ export const installOneFile = 'env HOME=/var/lib sh /var/lib/download/install.sh
 async function build(): Promise<string> {
   const output = mkdtempSync(join(tmpdir(), 'trireme-one-file-'));
   onTestFinished(() => rmSync(output, { recursive: true }));
-  const built = await run(process.execPath, [join(checkout, 'tools/pack/one-file/cli.ts'), output], {
-    timeoutMs: 500_000,
-  });
+  const built = await run(process.execPath, [join(checkout, 'tools/pack/one-file/cli.ts'), output]);
   expect(built).toMatchObject({ code: 0 });
   return output;
 }

@@ -26,7 +26,7 @@ const mainPid = async ({ type }: Machine, part: string): Promise<string> =>
   /MainPID=(\d+)/.exec(await type(`systemctl show -p MainPID trireme-${part}`))?.[1] ?? '';
 const mainPids = (machine: Machine) => Promise.all(['server', 'agent'].map((part) => mainPid(machine, part)));
 const until = (what: string, text: () => Promise<string>, pattern: RegExp) =>
-  eventually(what, 90_000, async () => pattern.test(await text()) || undefined);
+  eventually(what, async () => pattern.test(await text()) || undefined);
 
 /** All that `uninstall` must leave as it was before `setup`. */
 async function stateOf({ type }: Machine): Promise<readonly string[]> {
@@ -89,12 +89,10 @@ describe.skipIf(!canRunContainers('tests of setup'))('setup and uninstall', () =
     expect(await second.type('journalctl')).toMatch(
       /Stopped trireme-agent.*\nStopped trireme-server.*\nStarted trireme-server.*\nStarted trireme-agent.*\n$/,
     );
-    await eventually('the server is back', 60_000, () => kubectl(second, 'create namespace back'));
+    await eventually('the server is back', () => kubectl(second, 'create namespace back'));
 
     // With two members, the other one keeps its majority only if this one leaves in order.
-    expect((await first.run('trireme uninstall --yes', { timeoutMs: 120_000 })).stderr).toContain(
-      'removed, with all its data',
-    );
+    expect((await first.run('trireme uninstall --yes')).stderr).toContain('removed, with all its data');
     expect(await stateOf(first)).toEqual(clean);
     await kubectl(second, 'create namespace alone');
     expect(await kubectl(second, 'get nodes -o name')).toBe('node/m2\n');
@@ -114,7 +112,7 @@ describe.skipIf(!canRunContainers('tests of setup'))('setup and uninstall', () =
       return [...members, ...nodes].map(({ version }) => version);
     };
     const upgrade = async (line: string) =>
-      expect(await machine.run(`${line} --allow-downtime`, { timeoutMs: 400_000 })).toMatchObject({ code: 0 });
+      expect(await machine.run(`${line} --allow-downtime`)).toMatchObject({ code: 0 });
     await downloadOneFile(machine);
     const own = /^trireme (\S+)/m.exec(await type(installOneFile))?.[1];
     expect(await type(`${oneFile} setup --cluster-name ${clusterName}`)).toContain('| trireme setup --join');

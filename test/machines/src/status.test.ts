@@ -13,7 +13,7 @@ async function withCode(machine: Machine, line: string): Promise<string> {
 }
 
 const printed = (machine: Machine, line: string, wanted: RegExp): Promise<string> =>
-  eventually(`${line} prints ${wanted}`, 120_000, async () => {
+  eventually(`${line} prints ${wanted}`, async () => {
     const text = await withCode(machine, line);
     expect(text).toMatch(wanted);
     return text;
@@ -45,7 +45,7 @@ describe.skipIf(!canRunContainers('tests on several machines'))('three servers, 
     const all = await createMachines(clusterName, 's1', 's2', 's3', 'laptop');
     const [first, second, third, laptop] = all as [Machine, Machine, Machine, Machine];
     first.start(`./trireme server --cluster-name ${clusterName}`);
-    const lines = await eventually('the first member has its tokens', 120_000, () => first.type('./trireme token'));
+    const lines = await eventually('the first member has its tokens', () => first.type('./trireme token'));
     const [serverLine = '', agentLine = ''] = lines.trim().split('\n');
     for (const machine of [second, third]) machine.start(serverLine);
     first.start(agentLine);
@@ -62,7 +62,7 @@ describe.skipIf(!canRunContainers('tests on several machines'))('three servers, 
       (await laptop.type('./trireme status --alert-rules')).match(/\b(?!trireme_etcd_up)(trireme|kubelet|etcd)_\w+/g) ??
       [];
     expect(named.length).toBeGreaterThan(15);
-    await eventually('every metric of the alert rules is served', 60_000, async () => {
+    await eventually('every metric of the alert rules is served', async () => {
       const served = (await scrape('/metrics')) + (await scrape('/api/v1/nodes/s1/proxy/metrics'));
       expect(named.filter((name) => !new RegExp(`^${name}[ {]`, 'm').test(served))).toEqual([]);
       expect(served).toMatch(/^trireme_store_voters_reachable 3$/m);

@@ -14,11 +14,11 @@ describe.skipIf(!canRunContainers('tests on several machines'))('a machine that 
     const [machine] = (await createMachines(clusterName, 'unfit')) as [Machine];
     writeFileSync(join(machine.disk, 'runc'), brokenRunc, { mode: 0o755 });
     machine.start(`./trireme server --cluster-name ${clusterName}`);
-    const token = await eventually('the server runs', 100_000, async () => {
+    const token = await eventually('the server runs', async () => {
       return /trireme\.agent\.\S+/.exec((await machine.run('./trireme token')).stdout)?.[0];
     });
     machine.start(`env PATH=/var/lib:${process.env.PATH} ./trireme agent --join ${machine.address} --token ${token}`);
-    const ready = await eventually('the node reports the failure', 100_000, async () => {
+    const ready = await eventually('the node reports the failure', async () => {
       const { items } = JSON.parse(await machine.type('./trireme kubectl get nodes -o json'));
       const found = items[0]?.status.conditions?.find(({ type }: { type: string }) => type === 'Ready');
       return found?.message.includes('runc') ? found : undefined;

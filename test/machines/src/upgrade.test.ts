@@ -13,7 +13,6 @@ if (!hasHistory)
 
 const kubeconfig = '/var/lib/kubeconfig';
 const remote = `--kubeconfig ${kubeconfig}`;
-const longMs = 600_000;
 
 /** Three servers of an old release, a node beside the first and one on a machine of its own, and a laptop that writes all the time. */
 async function startOldCluster(release: keyof typeof commits) {
@@ -25,7 +24,7 @@ async function startOldCluster(release: keyof typeof commits) {
   const start = async (machine: Machine, line: string) =>
     release === '0.1' ? machine.start(`${old} ${line}`) : machine.type(`${old} service install ${line}`);
   await start(m1, 'server --cluster-name e2e-upgrade');
-  await eventually('the first server is ready', 0, async () => (m1.log().includes(' ready ') ? true : undefined));
+  await eventually('the first server is ready', async () => (m1.log().includes(' ready ') ? true : undefined));
   const [server, agent] = (await m1.type(`${old} token`)).match(/trireme\.(server|agent)\.\S+/g) ?? [];
   for (const machine of [m2, m3]) await start(machine, `server --join 10.0.0.1:6443 --token ${server}`);
   for (const machine of [m1, n1])
@@ -33,7 +32,7 @@ async function startOldCluster(release: keyof typeof commits) {
   copyFileSync(m1.path('/var/lib/trireme/server/admin.kubeconfig'), laptop.path(kubeconfig));
   /** The versions of all members and nodes, once they are ready. */
   const versions = () =>
-    eventually('all members and nodes are ready', 0, async () => {
+    eventually('all members and nodes are ready', async () => {
       const { members, nodes } = JSON.parse(await laptop.type(`./trireme status ${remote} -o json`));
       const ready = [...members, ...nodes].filter((part) => part.ready || part.state === 'ready');
       return ready.length === 5 ? [...new Set(ready.map((part) => part.version))] : undefined;
@@ -50,7 +49,7 @@ async function startOldCluster(release: keyof typeof commits) {
       let machine: Machine | undefined = n1;
       const visited: string[] = [];
       while (machine && visited.length < 8) {
-        const { code, stdout, stderr }: Done = await machine.run('./trireme upgrade', { timeoutMs: longMs });
+        const { code, stdout, stderr }: Done = await machine.run('./trireme upgrade');
         if (code !== 0) expect(stdout + stderr).toContain('Nothing was restarted: followers come first');
         visited.push(stdout + stderr);
         if (process.env.TRIREME_VERBOSE) console.log(stdout + stderr);
@@ -75,7 +74,7 @@ function putBuild(machine: Machine, build: string, code = ''): string {
   return `/var/lib/${build}`;
 }
 
-describe.skipIf(!canRunContainers('tests of upgrades') || !hasHistory)('upgrade', { timeout: 1_200_000 }, () => {
+describe.skipIf(!canRunContainers('tests of upgrades') || !hasHistory)('upgrade', () => {
   it('takes a cluster of 0.1 to this release and back, where it reads all that was written meanwhile', async () => {
     const { m1, laptop, versions, kubectl, upgradeMachineByMachine, expectNoLostWrite } = await startOldCluster('0.1');
     await upgradeMachineByMachine();
@@ -84,7 +83,7 @@ describe.skipIf(!canRunContainers('tests of upgrades') || !hasHistory)('upgrade'
     await kubectl('create service clusterip first --tcp=80 --clusterip=10.96.0.77');
     expect((await m1.run('./trireme certificate rotate-ca')).stderr).toContain('upgrade --finalize');
 
-    expect(await laptop.run(`./trireme upgrade --rollback ${remote}`, { timeoutMs: longMs })).toMatchObject({
+    expect(await laptop.run(`./trireme upgrade --rollback ${remote}`)).toMatchObject({
       code: 0,
     });
     expect(await versions()).toEqual(['0.1 or 0.2']);
@@ -118,20 +117,19 @@ describe.skipIf(!canRunContainers('tests of upgrades') || !hasHistory)('upgrade'
       'broken',
       "if (process.argv[2] === 'server' && process.getBuiltinModule('os').hostname() === 'm3') throw new Error('a bug');",
     );
-    const failed = await laptop.run(`./trireme upgrade --to ${broken} ${remote}`, { timeoutMs: longMs });
+    const failed = await laptop.run(`./trireme upgrade --to ${broken} ${remote}`);
     expect(failed.stdout).toMatch(/FAILED: member m3: .*Error: a bug/);
     expect(failed.stderr).toContain('The upgrade failed and went back');
     expect(await versions()).toEqual([version]);
     await expectNoLostWrite();
 
     laptop.start(`./trireme upgrade --to ${putBuild(laptop, 'next')} ${remote}`);
-    await eventually('the upgrade has begun', longMs, async () =>
+    await eventually('the upgrade has begun', async () =>
       /restarting with \S+\+next/.test(laptop.log()) ? true : undefined,
     );
     await laptop.powerOff();
     await eventually(
       'all run the next build',
-      longMs,
       async () => (await m2.type('./trireme status')).match(/\+next$/gm)?.length === 5 || undefined,
     );
     expect(readFileSync(m1.path('/var/lib/trireme/server/logs/audit.log'), 'utf8')).toContain('trireme.dev/sha256');

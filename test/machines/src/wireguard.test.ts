@@ -2,7 +2,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ProcessTable } from '@trireme/adapter-supervisor';
 import { hostPort } from '@trireme/base';
-import { canRunContainers, eventually, hasPrograms } from '@trireme/programs';
+import { canRunContainers, eventually, hasPrograms, waitLimit } from '@trireme/programs';
 import { describe, expect, it } from 'vitest';
 import { createMachines, type Machine } from './machines.ts';
 
@@ -14,8 +14,7 @@ const hasIpv6 = existsSync('/proc/net/if_inet6');
 /** The packets on the machine's link while `work` runs, as text. */
 async function captured(machine: Machine, work: () => Promise<unknown>): Promise<string> {
   const before = machine.log().length;
-  const until = (text: string) =>
-    eventually(text, 60_000, async () => machine.log().slice(before).includes(text) || undefined);
+  const until = (text: string) => eventually(text, async () => machine.log().slice(before).includes(text) || undefined);
   machine.start('tcpdump -i eth0 -n -l -A -Z root --immediate-mode not port 6443 and not port 10250');
   await until('listening on eth0');
   await work();
@@ -34,7 +33,7 @@ describe.skipIf(!canRunContainers(what) || !hasPrograms(what, 'wg', 'wireguard-g
     }
     const ranges = hasIpv6 ? ' --pod-cidr 10.244.0.0/16,fd00:244::/56 --service-cidr 10.96.0.0/16,fd00:96::/112' : '';
     first.start(`./trireme server --cluster-name ${clusterName}${ranges}`);
-    const lines = await eventually('the member has its tokens', 120_000, () => first.type('./trireme token'));
+    const lines = await eventually('the member has its tokens', () => first.type('./trireme token'));
     // The disk of this machine may be nearly full.
     const agentLine = `${lines.split('\n').find((line) => line.includes(' agent '))} --eviction-hard 'nodefs.available<1Mi'`;
     const kubectl = (words: string): Promise<string> => first.type(`./trireme kubectl ${words}`);
@@ -43,7 +42,7 @@ describe.skipIf(!canRunContainers(what) || !hasPrograms(what, 'wg', 'wireguard-g
     await second.type(`ip route add default via ${first.address}`);
     for (const machine of [first, second]) {
       machine.start(`${agentLine} --node-routes wireguard`);
-      await eventually('the node exists', 120_000, () => kubectl(`get node ${machine.name}`));
+      await eventually('the node exists', () => kubectl(`get node ${machine.name}`));
       const command = ['sh', '-c', `echo ${secret} >/tmp/index.html; seq 20000 >/tmp/long; httpd -f -h /tmp`];
       const containers = [{ name: 'web', image: 'trireme.local/busybox', command }];
       const pod = {
@@ -55,12 +54,12 @@ describe.skipIf(!canRunContainers(what) || !hasPrograms(what, 'wg', 'wireguard-g
       await first.run('./trireme kubectl create -f -', { input: JSON.stringify(pod) });
     }
     await kubectl('expose pod one --port 80 --type NodePort');
-    await kubectl('wait pod one two --for=condition=Ready --timeout=180s');
+    await kubectl(`wait pod one two --for=condition=Ready ${waitLimit}`);
     const podIp = await kubectl('get pod one -o jsonpath={.status.podIP}');
     const lastIp = await kubectl('get pod one -o jsonpath={.status.podIPs[-1].ip}');
     const nodePort = await kubectl('get service one -o jsonpath={.spec.ports[0].nodePort}');
     const fetchInPod = (url: string) => kubectl(`exec two -- timeout 5 wget -q -O - ${url}`);
-    const untilServed = () => eventually('the pods reach each other', 120_000, () => fetchInPod(podIp));
+    const untilServed = () => eventually('the pods reach each other', () => fetchInPod(podIp));
 
     await untilServed();
     const traffic = await captured(second, async () => {
@@ -92,20 +91,14 @@ describe.skipIf(!canRunContainers(what) || !hasPrograms(what, 'wg', 'wireguard-g
     expect(await second.type('nft list tables')).toContain('trireme-wireguard');
 
     await second.type(`kill ${pidOf(second, 'agent')}`);
-    await eventually(
-      'the agent has ended',
-      60_000,
-      async () => second.log().includes('containers keep running') || undefined,
-    );
+    await eventually('the agent has ended', async () => second.log().includes('containers keep running') || undefined);
     second.start(agentLine);
     await eventually(
       'the first node drops its peer',
-      120_000,
       async () => (await first.type('wg show trireme-wg peers')) === '' || undefined,
     );
     await eventually(
       'the second node cleans up',
-      120_000,
       async () =>
         !/trireme-w/.test((await second.type('nft list tables')) + (await second.type('ip link'))) || undefined,
     );

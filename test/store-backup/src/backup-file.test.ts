@@ -12,7 +12,7 @@ resources:
       - aesgcm: {keys: [{name: one, secret: ${Buffer.alloc(32, 7).toString('base64')}}]}
 `;
 
-describe('a backup file', { timeout: 300_000 }, () => {
+describe('a backup file', () => {
   let lab: Lab;
   let server: Awaited<ReturnType<Lab['startServer']>>;
   let passphrase: string;
@@ -28,16 +28,12 @@ describe('a backup file', { timeout: 300_000 }, () => {
     lab.write('passphrase', `${passphrase}\n`);
     await lab.type('backup save saved --kubeconfig old/admin.kubeconfig');
     saved = readFileSync(lab.path('saved'));
-  }, 300_000);
+  });
   afterAll(() => lab.close());
 
   it('is audited', async () => {
     const pattern = /"requestURI":"\/trireme\/v1\/backup\/contents".*"username":"kubernetes-admin"/;
-    await eventually(
-      'the event',
-      30_000,
-      async () => pattern.exec(readFileSync(lab.path('old/logs/audit.log'), 'utf8'))?.[0],
-    );
+    await eventually('the event', async () => pattern.exec(readFileSync(lab.path('old/logs/audit.log'), 'utf8'))?.[0]);
   });
 
   it('opens with a passphrase from an editor of Windows', async () => {

@@ -30,7 +30,7 @@ export function follow(chosen: readonly GuideStep[]): void {
     rmSync(directory, { recursive: true, force: true });
   });
   for (const { section, line, commands, prints } of chosen) {
-    it(`line ${line}, ${section || 'at the beginning'}`, { timeout: 900_000 }, async () => {
+    it(`line ${line}, ${section || 'at the beginning'}`, async () => {
       expect(broken, 'a step before this one failed').toBe(false);
       broken = true;
       const { code, stdout, stderr } = await shell.run(commands);

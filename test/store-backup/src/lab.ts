@@ -34,7 +34,7 @@ export function createLab(): Lab {
       writeFileSync(lab.path(name), content);
       return lab.path(name);
     },
-    run: (line) => run(process.execPath, wordsOf(line), { ...options, timeoutMs: 180_000 }),
+    run: (line) => run(process.execPath, wordsOf(line), { ...options }),
     async type(line) {
       const { code, stdout, stderr } = await lab.run(line);
       expect(code, `${line}: ${stderr}`).toBe(0);
@@ -60,7 +60,7 @@ export function createLab(): Lab {
         expect.unreachable(`${name} has ended: ${stdout}${stderr}`),
       );
       // A server writes its process table when it is ready.
-      await Promise.race([ended, eventually(`${name} is ready`, 120_000, async () => existsSync(table) || undefined)]);
+      await Promise.race([ended, eventually(`${name} is ready`, async () => existsSync(table) || undefined)]);
       return { ...server, port };
     },
     start(command, args) {

@@ -5,11 +5,11 @@ import { createLab, type Lab } from './lab.ts';
 
 const withoutLoops = '--disable-scheduler --disable-controller-manager';
 
-describe('backups on a schedule', { timeout: 300_000 }, () => {
+describe('backups on a schedule', () => {
   let lab: Lab;
   beforeEach(() => {
     lab = createLab();
-  }, 120_000);
+  });
   afterEach(() => lab.close());
 
   const metric = async (series: string): Promise<number> => {
@@ -17,7 +17,7 @@ describe('backups on a schedule', { timeout: 300_000 }, () => {
     return Number(lines.find((line) => line.startsWith(`${series} `))?.split(' ')[1]);
   };
   const logged = (server: { errors(): string }, text: string, times = 1): Promise<true> =>
-    eventually(text, 120_000, async () => server.errors().split(text).length > times || undefined);
+    eventually(text, async () => server.errors().split(text).length > times || undefined);
 
   it('are pruned, and a failure is counted and does not end the server', async () => {
     mkdirSync(lab.path('kept'));
@@ -31,7 +31,7 @@ describe('backups on a schedule', { timeout: 300_000 }, () => {
     expect(await metric('trireme_backup_last_success_timestamp_seconds')).toBeGreaterThan(Date.now() / 1000 - 120);
 
     renameSync(lab.path('kept'), lab.path('moved'));
-    await eventually('a file in its place', 30_000, async () => {
+    await eventually('a file in its place', async () => {
       rmSync(lab.path('kept'), { recursive: true, force: true });
       return lab.write('kept', 'no directory');
     });

@@ -1,29 +1,27 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 
-/** A busy machine may need this long for any step. */
-const leastLimitMs = 120_000;
+/** A wait that takes this long hangs, even on a busy machine. A test sets a limit of its own only if the product promises that time. */
+export const hangMs = 300_000;
+
+/** The flag for `kubectl wait` and `kubectl rollout status`. */
+export const waitLimit = `--timeout=${hangMs / 1000}s`;
 
 /** Most attempts start kubectl, which takes 60 ms of CPU. So the pause between them grows with the time waited. */
-const pauseAfter = (waitedMs: number): number => Math.min(Math.max(waitedMs / 4, 100), 1000);
+const pauseAfter = (waitedMs: number): number => Math.min(Math.max(waitedMs / 4, 50), 1000);
 
-/**
- * Retries until `ask` succeeds, and fails with its last error. The limit only ends a test that hangs, so it is at least
- * two minutes.
- */
-export async function eventually<T>(what: string, limitMs: number, ask: () => Promise<T | undefined>): Promise<T> {
-  const mostMs = Math.max(limitMs, leastLimitMs);
+/** Retries until `ask` gives an answer. After `limitMs`, it fails with the last error. */
+export async function eventually<T>(what: string, ask: () => Promise<T | undefined>, limitMs = hangMs): Promise<T> {
   const startedMs = performance.now();
   let last: unknown;
   for (;;) {
     try {
       const answer = await ask();
       if (answer !== undefined) return answer;
-      last = 'not yet';
     } catch (error) {
       last = error;
     }
     const waitedMs = performance.now() - startedMs;
-    if (waitedMs > mostMs) throw new Error(`${what}: not within ${mostMs} ms`, { cause: last });
+    if (waitedMs > limitMs) throw new Error(`${what}: not within ${limitMs} ms`, { cause: last });
     await sleep(pauseAfter(waitedMs));
   }
 }

@@ -13,7 +13,7 @@
 export { bundledProgram } from './bundled-program.ts';
 export { canRunContainers } from './can-run-containers.ts';
 export { type EtcdProcess, startEtcd } from './etcd.ts';
-export { eventually } from './eventually.ts';
+export { eventually, hangMs, waitLimit } from './eventually.ts';
 export { freePorts } from './free-ports.ts';
 export { hasPrograms } from './has-programs.ts';
 export { hasCommit, releasedProgram } from './released-program.ts';

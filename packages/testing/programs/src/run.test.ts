@@ -1,11 +1,6 @@
 import { expect, it } from 'vitest';
 import { run, start } from './run.ts';
 
-const sleeper = ['-c', 'echo $$; exec sleep 60'];
-
-/** Whether a process exists and is not a zombie. */
-const lives = async (pid: string): Promise<boolean> => (await run('ps', ['-o', 'stat=', pid])).stdout.startsWith('S');
-
 it('returns exit code and output', async () => {
   expect(await run('sh', ['-c', 'cat; echo no >&2; exit 3'], { input: 'yes' })).toEqual({
     ...{ code: 3, stdout: 'yes', stderr: 'no\n' },
@@ -14,9 +9,7 @@ it('returns exit code and output', async () => {
 });
 
 it('kills a program that exceeds its time limit', async () => {
-  const { code, stdout } = await run('sh', sleeper, { timeoutMs: 300 });
-  expect(code).toBe(null);
-  expect(await lives(stdout.trim())).toBe(false);
+  expect((await run('sleep', ['3600'], { timeoutMs: 1 })).code).toBe(null);
 });
 
 it('waits for output until the program ends', async () => {

@@ -1,4 +1,5 @@
 import { spawn } from 'node:child_process';
+import { hangMs } from './eventually.ts';
 
 export interface Done {
   /** Null if a signal ended the program. */
@@ -16,7 +17,7 @@ export interface StartOptions {
 }
 
 export interface RunOptions extends StartOptions {
-  /** The program is killed after this time. Default: one minute. */
+  /** The program is killed after this time. Default: twice `hangMs`, so that the program's own limit ends first. */
   readonly timeoutMs?: number;
 }
 
@@ -36,7 +37,7 @@ export interface Running {
 export async function run(
   command: string,
   args: readonly string[],
-  { timeoutMs = 60_000, ...options }: RunOptions = {},
+  { timeoutMs = 2 * hangMs, ...options }: RunOptions = {},
 ): Promise<Done> {
   const { done, stop } = start(command, args, options);
   const timer = setTimeout(() => void stop('SIGKILL'), timeoutMs);

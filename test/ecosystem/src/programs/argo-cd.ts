@@ -83,7 +83,7 @@ async function imagesOf(git: Image): Promise<readonly Image[]> {
 async function untilSynced({ kubectl }: Cluster, revision: string): Promise<void> {
   const fields = ['sync.revision', 'sync.status', 'health.status', 'operationState.phase', 'conditions'];
   const path = fields.map((field) => `{.status.${field}}`).join();
-  await eventually(`sync ${revision}`, 300_000, async () => {
+  await eventually(`sync ${revision}`, async () => {
     const status = await kubectl(`get -n argocd application/shop -o jsonpath=${path}`);
     assert.equal(status, `${revision},Synced,Healthy,Succeeded,`);
     return true;

@@ -64,10 +64,10 @@ export const certManager: Program = {
     });
     await trial.check('a deleted certificate is issued again, and the solver is removed', async () => {
       await kubectl('delete secret/shop');
-      await eventually('issue again', 300_000, async () => (await revision()) === '2' || undefined);
+      await eventually('issue again', async () => (await revision()) === '2' || undefined);
       await untilServed('the shop', address, 'https://shop.test/', { ca });
       const solvers = 'get pods,services,ingresses,httproutes -l acme.cert-manager.io/http01-solver -o name';
-      await eventually('remove the solver', 0, async () => (await kubectl(solvers)) === '' || undefined);
+      await eventually('remove the solver', async () => (await kubectl(solvers)) === '' || undefined);
     });
   },
 };

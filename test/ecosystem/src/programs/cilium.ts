@@ -61,8 +61,8 @@ export const cilium: Program = {
   name: 'cilium',
   version,
   async run(trial) {
-    const root = await goModule(module);
-    const built = await images(root);
+    const chart = trial.given('cilium/install/kubernetes/cilium');
+    const built = await images();
     const { machines, startAgents } = await startMachines(trial, 2);
     for (const machine of machines) {
       await prepareForPlugin(machine);
@@ -73,7 +73,7 @@ export const cilium: Program = {
     await cluster.load(...built);
     await trial.check('the nodes are Ready only with the plugin', async () => {
       assert.equal((await cluster.kubectl('get nodes')).match(/NotReady/g)?.length, 2);
-      await cluster.install('cilium', join(root, 'install/kubernetes/cilium'), values);
+      await cluster.install('cilium', chart, values);
       for (const { name } of machines) await cluster.until('condition=Ready', `node/${name}`);
     });
     await checkPodTraffic(trial, cluster);
@@ -89,10 +89,10 @@ async function checkDnsRule(cluster: Cluster): Promise<void> {
   const to = [{ namespaceSelector: {}, podSelector: { matchLabels: { 'k8s-app': 'kube-dns' } } }];
   const spec = { podSelector: {}, policyTypes: ['Egress'], egress: [{ to }] };
   await cluster.apply({ apiVersion: 'networking.k8s.io/v1', kind: 'NetworkPolicy', metadata: { name: 'dns' }, spec });
-  await eventually('the policy blocks', 0, async () => !(await resolves()) || undefined);
+  await eventually('the policy blocks', async () => !(await resolves()) || undefined);
   const guide = readFileSync(join(import.meta.dirname, '../../../../docs/guides/network.md'), 'utf8');
   await cluster.kubectl('apply -f -', { input: /^apiVersion: cilium\.io[^`]+/m.exec(guide)?.[0] ?? '' });
-  await eventually('names resolve again', 0, async () => (await resolves()) || undefined);
+  await eventually('names resolve again', async () => (await resolves()) || undefined);
 }
 
 /** Mounts plain files over the settings, in the machine's mount namespace. */
@@ -117,7 +117,9 @@ async function requireCovered(cluster: Cluster, nodeName: string): Promise<void>
   assert.equal(await cluster.kubectl(`logs ${name}`), 'covered\n'.repeat(kernelSettings.length));
 }
 
-async function images(root: string): Promise<readonly Image[]> {
+async function images(): Promise<readonly Image[]> {
+  // The agent compiles its BPF programs when it runs, so its image holds their sources.
+  const root = await goModule(module);
   const tags = ['osusergo', 'ipam_provider_operator'];
   const variables = { [`${source}/pkg/version.ciliumVersion`]: version };
   const build = (path: string): Promise<string> => goProgram({ module, package: path, tags, variables });

@@ -1,11 +1,10 @@
 import assert from 'node:assert/strict';
-import { join } from 'node:path';
 import { eventually } from '@trireme/programs';
 import type { Pod } from '@trireme/schema/types/core/v1';
 import { type Cluster, startCluster } from '../cluster.ts';
 import type { Image } from '../image.ts';
 import { debianPackages } from '../sources/debian.ts';
-import { goModule, goProgram } from '../sources/go.ts';
+import { goProgram } from '../sources/go.ts';
 import type { Program } from '../trial.ts';
 
 const version = '1.30.2';
@@ -16,7 +15,7 @@ export const cloudNativePg: Program = {
   name: 'cloudnative-pg',
   version,
   async run(trial) {
-    const manifest = join(await goModule(module), `releases/cnpg-${version}.yaml`);
+    const manifest = trial.given(`cloudnative-pg/releases/cnpg-${version}.yaml`);
     const images = [await operatorImage(), await postgresImage()];
     const cluster = await startCluster(trial, { nodes: 2 });
     await cluster.load(...images);
@@ -26,7 +25,7 @@ export const cloudNativePg: Program = {
     });
     await trial.check('a primary and a replica start', async () => {
       // The webhook's Service may have no endpoint yet.
-      await eventually('create the database', 0, () => cluster.apply(database).then(() => true));
+      await eventually('create the database', () => cluster.apply(database).then(() => true));
       await untilHealthy(cluster, 'db-1');
       await sql(cluster, 'db-2', "create table notes as select 'first' as note");
     });
@@ -81,10 +80,14 @@ const database = {
 
 async function untilHealthy({ kubectl }: Cluster, primary: string): Promise<void> {
   const fields = ['currentPrimary', 'readyInstances', 'phase'].map((field) => `{.status.${field}}`).join();
-  await eventually(`${primary} is the primary of a healthy cluster`, 600_000, async () => {
-    assert.equal(await kubectl(`get cluster/db -o jsonpath=${fields}`), `${primary},2,Cluster in healthy state`);
-    return true;
-  });
+  await eventually(
+    `${primary} is the primary of a healthy cluster`,
+    async () => {
+      assert.equal(await kubectl(`get cluster/db -o jsonpath=${fields}`), `${primary},2,Cluster in healthy state`);
+      return true;
+    },
+    600_000,
+  );
 }
 
 /** Runs a statement as an application does: from a pod, through the Service of the primary. */

@@ -109,12 +109,12 @@ async function checkRuntime(trial: Trial, cluster: Cluster, machine: Machine, ve
     await cluster.until('condition=Available', 'deployment/web');
     assert.equal(await kubectl('logs deployment/web'), 'started\n');
     assert.equal(
-      await eventually('the page', 0, () => kubectl('exec deployment/web -- timeout 5 wget -qO- http://web')),
+      await eventually('the page', () => kubectl('exec deployment/web -- timeout 5 wget -qO- http://web')),
       'hello',
     );
   });
   await trial.check('its usage is measured', () =>
-    eventually('top', 0, () => kubectl('top pod -l app=web').then((text) => /^web-/m.test(text) || undefined)),
+    eventually('top', () => kubectl('top pod -l app=web').then((text) => /^web-/m.test(text) || undefined)),
   );
   await trial.check('a container that is killed starts again', async () => {
     await machine.type(['sh', '-c', 'kill -9 $(pidof httpd)']);

@@ -20,7 +20,7 @@ export const csiNfs: Program = {
     const packages = ['nfs-kernel-server', 'mount', 'netbase', 'coreutils'];
     const base = await debianPackages({ suite: 'trixie', packages, dependencies: true });
     const cluster = await startCluster(trial);
-    await installSnapshotController(cluster);
+    await installSnapshotController(trial, cluster);
     const images = imagesFor(await cluster.helm(['template', chart]), programs, { nfsplugin: { base, shell: true } });
     await cluster.load(...images, { name: serverImage, base, shell: true, command: ['sh', '-ec', serverScript] });
     await cluster.apply(...server);

@@ -17,11 +17,12 @@ export const genericDevicePlugin: Program = {
   async run(trial) {
     if (!existsSync('/dev/fuse')) throw new Unavailable('needs /dev/fuse');
     const module = `github.com/squat/generic-device-plugin@${genericVersion}`;
+    const manifest = trial.given('generic-device-plugin/manifests/generic-device-plugin.yaml');
     const programs = { '/plugin': await goProgram({ module, package: '.' }) };
     const cluster = await startCluster(trial);
     const { kubectl } = cluster;
     await cluster.load({ name: 'squat/generic-device-plugin:latest', programs, entrypoint: ['/plugin'] });
-    await kubectl(['apply', '-f', join(await goModule(module), 'manifests/generic-device-plugin.yaml')]);
+    await kubectl(['apply', '-f', manifest]);
     // The manifest has the tag `latest`, which means a pull at each start.
     const patch = [{ op: 'replace', path: '/spec/template/spec/containers/0/imagePullPolicy', value: 'IfNotPresent' }];
     await kubectl(`patch -n kube-system ds/generic-device-plugin --type=json -p ${JSON.stringify(patch)}`);
@@ -61,6 +62,7 @@ function sampleDevicePlugin(
     name,
     version: `${kubernetesVersion}, containerd of ${suite}`,
     async run(trial) {
+      const manifest = trial.given('kubernetes/sample-device-plugin.yaml');
       const module = `k8s.io/kubernetes@${kubernetesVersion}`;
       const source = await goModule(module);
       const staged = [...readFileSync(join(source, 'go.mod'), 'utf8').matchAll(/(\S+) => \.\/staging/g)];
@@ -75,8 +77,7 @@ function sampleDevicePlugin(
       const cluster = await startCluster(trial, { env: { PATH: `${containerd}${delimiter}${process.env.PATH}` } });
       const image = 'registry.k8s.io/e2e-test-images/sample-device-plugin:1.8.0';
       await cluster.load({ name: image, programs, entrypoint: ['/plugin'], env: { CDI_ENABLED: '1' } });
-      const manifest = 'test/e2e/testing-manifests/sample-device-plugin/sample-device-plugin.yaml';
-      await cluster.kubectl(['apply', '-f', join(source, manifest)]);
+      await cluster.kubectl(['apply', '-f', manifest]);
       await untilOffered(cluster, sample, 2);
       await check(trial, cluster);
     },
@@ -124,7 +125,7 @@ async function devicesOf(cluster: Cluster, name: string): Promise<readonly strin
 }
 
 function untilOffered(cluster: Cluster, resource: string, count: number): Promise<unknown> {
-  return eventually(`the node offers ${count} of ${resource}`, 300_000, async () => {
+  return eventually(`the node offers ${count} of ${resource}`, async () => {
     const { status } = await cluster.get<Node>('node/node-1');
     return status?.allocatable?.[resource] === String(count) || undefined;
   });
@@ -137,7 +138,7 @@ async function restartAgent({ trireme }: Cluster): Promise<void> {
     };
     return processes.find(({ name }) => name === 'agent-1')?.pid;
   };
-  const before = await eventually('the agent runs', 60_000, pid);
+  const before = await eventually('the agent runs', pid);
   process.kill(before, 'SIGKILL');
-  await eventually('the agent runs again', 60_000, async () => ((await pid()) ?? before) !== before || undefined);
+  await eventually('the agent runs again', async () => ((await pid()) ?? before) !== before || undefined);
 }

@@ -4,7 +4,7 @@ import type { Image } from '../image.ts';
 import { prepareForPlugin, startMachines } from '../machine-cluster.ts';
 import { checkNetworkPolicy, checkPodTraffic } from '../pod-traffic.ts';
 import { debianPackages } from '../sources/debian.ts';
-import { goModule, goProgram } from '../sources/go.ts';
+import { goProgram } from '../sources/go.ts';
 import type { Program } from '../trial.ts';
 import { iptablesImage } from './kube-proxy.ts';
 
@@ -31,7 +31,7 @@ export const flannel: Program = {
   name: 'flannel',
   version,
   async run(trial) {
-    const manifest = join(await goModule(module.replace(version, manifestVersion)), 'Documentation/kube-flannel.yml');
+    const manifest = trial.given(`flannel-${manifestVersion}/Documentation/kube-flannel.yml`);
     const built = await images();
     // The manifest names 10.244.0.0/16, which a cluster of `up` on this machine may have.
     const { machines, startAgents } = await startMachines(trial, 2);

@@ -7,7 +7,7 @@ import { parseYamlDocuments } from '@trireme/schema/yaml';
 import { type Cluster, startCluster } from '../cluster.ts';
 import type { Image } from '../image.ts';
 import { request } from '../request.ts';
-import { goModule, goProgram } from '../sources/go.ts';
+import { goProgram } from '../sources/go.ts';
 import type { Program, Trial } from '../trial.ts';
 import { untilServed, webServer } from '../web-server.ts';
 
@@ -28,7 +28,7 @@ export const gatewayConformance: Program = {
   version: gatewayApiVersion,
   async run(trial) {
     const suite = await goProgram({ module, edits, package: '.', test: true });
-    const images = await imagesOfSuite();
+    const images = await imagesOfSuite(trial.given(`gateway-api-${gatewayApiVersion}/conformance`));
     const cluster = await startCluster(trial, { nodes: 2 });
     await checkNodeAddresses(trial, cluster);
     const network = await addPool(cluster);
@@ -113,8 +113,7 @@ async function addPool(cluster: Cluster): Promise<string> {
   return network;
 }
 
-async function imagesOfSuite(): Promise<readonly Image[]> {
-  const root = await goModule(module);
+async function imagesOfSuite(root: string): Promise<readonly Image[]> {
   const manifests = ['base', 'tests'].flatMap((directory) =>
     readdirSync(join(root, directory))
       .filter((file) => file.endsWith('.yaml'))

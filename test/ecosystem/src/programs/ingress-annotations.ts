@@ -197,7 +197,7 @@ export const ingressAnnotations: Program = {
         for (const address of addresses) {
           const ask: Ask = (target = '/', options = {}) =>
             request(address, `http${hasTls ? 's' : ''}://${name}.test${target}`, { ca: ca.certificatePem, ...options });
-          await eventually(name, 0, () => verify(ask, client).then(() => true));
+          await eventually(name, () => verify(ask, client).then(() => true));
         }
       });
     }

@@ -109,7 +109,7 @@ async function startRegistries(trial: Trial, plain: number, secure: number): Pro
     );
     const server = start('docker-registry', ['serve', file('registry.yaml')]);
     trial.defer(() => server.stop());
-    await eventually('the registry listens', 60_000, async () => server.errors().includes('listening on') || undefined);
+    await eventually('the registry listens', async () => server.errors().includes('listening on') || undefined);
   }
 }
 

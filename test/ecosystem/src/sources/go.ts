@@ -28,7 +28,7 @@ const goEnv = { CGO_ENABLED: '0', GOWORK: 'off' };
 const buildFlags = ['-trimpath', '-buildvcs=false', '-gcflags=all=-N -l -dwarf=false'];
 const buildMs = 3_600_000;
 
-/** The read-only directory of a module at a version. Many modules hold their project's manifests. */
+/** The read-only sources of a module at a version, for building its programs. Charts and manifests come from `trial.given`. */
 export async function goModule(module: string): Promise<string> {
   const answer = await download(module, 'go', ['mod', 'download', '-json', module], { cwd: tmpdir(), env: goEnv });
   return (JSON.parse(answer) as { Dir: string }).Dir;

@@ -4,7 +4,7 @@ import { type Cluster, startCluster } from '../cluster.ts';
 import { outputOf } from '../output-of.ts';
 import { debianPackages } from '../sources/debian.ts';
 import { type Trial, Unavailable } from '../trial.ts';
-import { imagesFor, installSnapshotController, sidecarFile, sidecarPrograms } from './sidecars.ts';
+import { imagesFor, installSnapshotController, sidecarPrograms } from './sidecars.ts';
 
 export const hostPathVersion = '1.18.0';
 export const hostPathDeployment = 'csi-driver-host-path/deploy/kubernetes-1.34';
@@ -21,10 +21,10 @@ export async function startWithHostPathDriver(trial: Trial, nodes: number): Prom
   if (!existsSync('/dev/loop-control')) throw new Unavailable('needs loop devices');
   const roles = [
     trial.given('external-health-monitor/deploy/kubernetes/external-health-monitor-controller/rbac.yaml'),
-    await sidecarFile('csi-provisioner', 'deploy/kubernetes/rbac.yaml'),
-    await sidecarFile('csi-attacher', 'deploy/kubernetes/rbac.yaml'),
-    await sidecarFile('csi-resizer', 'deploy/kubernetes/rbac.yaml'),
-    await sidecarFile('csi-snapshotter', 'deploy/kubernetes/csi-snapshotter/rbac-csi-snapshotter.yaml'),
+    trial.given('external-provisioner/deploy/kubernetes/rbac.yaml'),
+    trial.given('external-attacher/deploy/kubernetes/rbac.yaml'),
+    trial.given('external-resizer/deploy/kubernetes/rbac.yaml'),
+    trial.given('external-snapshotter/deploy/kubernetes/csi-snapshotter/rbac-csi-snapshotter.yaml'),
   ];
   const programs = { ...(await sidecarPrograms()), hostpathplugin, [monitor]: monitorProgram };
   const packages = ['mount', 'util-linux', 'coreutils', 'tar', 'gzip', 'socat'];
@@ -33,7 +33,7 @@ export async function startWithHostPathDriver(trial: Trial, nodes: number): Prom
 
   if (!existsSync(dataDirectory)) trial.defer(() => trial.keep || removeData());
   const cluster = await startCluster(trial, { nodes });
-  await installSnapshotController(cluster);
+  await installSnapshotController(trial, cluster);
   await cluster.load(...imagesFor(manifests, programs, { hostpathplugin: { base, shell: true } }));
   await trial.check('the manifests install, and the driver registers', async () => {
     await cluster.kubectl(['apply', ...[...roles, ...files].flatMap((file) => ['-f', file])]);

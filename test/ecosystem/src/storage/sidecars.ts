@@ -1,7 +1,8 @@
 import { join } from 'node:path';
 import type { Cluster } from '../cluster.ts';
 import type { Image } from '../image.ts';
-import { goModule, goPrograms } from '../sources/go.ts';
+import { goPrograms } from '../sources/go.ts';
+import type { Trial } from '../trial.ts';
 
 const home = 'github.com/kubernetes-csi';
 const snapshotter = 'external-snapshotter/v8@v8.7.1';
@@ -24,11 +25,6 @@ export async function sidecarPrograms(): Promise<Readonly<Record<string, string>
   return Object.fromEntries(Object.keys(modules).map((name) => [name, join(directory, name)]));
 }
 
-/** A file in the module of a sidecar. */
-export async function sidecarFile(name: keyof typeof modules, path: string): Promise<string> {
-  return join(await goModule(`${home}/${modules[name]}`), path);
-}
-
 /**
  * An image for each of upstream's storage images that the manifests name, with their tags. `more` has further parts of
  * images, by the name of the program.
@@ -48,9 +44,9 @@ export function imagesFor(
 }
 
 /** Installs the kinds of snapshots and their controller, from the manifests of external-snapshotter. */
-export async function installSnapshotController(cluster: Cluster): Promise<void> {
-  const definitions = join(await goModule(`${home}/external-snapshotter/client/v8@v8.6.0`), 'config/crd');
-  const directory = await sidecarFile('snapshot-controller', 'deploy/kubernetes/snapshot-controller');
+export async function installSnapshotController(trial: Trial, cluster: Cluster): Promise<void> {
+  const definitions = trial.given('external-snapshotter/client/config/crd');
+  const directory = trial.given('external-snapshotter/deploy/kubernetes/snapshot-controller');
   const manifests = await cluster.kubectl(['kustomize', directory]);
   await cluster.load(...imagesFor(manifests, await sidecarPrograms()));
   await cluster.kubectl(['apply', '-k', definitions]);

@@ -1,9 +1,10 @@
 import { closeSync, globSync, openSync, readFileSync, readSync, rmSync, statSync, writeSync } from 'node:fs';
 import { basename, join } from 'node:path';
+import { eventually } from '@trireme/programs';
 import { everything } from '../load/watcher.ts';
 import { chance } from '../runner/chance.ts';
 import type { Member } from '../runner/cluster.ts';
-import { eventually, within } from '../runner/deadline.ts';
+import { within } from '../runner/deadline.ts';
 import { type Fault, majorityPauseMs, pickOne, type Stage } from './fault.ts';
 import { replace } from './membership.ts';
 
@@ -37,8 +38,6 @@ function placeInLog(member: Member): Place | undefined {
     : { file, offset: written - Math.floor(1_500 + Math.min(written / 2, 4_000) * chance()) };
 }
 
-const repairMs = 120_000;
-
 /** A state of this size contains a whole checkpoint. Newer writes are also in the log and read from there. */
 const checkpointBytes = 20 << 20;
 
@@ -57,7 +56,7 @@ function placeInTable(member: Member): Place | undefined {
 async function damage(stage: Stage, member: Member, find: (member: Member) => Place | undefined): Promise<void> {
   const { cluster, say, reportProblem } = stage;
   const { process } = member;
-  await eventually(`${member.name} has written such a file`, 120_000, async () => find(member));
+  await eventually(`${member.name} has written such a file`, async () => find(member));
   await process.stop('SIGKILL');
   const place = find(member);
   if (!place) return reportProblem(`${member.name} has no such file to damage`);
@@ -67,7 +66,7 @@ async function damage(stage: Stage, member: Member, find: (member: Member) => Pl
   flip(place);
   say(`inverted a byte of ${place.file} at ${place.offset}`);
   process.start();
-  await eventually(`${member.name} serves, or says why not`, 60_000, async () => {
+  await eventually(`${member.name} serves, or says why not`, async () => {
     if (!process.running) return true;
     return (await cluster.statusOf(member)).leaderId === 0n ? undefined : true;
   });
@@ -76,7 +75,7 @@ async function damage(stage: Stage, member: Member, find: (member: Member) => Pl
     const read = within(20_000, (signal) => member.kv.range({ ...everything, serializable: true }, { signal }));
     await read.catch((error: unknown) => say(`${member.name} answers ${String(error)}`));
     if (isOutOfService(member)) {
-      await eventually(`${member.name} repairs itself`, repairMs, async () => isRepaired(member) || undefined);
+      await eventually(`${member.name} repairs itself`, async () => isRepaired(member) || undefined);
       say(`${member.name} has repaired itself`);
       await within(20_000, (signal) => member.kv.range(everything, { signal }));
       await stage.checkHistory(member, 1_000);
@@ -85,7 +84,7 @@ async function damage(stage: Stage, member: Member, find: (member: Member) => Pl
     await stage.checkHistory(member, 1_000);
   }
   if (process.running && /fetched from the other members/.test(process.output())) {
-    await eventually(`the log of ${member.name} is whole again`, repairMs, async () => isWhole(member) || undefined);
+    await eventually(`the log of ${member.name} is whole again`, async () => isWhole(member) || undefined);
     say(`${member.name} has repaired its log`);
     return;
   }

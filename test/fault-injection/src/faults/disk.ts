@@ -1,5 +1,5 @@
+import { eventually } from '@trireme/programs';
 import type { Member } from '../runner/cluster.ts';
-import { eventually } from '../runner/deadline.ts';
 import { type Fault, majorityPauseMs, names, pickOne, type Stage } from './fault.ts';
 
 /** How long disks stay full after every member has noticed, and the limit for noticing. */
@@ -68,7 +68,7 @@ export const killOnFullDisk: Fault = {
     stage.say(`start ${member.name} on its full disk`);
     member.process.start();
     // Freeing the disk earlier could let the cluster recover before the process ends, and then it would stay down.
-    const state = await eventually(`${member.name} serves or ends`, noticeWithinMs, async () => {
+    const state = await eventually(`${member.name} serves or ends`, async () => {
       if (!member.process.running) return `ended with ${member.process.ended}`;
       await stage.cluster.statusOf(member);
       return 'serves';

@@ -1,7 +1,8 @@
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
+import { eventually } from '@trireme/programs';
 import type { Member } from '../runner/cluster.ts';
-import { eventually, within } from '../runner/deadline.ts';
+import { within } from '../runner/deadline.ts';
 import { type Fault, majorityPauseMs, others, pickOne, type Stage } from './fault.ts';
 
 const changeMs = 60_000;
@@ -24,14 +25,14 @@ export async function replace(stage: Stage, member: Member): Promise<void> {
   say(`add ${member.name} again without data`);
   await insist('add a member', () => within(20_000, (signal) => by.admin.addMember([member.site.peerUrl], { signal })));
   member.process.start('--initial-cluster-state', 'existing');
-  await eventually(`${member.name} answers`, changeMs, async () => {
+  await eventually(`${member.name} answers`, async () => {
     await cluster.statusOf(member);
     return true;
   });
 }
 
 async function idOf({ name }: Member, by: Member): Promise<bigint> {
-  return eventually(`${by.name} tells who ${name} is`, changeMs, async () => {
+  return eventually(`${by.name} tells who ${name} is`, async () => {
     const members = await within(10_000, (signal) => by.admin.members({ signal }));
     return members.find((each) => each.name === name)?.id;
   });
@@ -39,7 +40,7 @@ async function idOf({ name }: Member, by: Member): Promise<bigint> {
 
 /** Retries a change that is refused during another change or an election. A retry may report that the change was already made. */
 async function insist(what: string, ask: () => Promise<unknown>): Promise<void> {
-  await eventually(what, changeMs, () =>
+  await eventually(what, () =>
     ask().then(
       () => true,
       (error: unknown) => {

@@ -1,5 +1,5 @@
+import { eventually } from '@trireme/programs';
 import type { Member } from '../runner/cluster.ts';
-import { eventually } from '../runner/deadline.ts';
 import { type Fault, majorityPauseMs, pickOne, type Stage } from './fault.ts';
 
 const downMs = 1_500;
@@ -73,9 +73,7 @@ export const moveLeader: Fault = {
       const { header } = await stage.cluster.statusOf(to);
       stage.say(`move leadership from ${leader.name} to ${to.name}`);
       await leader.admin.transferLeadership(header.memberId);
-      await eventually(`${to.name} leads`, majorityPauseMs, async () =>
-        (await stage.cluster.leader()) === to ? true : undefined,
-      );
+      await eventually(`${to.name} leads`, async () => ((await stage.cluster.leader()) === to ? true : undefined));
       await stage.hold(300);
     }
   },

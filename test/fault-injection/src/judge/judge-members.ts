@@ -1,14 +1,14 @@
 import { checkWatch } from '@trireme/linearizability';
 import type { KeyValue, KvEvent, Revision } from '@trireme/ports';
+import { eventually } from '@trireme/programs';
 import type { Truth } from '../load/truth.ts';
 import { everything, startWatcher, type Watcher } from '../load/watcher.ts';
 import { chance } from '../runner/chance.ts';
 import type { Cluster, Member } from '../runner/cluster.ts';
-import { eventually, within } from '../runner/deadline.ts';
+import { within } from '../runner/deadline.ts';
 import { keyText, valueText } from './text.ts';
 
 const callMs = 60_000;
-const catchUpMs = 120_000;
 
 /** The newest revision that a majority has. */
 export async function newestRevision(cluster: Cluster): Promise<Revision> {
@@ -30,7 +30,7 @@ export async function judgeWatchers(
   const problems: string[] = [];
   for (const watcher of watchers) {
     if (watcher.failure) problems.push(`the watch through ${watcher.name} failed: ${String(watcher.failure)}`);
-    const caughtUp = eventually(`the watch through ${watcher.name} tells revision ${revision}`, catchUpMs, async () => {
+    const caughtUp = eventually(`the watch through ${watcher.name} tells revision ${revision}`, async () => {
       if (watcher.toldThrough >= revision) return true;
       watcher.askProgress();
       return undefined;

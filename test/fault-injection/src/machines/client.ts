@@ -23,7 +23,7 @@ const longMs = 20_000;
 export async function startClient(laptop: Machine, directory: string, kubeconfig: string): Promise<Client> {
   const socketPath = join(directory, 'relay');
   laptop.start(`${process.execPath} ${join(import.meta.dirname, 'relay-process.ts')} ${socketPath} ${kubeconfig}`);
-  await eventually('the relay listens', 0, async () => existsSync(socketPath) || undefined);
+  await eventually('the relay listens', async () => existsSync(socketPath) || undefined);
   const send = (call: Call) =>
     new Promise<Reply>((resolve, reject) => {
       request({ socketPath, method: 'POST', agent: false }, (answer) => resolve(json(answer) as Promise<Reply>))

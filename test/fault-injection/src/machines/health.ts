@@ -1,5 +1,5 @@
 import type { Machine } from '@trireme/machines';
-import { eventually } from '@trireme/programs';
+import { eventually, hangMs } from '@trireme/programs';
 import type { DaemonSet } from '@trireme/schema/types/apps/v1';
 import type { Node, Pod } from '@trireme/schema/types/core/v1';
 import { judgeWrites } from './judge.ts';
@@ -7,15 +7,12 @@ import { configMapsPath, type Target } from './load.ts';
 import type { Stage } from './stage.ts';
 import { probePath } from './workloads.ts';
 
-/** The limit for healing. It is meant for a busy machine; the report has the measured times. */
-export const healMs = 300_000;
-
 /** Resolves when three members vote and write, three nodes are Ready and have started a new pod, and the database writes through each. */
 export async function untilHealed({ machines, client, load }: Stage): Promise<void> {
   const first = machines[0] as Machine;
-  const endMs = performance.now() + healMs;
+  const endMs = performance.now() + hangMs;
   const until = <T>(what: string, check: () => Promise<T>) =>
-    eventually(what, endMs - performance.now(), async () => (await check()) ?? true);
+    eventually(what, async () => (await check()) ?? true, endMs - performance.now());
   for (const each of machines) await until(`the API writes through ${each.name}`, () => load.write('api', each));
   for (const each of machines)
     await until(`the command on ${each.name} lists three voters`, async () => {
@@ -62,7 +59,7 @@ export async function findLostWrites({ machines, client, load }: Stage): Promise
   const [objects, rows] = [acknowledged('api'), acknowledged('database')];
   const problems: string[] = [];
   for (const machine of machines) {
-    const { items } = await eventually(`${machine.name} lists the objects`, healMs, async () => {
+    const { items } = await eventually(`${machine.name} lists the objects`, async () => {
       await load.readRegisters(machine);
       return client.require<{ items: { metadata: { name: string } }[] }>(machine, 'GET', configMapsPath);
     });
@@ -74,7 +71,7 @@ export async function findLostWrites({ machines, client, load }: Stage): Promise
       ),
     );
   }
-  const stored = await eventually('the database returns its rows', healMs, async () => {
+  const stored = await eventually('the database returns its rows', async () => {
     const { status, body } = await client.database(machines[0] as Machine, '/rows');
     return status === 200 ? body.split('\n') : undefined;
   });

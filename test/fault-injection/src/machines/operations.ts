@@ -2,7 +2,6 @@ import type { Machine } from '@trireme/machines';
 import { eventually } from '@trireme/programs';
 import type { Node, Pod } from '@trireme/schema/types/core/v1';
 import { pause } from '../runner/deadline.ts';
-import { healMs } from './health.ts';
 import type { MachineFault, Stage, Strike } from './stage.ts';
 import { databaseClaim, databasePodPath } from './workloads.ts';
 
@@ -10,7 +9,7 @@ import { databaseClaim, databasePodPath } from './workloads.ts';
 // received. So the clients concerned stop before the backup, and then no write at all may be missing.
 
 async function databaseMachine({ machines, client }: Stage): Promise<Machine> {
-  return eventually('the database has a node', healMs, async () => {
+  return eventually('the database has a node', async () => {
     const { spec } = await client.require<Pod>(machines[0] as Machine, 'GET', databasePodPath);
     return machines.find(({ name }) => name === spec.nodeName);
   });
@@ -27,7 +26,7 @@ async function saveClaimIfOn(stage: Stage, doomed: readonly Machine[]): Promise<
 
 /** Repeats a command that may come too early, as a person would. The timeline shows each attempt. */
 function insist({ operator }: Stage, machine: Machine, words: string): Promise<string> {
-  return eventually(words, healMs, () => operator.trireme(machine, words));
+  return eventually(words, () => operator.trireme(machine, words));
 }
 
 async function loseDisk(stage: Stage, victim: Machine, holdMs: number): Promise<void> {
@@ -70,7 +69,7 @@ export const lossOfTwo: MachineFault = {
     const movesClaim = await saveClaimIfOn(stage, others);
     await load.suspend('api');
     // A server answers a linearizable read only when it has all acknowledged writes.
-    await eventually('the survivor is up to date', healMs, () => load.readRegisters(survivor).then(() => true));
+    await eventually('the survivor is up to date', () => load.readRegisters(survivor).then(() => true));
     await Promise.all(others.map(operator.replaceDisk));
     load.resume();
     await operator.trireme(survivor, 'recover --yes');
@@ -112,7 +111,7 @@ export const upgrade: MachineFault = {
   about: '`upgrade` to another build of this program',
   async run({ operator, client }, { victim }) {
     const build = await operator.upgrade(victim);
-    await eventually(`all nodes run ${build}`, healMs, async () => {
+    await eventually(`all nodes run ${build}`, async () => {
       const { items } = await client.require<{ items: Node[] }>(victim, 'GET', '/api/v1/nodes');
       return items.every((node) => JSON.stringify(node).includes(`${build}"`)) || undefined;
     });

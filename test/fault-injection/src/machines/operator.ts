@@ -58,7 +58,7 @@ export function createOperator({ clusterName, directory, logDirectory, repositor
     trireme,
     create: (machine) => setUp(machine, `--cluster-name ${clusterName}`),
     async join(machine, member) {
-      const token = await eventually('a token', 0, () => trireme(member, 'token create --role server'));
+      const token = await eventually('a token', () => trireme(member, 'token create --role server'));
       await setUp(machine, `--join ${member.address}:6443 --token-file -`, token);
     },
     async saveBackup(machine) {
@@ -91,6 +91,6 @@ export function createOperator({ clusterName, directory, logDirectory, repositor
 export async function startRepository(machine: Machine): Promise<string> {
   mkdirSync(join(machine.disk, 's3/bucket'), { recursive: true });
   machine.start(`rclone ${s3ServerArgs(`${machine.address}:9000`, '/var/lib/s3').join(' ')}`);
-  await eventually('S3 listens', 0, async () => machine.log().includes(':9000') || undefined);
+  await eventually('S3 listens', async () => machine.log().includes(':9000') || undefined);
   return `s3:http://${machine.address}:9000/bucket`;
 }

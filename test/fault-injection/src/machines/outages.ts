@@ -1,7 +1,6 @@
 import type { Machine } from '@trireme/machines';
 import { eventually } from '@trireme/programs';
 import { pause } from '../runner/deadline.ts';
-import { healMs } from './health.ts';
 import type { MachineFault, Stage, Strike } from './stage.ts';
 
 // Faults under full load, after which the cluster must heal with no command.
@@ -9,7 +8,7 @@ import type { MachineFault, Stage, Strike } from './stage.ts';
 /** Keeps a fault up for its time, and until the other two machines have acknowledged a write. */
 async function hold({ load }: Stage, { others, holdMs }: Strike): Promise<void> {
   await pause(holdMs);
-  await eventually('the majority writes during the fault', healMs, () =>
+  await eventually('the majority writes during the fault', () =>
     Promise.any(others.map((machine) => load.write('api', machine))).then(() => true),
   );
 }

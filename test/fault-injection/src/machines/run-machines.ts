@@ -113,7 +113,6 @@ async function setUp(site: Site): Promise<Stage> {
   // The database starts on the only node, so that a seed hits it in the same steps each time.
   await eventually(
     'the database answers',
-    0,
     async () => (await client.database(first, '/rows')).status === 200 || undefined,
   );
   for (const machine of others) await operator.join(machine, first);

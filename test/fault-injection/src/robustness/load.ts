@@ -1,8 +1,9 @@
 import { messageOf, utf8 } from '@trireme/base';
 import { type Kv, KvError, type Revision } from '@trireme/ports';
+import { eventually } from '@trireme/programs';
 import { pickOne } from '../faults/fault.ts';
 import type { Cluster } from '../runner/cluster.ts';
-import { eventually, pause } from '../runner/deadline.ts';
+import { pause } from '../runner/deadline.ts';
 import { createRecordingClient, type RecordingClient } from './recording-client.ts';
 import type { ClientReport } from './report-format.ts';
 import { below, etcdSteps, kubernetesSteps, read, root, type Step, shortWatch, watchAll } from './traffic.ts';
@@ -36,7 +37,7 @@ export async function startLoad(cluster: Cluster, reportProblem: (problem: strin
     Math.max(1, ...clients.map(({ report }) => report.operations.at(-1)?.Output.Revision ?? 1));
   const observer = connect(cluster.client());
   const currentRevision = (): Promise<Revision> =>
-    eventually('a read', catchUpMs, async () => (await observer.range({ key: utf8(root) })).header.revision);
+    eventually('a read', async () => (await observer.range({ key: utf8(root) })).header.revision);
   // The checker requires a read of the empty store.
   await currentRevision();
 

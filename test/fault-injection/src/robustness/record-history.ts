@@ -2,11 +2,12 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createNodeDisk } from '@trireme/adapter-disk';
 import { utf8 } from '@trireme/base';
+import { eventually } from '@trireme/programs';
 import { createLogReader } from '@trireme/store';
 import type { Stage } from '../faults/fault.ts';
 import { type FaultName, faults } from '../faults/registry.ts';
 import { type Cluster, createCluster } from '../runner/cluster.ts';
-import { eventually, pause, within } from '../runner/deadline.ts';
+import { pause, within } from '../runner/deadline.ts';
 import type { Site } from '../testbed/site.ts';
 import { encodeEtcdWal } from './etcd-wal.ts';
 import { startLoad } from './load.ts';
@@ -79,7 +80,7 @@ export async function recordHistory(site: Site, names: readonly FaultName[], ver
 async function logCommitIndex(cluster: Cluster): Promise<void> {
   const request = { key: utf8('absent') };
   for (const { name, kv } of cluster.members)
-    await eventually(`a last write through ${name}`, readyMs, () =>
+    await eventually(`a last write through ${name}`, () =>
       within(3_000, (signal) => kv.txn({ success: [{ type: 'delete-range', request }] }, { signal })),
     );
 }

@@ -2,9 +2,10 @@ import { createSystemTime } from '@trireme/adapter-system';
 import { utf8 } from '@trireme/base';
 import { createEtcdAdmin, createEtcdKv, type EtcdAdmin, type EtcdKv } from '@trireme/etcd-api';
 import type { KvStatus } from '@trireme/ports';
+import { eventually } from '@trireme/programs';
 import type { MemberSite, Site } from '../testbed/site.ts';
 import { type Ballast, createBallast } from './ballast.ts';
-import { eventually, within } from './deadline.ts';
+import { within } from './deadline.ts';
 import { createFirewall, type Firewall } from './firewall.ts';
 import { createMemberProcess, type MemberProcess } from './member-process.ts';
 
@@ -73,7 +74,7 @@ export function createCluster(site: Site): Cluster {
     const [id] = [...votes].find(([, count]) => count * 2 > members.length) ?? [];
     return heard.find((each) => id !== undefined && each?.status?.header.memberId === id)?.member;
   };
-  const leader = (): Promise<Member> => eventually('a majority names a leader', 120_000, findLeader);
+  const leader = (): Promise<Member> => eventually('a majority names a leader', findLeader);
   return {
     site,
     members,
@@ -95,11 +96,15 @@ export function createCluster(site: Site): Cluster {
     },
     async untilReady(limitMs) {
       for (const { name, kv, process } of members)
-        await eventually(`member ${name} answers`, limitMs, async () => {
-          if (!process.running) throw new Error(`it ended with ${process.ended}: ${process.output().slice(-1_000)}`);
-          await within(2_000, (signal) => kv.range({ key: utf8('ready') }, { signal }));
-          return true;
-        });
+        await eventually(
+          `member ${name} answers`,
+          async () => {
+            if (!process.running) throw new Error(`it ended with ${process.ended}: ${process.output().slice(-1_000)}`);
+            await within(2_000, (signal) => kv.range({ key: utf8('ready') }, { signal }));
+            return true;
+          },
+          limitMs,
+        );
     },
     async close() {
       for (const client of clients) client.close();

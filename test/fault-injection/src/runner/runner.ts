@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { messageOf, utf8 } from '@trireme/base';
 import { createKvRecorder, isKnown } from '@trireme/linearizability';
 import type { Revision } from '@trireme/ports';
+import { eventually } from '@trireme/programs';
 import type { Fault, Stage } from '../faults/fault.ts';
 import { type FaultName, faults } from '../faults/registry.ts';
 import { judgeHistory } from '../judge/judge-history.ts';
@@ -15,7 +16,7 @@ import { createTruth } from '../load/truth.ts';
 import { startWatcher, type Watcher } from '../load/watcher.ts';
 import type { Site } from '../testbed/site.ts';
 import { type Cluster, createCluster } from './cluster.ts';
-import { eventually, pause, within } from './deadline.ts';
+import { pause, within } from './deadline.ts';
 import type { Report } from './report.ts';
 
 export interface RunOptions {
@@ -70,12 +71,16 @@ export async function openRunner(site: Site, print: (line: string) => void): Pro
       cluster.members.map(({ name, kv }) => {
         const recorded = recorder.record(kv, `back ${prefix} ${name}`);
         let tries = 0;
-        return eventually(`a write through ${name} is acknowledged`, backWithinMs, async () => {
-          const value = utf8(`back.${prefix}.${name}.${Math.round(fromMs)}.${++tries}`);
-          const request = { key: utf8(`${prefix}/back/${name}`), value };
-          await within(2_000, (signal) => recorded.txn({ success: [{ type: 'put', request }] }, { signal }));
-          return true;
-        });
+        return eventually(
+          `a write through ${name} is acknowledged`,
+          async () => {
+            const value = utf8(`back.${prefix}.${name}.${Math.round(fromMs)}.${++tries}`);
+            const request = { key: utf8(`${prefix}/back/${name}`), value };
+            await within(2_000, (signal) => recorded.txn({ success: [{ type: 'put', request }] }, { signal }));
+            return true;
+          },
+          backWithinMs,
+        );
       }),
     );
     return performance.now() - fromMs;
@@ -142,8 +147,10 @@ export async function openRunner(site: Site, print: (line: string) => void): Pro
             `no write was acknowledged for ${Math.round(longestPauseMs)} ms, though a majority was there: at most ${fault.longestPauseMs} ms may pass`,
           );
         // A run with few operations proves nothing, and a busy machine handles few during a fault.
-        await eventually(`${fewestWrites} writes are acknowledged`, backWithinMs, async () =>
-          tally.acknowledged >= fewestWrites ? true : undefined,
+        await eventually(
+          `${fewestWrites} writes are acknowledged`,
+          async () => (tally.acknowledged >= fewestWrites ? true : undefined),
+          backWithinMs,
         );
         await load.stop();
         say('the load has ended; checking');
