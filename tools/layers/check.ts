@@ -68,6 +68,11 @@ export interface Violation {
 
 /** Third-party packages without I/O, which pure layers may use. */
 const pureLibraries = new Set(['yaml', 'dns-packet', 'pako', '@noble/hashes', 're2js', 'jose', 'diff']);
+/**
+ * The root declares these for all tests, as it does vitest. The cluster imports most packages, so as their dependency it would make
+ * each of them depend on all others in nx's graph.
+ */
+const testTools = new Set(['@trireme/cluster', '@trireme/why']);
 const nodeModules = new Set([...builtinModules, ...builtinModules.map((name) => `node:${name}`)]);
 const importPattern =
   /(?:^|[\s;])(?:import|export)\s(?:[^'"`;]*?\sfrom\s)?['"]([^'"]+)['"]|import\(\s*['"]([^'"]+)['"]\s*\)/g;
@@ -126,7 +131,8 @@ function checkPackage(
     forbid(imported, 'is not a package of this workspace');
     return;
   }
-  if (name !== file.owner.packageName && !file.owner.dependencies.has(name)) {
+  const isTestTool = isTest(file.path) && testTools.has(name);
+  if (name !== file.owner.packageName && !file.owner.dependencies.has(name) && !isTestTool) {
     forbid(imported, 'is not declared in the dependencies of package.json');
   }
   if (isTest(file.path)) return;

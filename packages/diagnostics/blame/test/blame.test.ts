@@ -1,0 +1,193 @@
+import type { JsonObject } from '@trireme/base';
+import { blame, createCluster, exitAfter, type SimulatedCluster } from '@trireme/cluster/node';
+import { historyPath } from '@trireme/history-client/wire';
+import type { HttpTransport } from '@trireme/ports';
+import type { ApiObject, ResourceRef } from '@trireme/schema';
+import * as api from '@trireme/schema/resources';
+import { images } from '@trireme/why/test-cases';
+import {
+  applyIn,
+  deployment,
+  type Manifest,
+  needsPassword,
+  object,
+  policy,
+  renamed,
+  running,
+  service,
+} from '@trireme/why/test-objects';
+import { afterAll, beforeAll, expect, it } from 'vitest';
+import { revertWrite } from '../src/host/index.ts';
+
+let cluster: SimulatedCluster;
+
+/** The writes of one case, in its namespace. */
+function writer(namespace: string) {
+  const patch = (ref: ResourceRef<ApiObject>, name: string, body: object, fieldManager: string) =>
+    cluster.client
+      .resource(ref)
+      .patch({ namespace, name }, { type: 'strategic', body: body as JsonObject }, { fieldManager });
+  const container = (fields: object) => ({
+    spec: { template: { spec: { containers: [{ name: 'app', ...fields }] } } },
+  });
+  return {
+    namespace,
+    edit: (ref: ResourceRef<ApiObject>, name: string, body: object) => patch(ref, name, body, 'culprit'),
+    editContainer: (fields: object) => patch(api.deployments, 'web', container(fields), 'culprit'),
+    create: (ref: ResourceRef<ApiObject>, manifest: Manifest) =>
+      cluster.client.resource(ref).create(manifest as unknown as ApiObject, { namespace, fieldManager: 'culprit' }),
+    remove: (ref: ResourceRef<ApiObject>, name: string) => cluster.client.resource(ref).delete({ namespace, name }),
+    /** Harmless writes, also to the objects in question. The one to the template starts new pods. */
+    async noise(round: number) {
+      await patch(api.configmaps, 'other', { data: { round: `${round}` } }, 'bystander');
+      await patch(api.services, 'web', { metadata: { annotations: { round: `${round}` } } }, 'bystander');
+      await patch(
+        api.deployments,
+        'web',
+        { spec: { template: { metadata: { annotations: { restartedAt: `${round}` } } } } },
+        'bystander',
+      );
+      await patch(api.deployments, 'other', container({ image: `web:${round}` }), 'bystander');
+    },
+  };
+}
+
+interface Case {
+  readonly ask?: string;
+  readonly pod?: Readonly<Record<string, unknown>>;
+  breakIt(write: ReturnType<typeof writer>): Promise<unknown>;
+  /** 'TYPE RESOURCE/NAME'. */
+  readonly write: string;
+  readonly field?: string;
+  readonly verdict?: 'likely';
+}
+
+const cases: Readonly<Record<string, Case>> = {
+  image: {
+    breakIt: ({ editContainer }) => editContainer({ image: 'typo' }),
+    write: 'updated deployments/web',
+    field: 'containers[app].image: fussy → typo',
+  },
+  secret: { breakIt: ({ remove }) => remove(api.secrets, 'db'), write: 'deleted secrets/db' },
+  key: {
+    breakIt: ({ edit }) => edit(api.secrets, 'db', { data: { password: null }, stringData: { pass: 'a' } }),
+    write: 'updated secrets/db',
+    field: 'data.password removed',
+  },
+  selector: {
+    ask: 'svc',
+    breakIt: ({ edit }) => edit(api.services, 'web', { spec: { selector: { app: 'wbe' } } }),
+    write: 'updated services/web',
+    field: 'spec.selector.app: web → wbe',
+  },
+  policy: {
+    ask: 'svc',
+    breakIt: ({ create }) => create(api.networkpolicies, policy()),
+    write: 'created networkpolicies/web',
+  },
+  quota: {
+    breakIt: ({ create }) =>
+      create(api.resourcequotas, object('v1', 'ResourceQuota', { spec: { hard: { pods: '0' } } })),
+    write: 'created resourcequotas/web',
+  },
+  label: {
+    pod: { nodeSelector: { disk: 'ssd' } },
+    breakIt: ({ edit }) => edit(api.nodes, 'node-1', { metadata: { labels: { disk: 'hdd' } } }),
+    write: 'updated nodes/node-1',
+    field: 'metadata.labels.disk: ssd → hdd',
+  },
+  security: {
+    breakIt: ({ edit, namespace }) =>
+      edit(api.namespaces, namespace, { metadata: { labels: { 'pod-security.kubernetes.io/enforce': 'restricted' } } }),
+    write: 'updated namespaces/security',
+  },
+  requests: {
+    breakIt: ({ editContainer }) => editContainer({ resources: { requests: { cpu: '500' } } }),
+    write: 'updated deployments/web',
+    field: 'requests.cpu: 500',
+  },
+  replicas: {
+    ask: 'svc',
+    breakIt: ({ edit }) => edit(api.deployments, 'web', { spec: { replicas: 0 } }),
+    write: 'updated deployments/web',
+    field: 'spec.replicas: 1 → 0',
+  },
+  setting: {
+    breakIt: ({ edit }) => edit(api.configmaps, 'web', { data: { MODE: 'broken' } }),
+    write: 'updated configmaps/web',
+    field: 'data.MODE: good → broken',
+    verdict: 'likely',
+  },
+};
+const rows = Object.entries(cases).map(([namespace, row]) => ({ ...row, namespace }));
+
+beforeAll(async () => {
+  const fussy = {
+    program: ({ env }: { env: ReadonlyMap<string, string> }) => (env.get('MODE') === 'good' ? [] : exitAfter(100, 1)),
+  };
+  cluster = await createCluster({ time: 'virtual', images: { ...images, fussy } });
+  const spaces = rows.map(({ namespace }) => object('v1', 'Namespace', {}, { name: namespace }));
+  await applyIn(cluster, '', [object('v1', 'Node', {}, { name: 'node-1', labels: { disk: 'ssd' } }), ...spaces]);
+  await cluster.sleep(1000);
+  for (const { namespace, pod } of rows) {
+    await applyIn(cluster, namespace, [
+      object('v1', 'Secret', { stringData: { password: 'hunter2' } }, { name: 'db' }),
+      object('v1', 'ConfigMap', { data: { MODE: 'good' } }),
+      renamed('other', object('v1', 'ConfigMap')),
+      renamed('other', deployment(running(), { replicas: 0 })),
+      deployment(running({ image: 'fussy', ...needsPassword, envFrom: [{ configMapRef: { name: 'web' } }] }, pod)),
+      service(),
+    ]);
+  }
+  const everywhere = async (work: (row: (typeof rows)[number]) => Promise<unknown>, thenMs: number): Promise<void> => {
+    for (const row of rows) await work(row);
+    await cluster.sleep(thenMs);
+  };
+  await cluster.sleep(5000);
+  await everywhere(({ namespace }) => writer(namespace).noise(1), 10_000);
+  await everywhere(({ namespace, breakIt }) => breakIt(writer(namespace)), 3000);
+  await everywhere(({ namespace }) => writer(namespace).noise(2), 20_000);
+  await everywhere(({ namespace }) => writer(namespace).noise(3), 20_000);
+});
+afterAll(() => cluster.stop());
+
+it.each(rows)(
+  'names the write among others: $namespace',
+  async ({ namespace, ask = 'deploy', write, field = '', verdict = 'confirmed' }) => {
+    const found = await blame(cluster, { kind: ask, name: 'web', namespace });
+    const { type, resource, name, fields, author, revision = 0 } = found.write ?? {};
+    expect(`${found.verdict}: ${type} ${resource}/${name}`, JSON.stringify(found.notes)).toBe(`${verdict}: ${write}`);
+    expect(fields?.join()).toContain(field);
+    if (type !== 'deleted') expect(author?.manager).toBe('culprit');
+    expect(found.since?.revision).toBeGreaterThanOrEqual(revision);
+    expect(JSON.stringify(found)).not.toContain(btoa('hunter2'));
+
+    if (found.write) await cluster.run(revertWrite(cluster, found.write));
+    await cluster.waitFor(
+      'a cure',
+      async () => {
+        await cluster.sleep(10_000);
+        const { state, reason } = await cluster.why(`${ask}/web`, namespace);
+        return state === 'ok' || reason === 'PodsUnsettled';
+      },
+      { timeoutMs: 400_000 },
+    );
+    const { spec } = await cluster.client.resource(api.deployments).get({ namespace, name: 'web' });
+    expect(spec.template.metadata?.annotations).toEqual({ restartedAt: '3' });
+  },
+);
+
+it('blames no write for a healthy object, and names the last writers without a history', async () => {
+  await applyIn(cluster, 'default', [service()]);
+  expect(await blame(cluster, { kind: 'svc', name: 'kubernetes', namespace: 'default' })).toMatchObject({
+    verdict: 'fine',
+  });
+  const transport: HttpTransport = {
+    request: (request) =>
+      cluster.transport.request(request.path === historyPath ? { ...request, path: '/none' } : request),
+  };
+  expect(await blame({ ...cluster, transport }, { kind: 'svc', name: 'web', namespace: 'default' })).toMatchObject({
+    verdict: 'unknown',
+    lastWrites: [{ object: { kind: 'Service' }, manager: 'cluster-from-code' }],
+  });
+});
