@@ -1,5 +1,6 @@
 import { isBuiltInDefinition } from '@trireme/api-machinery';
 import type { JsonObject } from '@trireme/base';
+import { createApiClient } from '@trireme/client';
 import { createCluster, type SimulatedCluster } from '@trireme/cluster/node';
 import { ownPortsLabels } from '@trireme/http-routing';
 import type { ApiObject } from '@trireme/schema';
@@ -85,6 +86,14 @@ it('a Gateway that cannot share gets a Service with the ports that nodes serve, 
   expect(slice?.ports).toEqual([{ name: 'port-22', port: 28_001, protocol: 'TCP' }]);
   await client.resource(gateways).delete(gateway.metadata);
   await cluster.waitFor('the end of the slice', async () => (await slices()).length === 0 || undefined);
+});
+
+it('Helm gets the same built-in definition as every other client', async () => {
+  const client = createApiClient(cluster.transport, { time: cluster.time, userAgent: 'Helm/4.0.0' });
+  const { metadata } = definitionOf('HTTPRoute');
+  const expected = await cluster.client.resource(customresourcedefinitions).get(metadata);
+  expect(isBuiltInDefinition(expected)).toBe(true);
+  expect(await client.resource(customresourcedefinitions).get(metadata)).toEqual(expected);
 });
 
 function definitionOf(kind: string, version = 'v1', release = 'v9.9.9'): CustomResourceDefinition {

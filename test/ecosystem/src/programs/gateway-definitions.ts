@@ -31,9 +31,14 @@ export const gatewayDefinitionsProgram: Program = {
     const old = await definitionsOf(trial, oldVersion, 'experimental');
     const helm4 = join(await condaPackages('kubernetes-helm=4.2'), 'bin/helm');
     const cluster = await startCluster(trial);
-    const install = async (name: string, directory: string, definitions: readonly CustomResourceDefinition[]) => {
+    const install = async (
+      name: string,
+      directory: string,
+      definitions: readonly CustomResourceDefinition[],
+      ...flags: string[]
+    ) => {
       const chart = writeChart(trial, name, directory, definitions);
-      await outputOf(helm4, ['install', name, chart], {
+      await outputOf(helm4, ['install', name, chart, ...flags], {
         env: { KUBECONFIG: cluster.kubeconfig, HOME: trial.directory },
       });
       await assertInstalled(cluster, definitions);
@@ -41,8 +46,8 @@ export const gatewayDefinitionsProgram: Program = {
     const of = (all: readonly CustomResourceDefinition[], ...kinds: readonly string[]) =>
       all.filter(({ spec }) => kinds.includes(spec.names.kind));
     for (const { metadata } of current) await cluster.until('condition=Established', `crd/${metadata.name}`);
-    await trial.check('Helm 4 installs them from templates/', () =>
-      install('one', 'templates', of(current, 'GatewayClass', 'Gateway')),
+    await trial.check('Helm 4 installs them from templates/ with --take-ownership', () =>
+      install('one', 'templates', of(current, 'GatewayClass', 'Gateway'), '--take-ownership'),
     );
     await trial.check('Helm 4 installs those of an older release from crds/', () =>
       install('two', 'crds', of(old, 'HTTPRoute', 'TLSRoute', 'BackendTLSPolicy')),

@@ -3,11 +3,10 @@ import type { Kind } from '@trireme/kinds';
 import type { ApiObject } from '@trireme/schema';
 import { customresourcedefinitions } from '@trireme/schema/resources';
 import type { CustomResourceDefinition } from '@trireme/schema/types/apiextensions/v1';
-import type { RequestContext } from '../request/context.ts';
 import { resourcePrefix } from '../store/keys.ts';
 import type { ObjectFeed } from '../store/object-feed.ts';
 
-// The cluster creates some definitions itself. While such a definition is unused, the API treats installers as if it did not exist.
+// The cluster creates some definitions itself. While such a definition is unused, any installer may replace it.
 
 /** The GatewayClass that the cluster creates does not count as a use. */
 const isOfCluster = ({ kind, metadata }: ApiObject): boolean => kind === 'GatewayClass' && metadata.name === 'trireme';
@@ -32,11 +31,6 @@ export function isReplaceable(feed: ObjectFeed, definition: ApiObject): boolean 
     !definition.metadata.deletionTimestamp &&
     objectsOf(feed, definition).every(isOfCluster)
   );
-}
-
-/** Helm refuses a chart if an object of its templates exists, unless that object names the release. No object can name all releases. */
-export function isHiddenFrom({ request }: RequestContext, feed: ObjectFeed, definition: ApiObject): boolean {
-  return String(request.headers['user-agent']).startsWith('Helm/') && isReplaceable(feed, definition);
 }
 
 /** The kind for an update. A built-in definition without objects has no stored version that its successor must keep. */

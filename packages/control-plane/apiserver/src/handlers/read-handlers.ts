@@ -2,7 +2,6 @@ import { parseResourceVersion, StatusError, statusErrors, validateListOptions } 
 import type { Bytes } from '@trireme/base';
 import type { HttpResponse } from '@trireme/ports';
 import { wantedUpgrade } from '@trireme/streaming';
-import { isDefinitionKind, isHiddenFrom } from '../custom-resources/built-in-definitions.ts';
 import { storageRef } from '../registry/stored-form.ts';
 import type { RequestContext } from '../request/context.ts';
 import { isTrue, wholeNumber } from '../request/query-values.ts';
@@ -27,8 +26,7 @@ export async function handleGet({ core, kind }: Served, context: RequestContext)
     await core.feed.whenAt(revision);
     stored = core.feed.cache(storageRef(kind)).get(objectKey(storageRef(kind), place, name));
   } else stored = await core.store.read(storageRef(kind), place, name);
-  if (!stored || (isDefinitionKind(kind) && isHiddenFrom(context, core.feed, stored.object)))
-    throw statusErrors.notFound(kind.ref, name);
+  if (!stored) throw statusErrors.notFound(kind.ref, name);
   return respondStored(core, kind, context, 200, stored);
 }
 
