@@ -1,6 +1,8 @@
+import { resolveReference } from '@trireme/async';
 import { RequestError } from './request.ts';
 
-export const socketUrl = (relative: string): string => new URL(relative, location.href).href.replace(/^http/, 'ws');
+export const socketUrl = (relative: string): string =>
+  `${resolveReference(relative, location.href)}`.replace(/^http/, 'ws');
 
 interface StreamOptions {
   readonly signal: AbortSignal;

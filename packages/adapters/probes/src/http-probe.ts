@@ -1,5 +1,6 @@
 import { request as httpRequest, type IncomingMessage } from 'node:http';
 import { request as httpsRequest } from 'node:https';
+import { resolveReference, urlAt } from '@trireme/async';
 import { dialFailure, hostPort } from '@trireme/base';
 import { kubernetesMinor } from '@trireme/base/kubernetes-release';
 import type { HttpProbe, ProbeOutcome } from '@trireme/ports';
@@ -17,7 +18,7 @@ export async function probeHttp(probe: HttpProbe): Promise<ProbeOutcome> {
     if ('result' in answer) return answer;
     const { status, location, body } = answer;
     if (status >= 300 && status < 400) {
-      const next = location ? URL.parse(location, url.href) : url;
+      const next = location ? resolveReference(location, url.href) : url;
       if (!next || !/^https?:$/.test(next.protocol)) {
         return { result: 'failure', output: `Get "${url.href}": failed to follow Location header "${location}"` };
       }
@@ -36,8 +37,9 @@ export async function probeHttp(probe: HttpProbe): Promise<ProbeOutcome> {
   }
 }
 
+/** As upstream, a scheme and a host at the start of the path are dropped. */
 function urlOf({ scheme, host, port, path }: HttpProbe): URL {
-  return new URL(path, `${scheme}://${hostPort(host, port)}`);
+  return urlAt(`${scheme}://${hostPort(host, port)}`, path.replace(/^([a-z][a-z\d+.-]*:)?\/\/[^/?#]+/i, ''));
 }
 
 interface Answer {

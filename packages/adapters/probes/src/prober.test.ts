@@ -51,6 +51,8 @@ describe('the prober', () => {
       warning: 'Probe terminated redirects, Response body: moved',
     });
     expect(await probe('/broken')).toMatchObject({ result: 'failure' });
+    for (const path of ['bad', '//127.0.0.2:9/bad', 'http://127.0.0.2:9/bad'])
+      expect((await probe(path)).output, path).toBe('HTTP probe failed with statuscode: 503');
     expect(await probe('/loop')).toMatchObject({ result: 'failure' });
     expect(await probe('/bad')).toEqual({ result: 'failure', output: 'HTTP probe failed with statuscode: 503' });
     const slow = await probe('/slow', 50);

@@ -1,4 +1,5 @@
 import { type HttpRequest, type HttpResponse, type HttpTransport, readBody } from '@trireme/ports';
+import { resolveReference } from './urls.ts';
 
 const redirects = [301, 302, 303, 307, 308];
 /** As in Go. */
@@ -19,7 +20,8 @@ export async function followRedirects(
     const { location } = response.headers;
     if (!redirects.includes(response.status) || location === undefined) return response;
     await readBody(response.body, 4096);
-    const next = new URL(location, url.href);
+    const next = resolveReference(location, url.href);
+    if (!next) throw new Error(`get ${from}: it redirects to ${location}, which is no URL`);
     if (next.protocol !== 'https:' && next.protocol !== url.protocol)
       throw new Error(`get ${from}: it redirects to ${next.href}, which is not HTTPS`);
     url = next;

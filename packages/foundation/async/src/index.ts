@@ -21,4 +21,5 @@ export { TaskGroup } from './task-group.ts';
 export { TtlCache } from './ttl-cache.ts';
 export { unlessAborted } from './unless-aborted.ts';
 export { untilAborted } from './until-aborted.ts';
+export { resolveReference, urlAt } from './urls.ts';
 export { withTimeout } from './with-timeout.ts';

@@ -1,3 +1,4 @@
+import { urlAt } from '@trireme/async';
 import { type ClusterSnapshot, checkResilience, takeSnapshot, whatIf } from '@trireme/cluster/node';
 import { type HttpRequest, type HttpResponse, type HttpTransport, readBody, type Time } from '@trireme/ports';
 import { askWhy } from '@trireme/why/host';
@@ -13,7 +14,7 @@ const objectPath = /^\/(?:api|apis\/([^/]+))\/([^/]+)\/(?:namespaces\/([^/]+)\/)
 
 /** Asks the subresource `why`, and computes the same answer here if the server has none. `request.path`: that of the object. */
 export async function explainObject(deps: Deps, request: HttpRequest): Promise<HttpResponse> {
-  const { pathname, search, searchParams } = new URL(request.path, 'http://host');
+  const { pathname, search, searchParams } = urlAt('http://host', request.path);
   const [, group, version, namespace = '', resource, name] = objectPath.exec(pathname) ?? [];
   if (name === undefined) return failure(400, `explain ${pathname}: it is not the path of an object`);
   const served = await proxyApi(deps.transport, deps.time, { ...request, path: `${pathname}/why${search}` });

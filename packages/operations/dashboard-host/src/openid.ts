@@ -31,7 +31,7 @@ const [timeoutMs, maxAnswerBytes] = [15_000, 1024 * 1024];
 
 export function createOpenIdFlow(options: OpenIdOptions): OpenIdFlow {
   const client = { client_id: options.clientId };
-  const callback = new URL('login/callback', options.url);
+  const callback = new URL(`${options.url}login/callback`);
   const issuer = new URL(options.issuerUrl);
   const http = { [oauth.customFetch]: fetchTrusting(options.ca) };
   const discover = async () => oauth.processDiscoveryResponse(issuer, await oauth.discoveryRequest(issuer, http));

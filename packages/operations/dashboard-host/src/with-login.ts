@@ -1,3 +1,4 @@
+import { urlAt } from '@trireme/async';
 import { messageOf, utf8 } from '@trireme/base';
 import { type HttpHandler, type HttpRequest, type HttpResponse, type HttpTransport, readBody } from '@trireme/ports';
 import { failure, failureOf, json, readField, redirect, text } from './answers.ts';
@@ -53,7 +54,7 @@ async function signInWithToken(connect: Connect, request: HttpRequest): Promise<
 }
 
 async function finishOpenId(connect: Connect, flow: OpenIdFlow, url: URL, request: HttpRequest): Promise<HttpResponse> {
-  const token = await flow.finish(request.headers, new URL(request.path, url).searchParams);
+  const token = await flow.finish(request.headers, urlAt(url.origin, request.path).searchParams);
   if (!isToken(token) || !(await isAccepted(connect, token)))
     throw new Error(
       "the cluster does not accept the provider's token. Its servers need the same --oidc-issuer-url and --oidc-client-id",

@@ -1,3 +1,4 @@
+import { urlAt } from '@trireme/async';
 import { utf8 } from '@trireme/base';
 import type { ServiceDeps } from './service-deps.ts';
 import { statusMetrics } from './status-metrics.ts';
@@ -34,7 +35,7 @@ export function createEtcdPages(deps: Deps): EtcdPages {
     }),
   };
   return (path) => {
-    const { pathname, searchParams } = new URL(path, 'http://etcd');
+    const { pathname, searchParams } = urlAt('http://etcd', path);
     return pages[pathname]?.(searchParams);
   };
 }
