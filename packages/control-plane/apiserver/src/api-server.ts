@@ -78,8 +78,6 @@ export interface ApiServerOptions {
   readonly authorization?: (() => AuthorizationSettings) | undefined;
   /** Default: the stable versions of the built-in API. */
   readonly runtimeConfig?: RuntimeConfig | undefined;
-  /** Watchers see a pod marked for this long before a deletion without a grace period removes it. Default: it goes in one write. */
-  readonly podRemovalDelayMs?: number | undefined;
   /** One range, or one of each family with a comma between them. The first is the primary. Default 10.96.0.0/12. */
   readonly serviceCidr?: string | undefined;
   /** Default 30000 to 32767. */

@@ -104,7 +104,6 @@ export function composeCore(deps: ApiServerDeps): ServerCore {
     admission: measureSteps(metrics.all, time.monotonic, createAdmission(plugins)),
     fields: createFieldTracker(types),
     checkObject: createObjectChecks(store, options.checkElsewhere),
-    podRemovalDelayMs: options.podRemovalDelayMs,
   });
   const onSecretUse = createSecretUseTracker({ registry, catalogue, time, logger, tasks });
   return {

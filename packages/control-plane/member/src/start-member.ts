@@ -102,7 +102,7 @@ export interface MemberSettings {
   readonly serviceCidr: string;
   /** The versions of the built-in API, as kube-apiserver's `--runtime-config`. Absent: the stable ones. */
   readonly runtimeConfig?: string | undefined;
-  /** As the option of the API server. */
+  /** @deprecated Has no effect: every cluster marks a pod before it removes it. */
   readonly podRemovalDelayMs?: number | undefined;
   /** Absent: the admission plugins that are on by default. */
   readonly admissionControl?: AdmissionControl | undefined;
@@ -166,7 +166,6 @@ export async function startMember(ports: MemberPorts, settings: MemberSettings):
       authorization: access.authorization,
       serviceCidr,
       runtimeConfig,
-      podRemovalDelayMs: settings.podRemovalDelayMs,
       admissionControl: settings.admissionControl,
       warningSources,
       flowControl: settings.flowControl,

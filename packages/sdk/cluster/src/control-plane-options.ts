@@ -17,6 +17,7 @@ export interface ControlPlaneOptions {
   readonly access?: MemberAccess | undefined;
   readonly admission?: AdmissionControl | undefined;
   readonly runtimeConfig?: string | undefined;
+  /** @deprecated Has no effect: every cluster marks a pod before it removes it. */
   readonly podRemovalDelayMs?: number | undefined;
   /** 'off': neither controllers nor the scheduler run. */
   readonly controllers?: 'on' | 'off' | undefined;

@@ -104,7 +104,6 @@ export async function startMemberProcess(
       access: options.access,
       admissionControl: options.admission,
       runtimeConfig: options.runtimeConfig,
-      podRemovalDelayMs: options.podRemovalDelayMs,
       advertise: { ip: memberIp(options.position), port: memberPort },
     },
   );

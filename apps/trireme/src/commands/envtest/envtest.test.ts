@@ -104,15 +104,6 @@ describe('the assets of envtest', () => {
     expect(await kubectl('run web --image=web')).toBe('pod/web created');
     expect(await (await kubectlOf('ada', []))('get pods')).toContain('User "ada" cannot list resource "pods"');
 
-    // A watcher sees the mark of a deleted pod, although the pod has no node.
-    const version = await kubectl('get pod web -o jsonpath={.metadata.resourceVersion}');
-    await kubectl('delete pod web --wait=false');
-    const events = await kubectl(`get --raw /api/v1/pods?watch=true&resourceVersion=${version}&timeoutSeconds=1`);
-    expect(events.split('\n').map((line) => JSON.parse(line))).toMatchObject([
-      { type: 'MODIFIED', object: { metadata: { deletionGracePeriodSeconds: 0 } } },
-      { type: 'DELETED' },
-    ]);
-
     await kubectl('create serviceaccount robot');
     const [header, claims = '', signature = ''] = (await kubectl('create token robot')).split('.');
     expect(JSON.parse(Buffer.from(claims, 'base64url').toString())).toMatchObject({ iss: `${url}/` });

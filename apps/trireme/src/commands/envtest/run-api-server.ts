@@ -12,11 +12,6 @@ import { type ApiServerFlags, nodesVariable } from './command-options.ts';
 /** envtest always gives these flags, and the cluster does what they ask without reading them. */
 const satisfied = /^--(allow-privileged=true$|etcd-servers=|service-account-key-file=|insecure-port=0$)/;
 const parentCheckMs = 1000;
-/**
- * kube-apiserver marks a pod in one write and removes it in a second write. Pods of envtest have no node and so no grace period, and
- * suites rely on their operator seeing the mark between these writes.
- */
-const podRemovalDelayMs = 50;
 
 /** Serves a cluster until a signal arrives or the test's process is gone. It writes no file. */
 export async function runApiServer(flags: ApiServerFlags, otherArguments: readonly string[]): Promise<void> {
@@ -51,7 +46,6 @@ function clusterOptions(world: World, flags: ApiServerFlags, nodes: number | und
     ...(serviceCidr && { serviceCidr, podCidr: podRangesFor(serviceCidr) }),
     ...(runtimeConfig && { runtimeConfig }),
     https: httpsOptions(flags),
-    podRemovalDelayMs,
     admission: readAdmissionControl(flags),
     access: {
       ...memberAccess(world, 'envtest', createMetrics(), { ...access, ...withNodes }),

@@ -1,12 +1,12 @@
 import { boundedSeconds, failedDeletePrecondition, isStatus, statusErrors, timeText } from '@trireme/api-machinery';
 import type { JsonObject } from '@trireme/base';
 import type { Kind } from '@trireme/kinds';
-import { sleep } from '@trireme/ports';
 import type { ApiObject } from '@trireme/schema';
 import { pods } from '@trireme/schema/resources';
 import type { DeleteOptions, ObjectMeta } from '@trireme/schema/types/meta/v1';
 import { createWriteSet } from '../store/guarded-writes.ts';
 import type { Decision, Written } from '../store/object-store.ts';
+import type { StoredObject } from '../store/stored-object.ts';
 import { admissionRequest } from './admission-request.ts';
 import { readForm, toStored, writeTarget } from './stored-form.ts';
 import type { DeleteRequest, RegistryDeps } from './write-request.ts';
@@ -16,29 +16,33 @@ type Deleted = Written & { readonly gone: boolean };
 const orphanFinalizer = 'orphan';
 const foregroundFinalizer = 'foregroundDeletion';
 
-/** Removes an object, or marks it for deletion if its finalizers or, for a pod, its kubelet must act first. */
+/**
+ * Removes an object, or marks it for deletion if its finalizers or, for a pod, its kubelet must act first.
+ *
+ * As upstream, a pod goes in two writes: watchers see it marked with a grace period of 0, and then removed. If the second write
+ * fails, the next deletion or update of the pod removes it.
+ */
 export async function deleteObject(deps: RegistryDeps, request: DeleteRequest): Promise<Deleted> {
-  const { podRemovalDelayMs: delayMs } = deps;
-  const isPod = request.kind.ref.group === pods.group && request.kind.ref.resource === pods.resource;
-  const marksFirst = delayMs !== undefined && isPod && !request.context.dryRun;
-  const first = await deleteOnce(deps, request, marksFirst);
-  if (!marksFirst || first.gone) return first;
-  const metadata = first.after?.object.metadata;
-  if (metadata?.deletionGracePeriodSeconds !== 0 || metadata.finalizers?.length) return first;
-  await sleep(deps.time, delayMs);
-  const options = { gracePeriodSeconds: 0, preconditions: { uid: metadata.uid ?? '' } };
-  return await deleteOnce(deps, { ...request, options, skipsAdmission: true }, false).catch((error: unknown) => {
-    // Another request has removed the marked pod.
-    if (isStatus(error, 'NotFound') || isStatus(error, 'Conflict')) return first;
+  const first = await deleteOnce(deps, request);
+  if (first.gone || !first.after || !isPod(request.kind)) return first;
+  const { metadata } = first.after.object;
+  if (metadata.deletionGracePeriodSeconds !== 0 || metadata.finalizers?.length) return first;
+  if (request.context.dryRun) return { ...first, gone: true };
+  const options = { preconditions: { uid: metadata.uid ?? '' } };
+  return await deleteOnce(deps, { ...request, options, skipsAdmission: true }, first.after).catch((error: unknown) => {
+    // Another request has removed the marked pod, and a new one may have its name.
+    if (isStatus(error, 'NotFound') || isStatus(error, 'Conflict')) return { ...first, gone: true };
     throw error;
   });
 }
 
-/** `marksFirst`: an object without a mark gets one, even if nothing delays its removal. */
-async function deleteOnce(deps: RegistryDeps, request: DeleteRequest, marksFirst: boolean): Promise<Deleted> {
+const isPod = ({ ref }: Kind): boolean => ref.group === pods.group && ref.resource === pods.resource;
+
+async function deleteOnce(deps: RegistryDeps, request: DeleteRequest, known?: StoredObject): Promise<Deleted> {
   const { kind, namespace, name, options, context } = request;
   let gone = false;
-  const written = await deps.store.write(writeTarget(kind, namespace, name, context), async (current) => {
+  const target = { ...writeTarget(kind, namespace, name, context), known };
+  const written = await deps.store.write(target, async (current) => {
     if (!current) throw statusErrors.notFound(kind.ref, name);
     const old = kind.defaults(await readForm(kind, current));
     const failed = failedDeletePrecondition(options.preconditions, old.metadata);
@@ -46,7 +50,7 @@ async function deleteOnce(deps: RegistryDeps, request: DeleteRequest, marksFirst
     const writes = createWriteSet();
     const deleteContext = { ...context, options: options as JsonObject };
     const admitted = { ...admissionRequest('DELETE', request, '', deleteContext), object: undefined, old };
-    const decision = await decide(deps, kind, old, options, marksFirst && !old.metadata.deletionTimestamp);
+    const decision = await decide(deps, kind, old, options);
     // As upstream, admission is not asked again during a grace period that the request leaves as it is.
     const isPending = decision.type === 'keep' && (old.metadata.deletionGracePeriodSeconds ?? 0) > 0;
     if (!request.skipsAdmission && !isPending) await deps.admission.validate(admitted, writes);
@@ -57,21 +61,20 @@ async function deleteOnce(deps: RegistryDeps, request: DeleteRequest, marksFirst
   return { ...written, gone };
 }
 
-async function decide(
-  deps: RegistryDeps,
-  kind: Kind,
-  old: ApiObject,
-  options: DeleteOptions,
-  mustMark: boolean,
-): Promise<Decision> {
+async function decide(deps: RegistryDeps, kind: Kind, old: ApiObject, options: DeleteOptions): Promise<Decision> {
   const finalizers = finalizersAfter(kind, old, options);
   const graceful = kind.graceful?.(old, options) ?? { type: 'now' };
-  if (graceful.type === 'now' && finalizers.length === 0 && !mustMark) return { type: 'remove' };
+  const isDue = isPod(kind) ? hasNoGraceLeft(old.metadata) : graceful.type === 'now';
+  if (isDue && finalizers.length === 0) return { type: 'remove' };
   const graceSeconds = graceful.type === 'mark' ? graceful.gracePeriodSeconds : 0;
   const metadata = mark(deps.time.now(), old.metadata, graceSeconds, finalizers);
   if (metadata === old.metadata) return { type: 'keep' };
   const marked = { ...old, metadata };
   return { type: 'put', object: await toStored(kind, kind.prepareForDelete?.(marked) ?? marked) };
+}
+
+function hasNoGraceLeft({ deletionTimestamp, deletionGracePeriodSeconds }: ObjectMeta): boolean {
+  return deletionTimestamp !== undefined && !deletionGracePeriodSeconds;
 }
 
 /** Marks an object for deletion. A later deletion can shorten the grace period but not remove the mark. */

@@ -16,7 +16,6 @@ export interface RegistryDeps {
   readonly checkObject: CheckObject;
   readonly time: Time;
   readonly random: Random;
-  readonly podRemovalDelayMs?: number | undefined;
 }
 
 export interface WriteContext {

@@ -41,6 +41,8 @@ export interface WriteTarget {
   readonly ref: StorageRef;
   readonly namespace: string | undefined;
   readonly name: string;
+  /** The result of the caller's last write, which the cache may not have yet. The first decision is based on it. */
+  readonly known?: StoredObject | undefined;
   /** True: return the result of the decision without writing anything. */
   readonly dryRun?: boolean | undefined;
   /** The store deletes the object this long after its last write. */
@@ -85,7 +87,7 @@ export function createObjectStore(
 
   const write: ObjectStore['write'] = async (target, decide) => {
     const key = objectKey(target.ref, target.namespace, target.name);
-    let current = feed.cache(target.ref).get(key);
+    let current = target.known ?? feed.cache(target.ref).get(key);
     let isLatest = false;
     let unlock: (() => void) | undefined;
     const takeLatest = async (): Promise<boolean> => {

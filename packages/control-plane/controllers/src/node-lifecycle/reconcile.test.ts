@@ -222,6 +222,14 @@ describe('pods that no kubelet can delete', () => {
     expect(describePlan(look([pod('p', 'a', deleting), node('a', [ready('Unknown')])]))).toEqual([]);
   });
 
+  it('are deleted if the API server has marked them without a grace period and failed to remove them', () => {
+    const marked = { ...deleting, deletionGracePeriodSeconds: 0 };
+    const objects = [pod('p', 'a', marked), node('a', [ready('Unknown')])];
+    expect(look(objects)).toEqual({ actions: [], requeueAfterMs: 2000 });
+    expect(describePlan(look(objects, 2000))).toEqual(['delete pods p']);
+    expect(describePlan(look([pod('p', 'a', { ...marked, finalizers: ['a/b'] }), node('a', [])], 2000))).toEqual([]);
+  });
+
   it('are deleted from the oldest if too many have ended', () => {
     const ended = (name: string, ms: number): Pod => ({
       ...pod(name, 'a', { creationTimestamp: at(ms) }),

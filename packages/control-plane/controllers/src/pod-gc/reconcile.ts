@@ -24,6 +24,7 @@ export interface PodGarbageCollectorOptions {
 }
 
 const terminatedKey = 'terminated';
+const removalMs = 2000;
 const outOfServiceTaint = 'node.kubernetes.io/out-of-service';
 
 /** Deletes pods that no kubelet can delete: those without a node, of deleted nodes, and too many ended ones. */
@@ -58,6 +59,12 @@ export function createPodGarbageCollector(options: PodGarbageCollectorOptions = 
   };
 
   function judgePod(pod: Pod, view: View, nowMs: number): Plan {
+    const { deletionTimestamp, deletionGracePeriodSeconds, finalizers } = pod.metadata;
+    if (deletionGracePeriodSeconds === 0 && !finalizers?.length) {
+      // The API server removes such a pod in its next write, unless it fails between the two.
+      const leftMs = (parseTime(deletionTimestamp) ?? 0) + removalMs - nowMs;
+      return leftMs > 0 ? { actions: [], requeueAfterMs: leftMs } : { actions: [forceDelete(pod, [])] };
+    }
     const { nodeName } = pod.spec;
     if (!nodeName) {
       return pod.metadata.deletionTimestamp ? { actions: endUnscheduled(pod) } : nothing;

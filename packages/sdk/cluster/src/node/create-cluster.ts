@@ -66,7 +66,7 @@ export interface CreateClusterOptions {
   readonly admission?: AdmissionControl;
   /** Versions of the built-in API to switch on or off, as kube-apiserver's `--runtime-config`. */
   readonly runtimeConfig?: string;
-  /** Watchers see a pod marked for this long before a deletion without a grace period removes it. Default: it goes in one write. */
+  /** @deprecated Has no effect: every cluster marks a pod before it removes it. */
   readonly podRemovalDelayMs?: number;
   /** Signs service account tokens. Default: a signer whose tokens only this cluster can verify. */
   readonly tokenSigner?: TokenSigner;
@@ -166,7 +166,6 @@ export async function startCluster(world: SimulatedWorld, options: CreateCluster
         controllers: options.controllers,
         admission: options.admission,
         runtimeConfig: options.runtimeConfig,
-        podRemovalDelayMs: options.podRemovalDelayMs,
         capacity: { cpus: 8, memoryBytes: 32 * 2 ** 30, maxPods: 110, ...options.capacity },
         addresses,
         rootCa:
