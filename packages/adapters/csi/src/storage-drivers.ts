@@ -19,7 +19,7 @@ import { csiNodeProto, registrationProto } from './csi-proto.ts';
 
 const codes: readonly (readonly [number, StorageDriverErrorCode])[] = [
   [grpcCodes.invalidArgument, 'infeasible'],
-  [grpcCodes.notFound, 'infeasible'],
+  [grpcCodes.notFound, 'not-found'],
   [grpcCodes.failedPrecondition, 'in-use'],
   [grpcCodes.outOfRange, 'infeasible'],
   [grpcCodes.unavailable, 'unavailable'],

@@ -70,6 +70,7 @@ it('registers a driver and calls its node service', async () => {
 });
 
 it.each([
+  [5, 'not-found', 'rpc error: code = NotFound desc = wrong'],
   [3, 'infeasible', 'rpc error: code = InvalidArgument desc = wrong'],
   [9, 'in-use', 'rpc error: code = FailedPrecondition desc = wrong'],
   [13, 'failed', 'rpc error: code = Internal desc = wrong'],

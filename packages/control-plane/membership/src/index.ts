@@ -11,10 +11,11 @@
 export { type ApiHosts, apiNames } from './admission/api-names.ts';
 export {
   caAnnotation,
+  isRemovedStatus,
   machineRemoved,
   type NodeClaim,
   nodeKeyAnnotation,
-  removedText,
+  removedStatus,
 } from './admission/node-claim.ts';
 export {
   dnsUpstreamVariable,

@@ -106,10 +106,10 @@ export interface StorageUsage {
 }
 
 /**
- * `infeasible`: a repetition cannot succeed. `in-use`: only possible while no pod uses the volume. `unavailable`: no program
- * answers at the socket.
+ * `infeasible`: a repetition cannot succeed. `not-found`: nor can it, because the volume does not exist. `in-use`: only possible
+ * while no pod uses the volume. `unavailable`: no program answers at the socket.
  */
-export type StorageDriverErrorCode = 'infeasible' | 'in-use' | 'unavailable' | 'failed';
+export type StorageDriverErrorCode = 'infeasible' | 'not-found' | 'in-use' | 'unavailable' | 'failed';
 
 export class StorageDriverError extends CodedError<StorageDriverErrorCode> {
   override readonly name = 'StorageDriverError';

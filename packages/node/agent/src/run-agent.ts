@@ -17,13 +17,13 @@ import {
   type World,
   withNeighbourMetrics,
 } from '@trireme/adapter-system';
-import { hasCode, ipFamilyOf, messageOf, splitRanges } from '@trireme/base';
+import { hasCode, ipFamilyOf, splitRanges } from '@trireme/base';
 import { kubernetesVersion } from '@trireme/base/kubernetes-release';
 import { createMetrics, type Metrics } from '@trireme/base/metrics';
 import { type ApiClient, createApiClient, createRequestMetrics } from '@trireme/client';
 import { durationText, type EvictionPolicy, type ImageDiskLimits, persistentVolumesDirectory } from '@trireme/kubelet';
 import { createNodeAgent, type NodeAgent } from '@trireme/kubelet/host';
-import { caAnnotation, caMark, nodeKeyAnnotation, removedText } from '@trireme/membership';
+import { caAnnotation, caMark, nodeKeyAnnotation } from '@trireme/membership';
 import { connectToMembers, hideToken, nodeKeyOf, readOptionalToken, readToken } from '@trireme/membership/node';
 import type { HttpHandler } from '@trireme/ports';
 import type { CloudNode } from '@trireme/rules/nodes';
@@ -34,7 +34,7 @@ import { type AgentOptions, cloudNodeOf, networkPartFlags, type ReservedResource
 import { evictionPolicy, imageDiskLimits } from './eviction-policy.ts';
 import { connectNode } from './identity/connect-node.ts';
 import { type HeldIdentity, holdIdentity } from './identity/held-identity.ts';
-import { holdName } from './identity/hold-name.ts';
+import { holdName, isNameLost } from './identity/hold-name.ts';
 import { identifyNode } from './identity/identify-node.ts';
 import { type NodeIdentity, readNodeIdentity } from './identity/node-identity.ts';
 import { noteRemoval } from './identity/removal.ts';
@@ -92,7 +92,7 @@ export async function runAgent(flags: AgentOptions): Promise<void> {
   const transport = connectNode({ time, logger, metrics, tasks }, held, address, options.join);
   const client = createApiClient(createRequestMetrics(metrics, time).measure('kubelet', transport), { time });
   const noteIfRemoved = (error: unknown): void => {
-    if (messageOf(error).includes(removedText)) noteRemoval(root, startToken);
+    if (hasCode(error, 'machine-removed')) noteRemoval(root, startToken);
   };
   const name = holdName({ client, time, logger, tasks }, nodeName, () => marksOf(held));
   await name.confirmed.catch((error: unknown) => {
@@ -199,7 +199,7 @@ async function giveUp(
   process.exitCode = 1;
   noteIfRemoved(error);
   // The cluster refuses the proxy too, and its ports must be free for the next node on this machine.
-  if (hasCode(error, 'name-taken')) await supervisor.drop('proxy');
+  if (isNameLost(error)) await supervisor.drop('proxy');
 }
 
 function agentMetrics({ time }: World): Metrics {

@@ -38,6 +38,8 @@ function valueIn(operation: { readonly [key: string]: unknown }): JsonValue {
   return (operation.value ?? null) as JsonValue;
 }
 
+class FailedTest extends PointerError {}
+
 function createStep(): (document: JsonValue, operation: { readonly [key: string]: unknown }) => JsonValue {
   let copied = 0;
   return (document, operation) => {
@@ -51,7 +53,7 @@ function createStep(): (document: JsonValue, operation: { readonly [key: string]
         return editAt(document, path, { remove: true });
       case 'test':
         if (equalJson(valueAt(document, path), valueIn(operation))) return document;
-        throw new PointerError('the tested value differs');
+        throw new FailedTest('the tested value differs');
       case 'move': {
         const from = pointerIn(operation, 'from');
         const value = valueAt(document, from);
@@ -71,7 +73,7 @@ function createStep(): (document: JsonValue, operation: { readonly [key: string]
 
 /**
  * Applies a JSON Patch (RFC 6902). Throws a StatusError: 400 if the patch is malformed, 413 if it is too long, 422 if
- * an operation fails.
+ * an operation fails. The `cause` of a `test` that fails has the code 'test-failed'.
  */
 export function applyJsonPatch(document: JsonValue, patch: unknown): JsonValue {
   const run = createStep();
@@ -80,7 +82,8 @@ export function applyJsonPatch(document: JsonValue, patch: unknown): JsonValue {
       return run(current, operation);
     } catch (error) {
       if (!(error instanceof PointerError)) throw error;
-      throw patchNotApplicable(`operation ${i} (${String(operation.op)} ${String(operation.path)}): ${error.message}`);
+      const why = `operation ${i} (${String(operation.op)} ${String(operation.path)}): ${error.message}`;
+      throw patchNotApplicable(why, error instanceof FailedTest ? 'test-failed' : 'not-applicable');
     }
   }, document);
 }

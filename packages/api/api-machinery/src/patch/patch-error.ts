@@ -1,10 +1,11 @@
+import { CodedError } from '@trireme/base';
 import { StatusError } from '../errors/status-error.ts';
 
 /**
  * The error for a well-formed patch that cannot be applied. Clients get upstream's general message. `cause` has the
  * reason, for logs.
  */
-export function patchNotApplicable(why: string): StatusError {
+export function patchNotApplicable(why: string, code = 'not-applicable'): StatusError {
   return new StatusError(
     {
       apiVersion: 'v1',
@@ -16,6 +17,6 @@ export function patchNotApplicable(why: string): StatusError {
       details: {},
       code: 422,
     },
-    { cause: new Error(why) },
+    { cause: new CodedError(code, why) },
   );
 }

@@ -1,7 +1,7 @@
 import { optionalOf } from '../check/type-relations.ts';
 import type { CelType } from '../types/cel-type.ts';
 import { readJson } from '../values/read-json.ts';
-import { Failure, Optional, type Value } from '../values/value.ts';
+import { Failure, noSuchOverload, Optional, type Value } from '../values/value.ts';
 import { CostLimitExceeded, withWorkLimit } from '../values/work-limit.ts';
 import { Frame, perCallLimit } from './frame.ts';
 import type { Plan } from './plan.ts';
@@ -12,8 +12,8 @@ export const runtimeCostBudget = 10_000_000;
 export const matchConditionsBudget = 2_500_000;
 
 export interface EvaluationError {
-  /** 'cost-limit' if the evaluation was ended because of its cost. */
-  readonly reason: 'failed' | 'cost-limit';
+  /** 'cost-limit' if the evaluation was ended because of its cost. 'no-overload' if a call got arguments of wrong types. */
+  readonly reason: 'failed' | 'cost-limit' | 'no-overload';
   readonly message: string;
 }
 
@@ -33,7 +33,8 @@ export function evaluate(
       return run(frame);
     });
     const { cost } = frame;
-    return value instanceof Failure ? { cost, error: { reason: 'failed', message: value.message } } : { cost, value };
+    if (!(value instanceof Failure)) return { cost, value };
+    return { cost, error: { reason: value === noSuchOverload ? 'no-overload' : 'failed', message: value.message } };
   } catch (error) {
     if (!(error instanceof CostLimitExceeded)) throw error;
     return { cost: frame.cost, error: { reason: 'cost-limit', message: error.message } };

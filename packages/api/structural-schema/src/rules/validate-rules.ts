@@ -118,7 +118,7 @@ class RuleRun {
     if (reason === 'cost-limit') {
       const detail = `'${message}': no further validation rules will be run due to call cost exceeds limit for rule: ${text}`;
       this.end(at, node, detail);
-    } else if (message.startsWith('no such overload')) {
+    } else if (reason === 'no-overload') {
       const detail = `'${message}': call arguments did not match a supported operator, function or macro signature for rule: ${text}`;
       this.report(at, node, detail);
     } else this.report(at, node, `${message} evaluating rule: ${text}`);

@@ -1,3 +1,4 @@
+import { isStatus, statusErrors } from '@trireme/api-machinery';
 import { CodedError, splitRanges } from '@trireme/base';
 import { type CloudNode, cloudNodeSpec, providedNodeIpAnnotation } from '@trireme/rules/nodes';
 import type { Node, Taint } from '@trireme/schema/types/core/v1';
@@ -7,8 +8,7 @@ export const nodeKeyAnnotation = 'trireme.dev/node-key';
 /** Annotation of a Node: the `caMark` of the CA that signed the machine's certificates. */
 export const caAnnotation = 'trireme.dev/authority';
 
-/** The message in every refusal of a removed machine. Agents recognize the refusal by it. */
-export const removedText = 'this machine was removed from the cluster';
+const removedText = 'this machine was removed from the cluster';
 
 /** A short identifier of a machine, from the fingerprint of its key. All client certificates of the machine contain it. */
 export function machineMark(nodeKey: string): string {
@@ -63,9 +63,22 @@ function newNode({ nodeName, podCidr, cloud, taints }: NodeClaim, marks: Readonl
   };
 }
 
+/** The API's answer to a machine that was removed. Agents of 0.3 recognize it by its message. */
+export const removedStatus = {
+  ...statusErrors.unauthorized(removedText).status,
+  details: { causes: [{ reason: 'MachineRemoved' }] },
+};
+
+export function isRemovedStatus(error: unknown): boolean {
+  if (!isStatus(error, 'Unauthorized')) return false;
+  const { details, message } = error.status;
+  // Servers of 0.3 send no cause, and always this message.
+  return details?.causes?.some(({ reason }) => reason === 'MachineRemoved') ?? message === removedText;
+}
+
 export function machineRemoved(): CodedError {
   return new CodedError(
-    'name-taken',
+    'machine-removed',
     `${removedText}. To add it again, print a new token on a member (./trireme token), and run its line for nodes here. The data of its volumes stays`,
   );
 }

@@ -1,7 +1,7 @@
-import { statusErrors } from '@trireme/api-machinery';
+import { StatusError, statusErrors } from '@trireme/api-machinery';
 import { TaskGroup } from '@trireme/async';
 import type { ApiClient } from '@trireme/client';
-import { caAnnotation, nodeKeyAnnotation, removedText } from '@trireme/membership';
+import { caAnnotation, nodeKeyAnnotation, removedStatus } from '@trireme/membership';
 import { silentLogger } from '@trireme/ports';
 import { createVirtualTime } from '@trireme/testkit';
 import { beforeEach, expect, it } from 'vitest';
@@ -15,7 +15,8 @@ let owner: string | undefined;
 const resource = {
   async get() {
     if (owner === 'down') throw new Error('unreachable');
-    if (owner === 'removed') throw statusErrors.unauthorized(removedText);
+    if (owner === 'removed') throw new StatusError({ ...removedStatus, message: 'any words' });
+    if (owner === 'removed by 0.3') throw statusErrors.unauthorized('this machine was removed from the cluster');
     if (owner === undefined) throw statusErrors.notFound({ group: '', resource: 'nodes' }, 'n1');
     return { metadata: { annotations: owner === 'unclaimed' ? {} : { [nodeKeyAnnotation]: owner } } };
   },
@@ -74,11 +75,11 @@ it('waits for the API, and reports later that another machine has taken over the
   expect(seen).toEqual(['confirmed', expect.stringContaining('another machine')]);
 });
 
-it('a removed machine learns how it can join again', async () => {
+it.each(['removed', 'removed by 0.3'])('a machine that was %s learns how it can join again', async (state) => {
   owner = 'mine';
   const seen = hold();
   await time.settle();
-  owner = 'removed';
+  owner = state;
   await time.advance(11_000);
   expect(seen).toEqual(['confirmed', expect.stringContaining('print a new token')]);
 });

@@ -2,12 +2,12 @@ import { isStatus } from '@trireme/api-machinery';
 import type { TaskGroup } from '@trireme/async';
 import { CodedError, createDeferred, hasCode, messageOf } from '@trireme/base';
 import type { ApiClient } from '@trireme/client';
-import { type caAnnotation, machineRemoved, nodeKeyAnnotation, removedText } from '@trireme/membership';
+import { type caAnnotation, isRemovedStatus, machineRemoved, nodeKeyAnnotation } from '@trireme/membership';
 import { type Logger, sleep, type Time } from '@trireme/ports';
 import { nodes } from '@trireme/schema/resources';
 
 export interface HeldName {
-  /** Resolves when the cluster confirms that this machine owns the name. Rejects with 'name-taken' if another machine does. */
+  /** Resolves when the cluster confirms that this machine owns the name. Rejects with 'name-taken' if another machine does, or with 'machine-removed'. */
   readonly confirmed: Promise<void>;
   /** Resolves with the reason when another machine has taken over the name. */
   readonly lost: Promise<Error>;
@@ -43,7 +43,7 @@ export function holdName(
         isFirst = false;
         confirmed.resolve();
       } catch (error) {
-        if (hasCode(error, 'name-taken')) {
+        if (isNameLost(error)) {
           if (isFirst) confirmed.reject(error);
           else lost.resolve(error);
           return;
@@ -58,6 +58,9 @@ export function holdName(
   });
   return { confirmed: confirmed.promise, lost: lost.promise };
 }
+
+export const isNameLost = (error: unknown): error is CodedError =>
+  hasCode(error, 'name-taken') || hasCode(error, 'machine-removed');
 
 async function checkName(client: ApiClient, nodeName: string, marks: NodeMarks): Promise<void> {
   const resource = client.resource(nodes);
@@ -74,7 +77,7 @@ async function checkName(client: ApiClient, nodeName: string, marks: NodeMarks):
     const body = { metadata: { annotations: marks } };
     await resource.patch({ name: nodeName }, { type: 'merge', body });
   } catch (error) {
-    if (isStatus(error, 'Unauthorized') && messageOf(error).includes(removedText)) throw machineRemoved();
+    if (isRemovedStatus(error)) throw machineRemoved();
     // The kubelet will register the node again, and the next check finds it.
     if (!isStatus(error, 'NotFound')) throw error;
   }

@@ -3,7 +3,8 @@ import { type JsonObject, messageOf } from '@trireme/base';
 import { type ApiClient, createApiClient } from '@trireme/client';
 import { sleep } from '@trireme/ports';
 import type { ApiObject, ResourceRef } from '@trireme/schema';
-import type { Service } from '@trireme/schema/types/core/v1';
+import { pods, serviceaccounts } from '@trireme/schema/resources';
+import { type Pod, type Service } from '@trireme/schema/types/core/v1';
 import { kindOf, type UndeletePlan, type UndeleteStep } from '../undelete/plan.ts';
 import { isDefaultAccount } from '../undelete/plan-undelete.ts';
 import { withoutTaken } from '../undelete/revive.ts';
@@ -43,10 +44,13 @@ export async function performUndelete(
   for (const outcome of outcomes) {
     const { step, notes } = outcome;
     while (!uids.get(step.formerUid) && !outcome.problem) {
+      const mayLackAccount = await lacksAccount(client, step);
       try {
         uids.set(step.formerUid, (await create(client, step, step.object, notes)).metadata.uid ?? step.formerUid);
       } catch (error) {
-        if (isEarly(error) && attemptsLeft-- > 0) await sleep(time, retryMs);
+        // A new kind is served, and a new namespace has its ServiceAccount, a moment after they are created.
+        const isEarly = isStatus(error, 'NotFound') || (mayLackAccount && isStatus(error, 'Forbidden'));
+        if (isEarly && attemptsLeft-- > 0) await sleep(time, retryMs);
         else outcome.problem = messageOf(error);
       }
     }
@@ -59,12 +63,15 @@ export async function performUndelete(
   return outcomes.map(({ step, notes, problem }) => ({ label: step.label, notes, ...(problem && { problem }) }));
 }
 
-/** A new kind is served, and a new namespace has its ServiceAccount, a moment after they are created. */
-function isEarly(error: unknown): boolean {
-  return (
-    isStatus(error, 'NotFound') ||
-    (isStatus(error, 'Forbidden') && /serviceaccount ".*" not found/.test(messageOf(error)))
-  );
+/** True for a pod whose ServiceAccount cannot be read. */
+async function lacksAccount(client: ApiClient, { ref, object }: UndeleteStep): Promise<boolean> {
+  if (ref.group !== pods.group || ref.resource !== pods.resource) return false;
+  const { metadata, spec } = object as Pod;
+  const account = { namespace: metadata.namespace, name: spec.serviceAccountName || 'default' };
+  return !(await client
+    .resource(serviceaccounts)
+    .get(account)
+    .catch(() => undefined));
 }
 
 async function create(client: ApiClient, step: UndeleteStep, object: ApiObject, notes: string[]): Promise<ApiObject> {

@@ -1,5 +1,5 @@
 import { applyJsonPatch, mergeConfiguration, StatusError } from '@trireme/api-machinery';
-import { type JsonObject, type JsonValue, messageOf } from '@trireme/base';
+import { hasCode, type JsonObject, type JsonValue, messageOf } from '@trireme/base';
 import { runtimeCostBudget } from '@trireme/cel';
 import type { Kind } from '@trireme/kinds';
 import type { ApiObject, TypeTable } from '@trireme/schema';
@@ -40,7 +40,7 @@ function patched(object: JsonObject, patch: JsonValue): JsonValue {
     return applyJsonPatch(object, patch);
   } catch (error) {
     if (!(error instanceof StatusError)) throw error;
-    if (error.message.endsWith('the tested value differs')) return object;
+    if (hasCode(error.cause, 'test-failed')) return object;
     throw new MutationError(`JSON Patch: ${messageOf(error)}`);
   }
 }

@@ -16,8 +16,14 @@ export interface ExpressionGroup {
   readonly budget: number;
 }
 
-/** Plain data. `error` is in upstream's words. */
-export type Outcome = ({ readonly value: JsonValue } | { readonly error: string }) & {
+/** `error` is in upstream's words. `errorType` is the label of upstream's metrics; absent: 'invalid_error'. */
+export interface ExpressionError {
+  readonly error: string;
+  readonly errorType?: 'compile_error' | 'out_of_budget' | undefined;
+}
+
+/** Plain data. */
+export type Outcome = ({ readonly value: JsonValue } | ExpressionError) & {
   /** Describes an object of a mutation whose type does not fit its place. */
   readonly misplaced?: string | undefined;
 };
@@ -43,7 +49,7 @@ export function evaluateExpressions({ expressions, variables, budget }: Expressi
   );
   const outcomes = expressions.map((expression): Outcome | undefined => {
     if (!expression || remainingBudget < 0) return undefined;
-    if ('error' in expression) return { error: `compilation error: ${expression.error}` };
+    if ('error' in expression) return { error: `compilation error: ${expression.error}`, errorType: 'compile_error' };
     const result = expression.program.evaluate(all);
     spend(result.cost);
     if ('error' in result)
@@ -54,6 +60,10 @@ export function evaluateExpressions({ expressions, variables, budget }: Expressi
     return { value: typeof result.value === 'boolean' || typeof result.value === 'string' ? result.value : null };
   });
   return { outcomes, remainingBudget };
+}
+
+export function errorsOf(outcomes: Outcomes['outcomes']): readonly ExpressionError[] {
+  return outcomes.flatMap((outcome) => (outcome && 'error' in outcome ? [outcome] : []));
 }
 
 function mutationOf(value: Value): Outcome {

@@ -1,7 +1,7 @@
 import { matchConditionsBudget } from '@trireme/cel';
 import { type CompiledExpression, createExpressionScope, type ExpressionScope } from '@trireme/kinds';
 import type { MatchCondition } from '@trireme/schema/types/admissionregistration/v1';
-import type { NamedExpression } from './evaluate-expressions.ts';
+import { type ExpressionError, errorsOf, type NamedExpression } from './evaluate-expressions.ts';
 import { BudgetExceeded, type Evaluate } from './evaluator.ts';
 import type { RequestData } from './request-data.ts';
 
@@ -17,7 +17,7 @@ export function compileConditions(
 export type ConditionResult =
   | { readonly type: 'matches' }
   | { readonly type: 'excluded' }
-  | { readonly type: 'failed'; readonly errors: readonly string[] };
+  | ({ readonly type: 'failed' } & ExpressionError);
 
 const matches: ConditionResult = { type: 'matches' };
 
@@ -32,16 +32,16 @@ export async function evaluateConditions(
     const { outcomes } = await evaluate({ expressions: conditions, variables, budget: matchConditionsBudget }, data);
     if (outcomes.some((outcome) => outcome && 'value' in outcome && outcome.value === false))
       return { type: 'excluded' };
-    const errors = outcomes.flatMap((outcome) => (outcome && 'error' in outcome ? [outcome.error] : []));
-    return errors.length === 0 ? matches : { type: 'failed', errors };
+    const errors = errorsOf(outcomes);
+    return errors[0] ? { type: 'failed', error: joinErrors(errors), errorType: errors[0].errorType } : matches;
   } catch (error) {
     if (!(error instanceof BudgetExceeded)) throw error;
-    return { type: 'failed', errors: [error.message] };
+    return { type: 'failed', error: error.message, errorType: 'out_of_budget' };
   }
 }
 
 /** Several errors as upstream's aggregate prints them. */
-export function joinErrors(errors: readonly string[]): string {
-  const different = [...new Set(errors)];
+function joinErrors(errors: readonly ExpressionError[]): string {
+  const different = [...new Set(errors.map(({ error }) => error))];
   return different.length === 1 ? different.join() : `[${different.join(', ')}]`;
 }

@@ -69,6 +69,14 @@ it('applies a JSON patch, and shows it to earlier policies', async () => {
   expect(json.metadata?.annotations, text).toEqual({ seen: '1' });
 });
 
+it('a JSON patch whose test fails changes nothing', async () => {
+  const label = 'JSONPatch{op: "add", path: "/metadata/labels", value: {"app": "web"}}';
+  await enforce('only-a', patch(`[JSONPatch{op: "test", path: "/metadata/name", value: "meant"}, ${label}]`));
+  expect((await test.ask('POST', pods, pod('meant'))).json.metadata?.labels).toEqual({ app: 'web' });
+  const { status, json, text } = await test.ask('POST', pods, pod('other'));
+  expect([status, json.metadata?.labels], text).toEqual([201, undefined]);
+});
+
 it('refuses to replace atomic values', async () => {
   await enforce(
     'atomic',

@@ -14,7 +14,7 @@ import { reinvocationOf } from '../webhooks/reinvocation.ts';
 import { applyMutation, MutationError } from './apply-mutation.ts';
 import { BudgetExceeded } from './evaluator.ts';
 import { findInvocations, type Invocation, type PolicyDeps } from './find-invocations.ts';
-import { evaluateConditions, joinErrors } from './match-conditions.ts';
+import { evaluateConditions } from './match-conditions.ts';
 import { compileMutating, type MutatingExpressions } from './mutating-expressions.ts';
 import { createPolicyTable, type PolicyEntry } from './policy-table.ts';
 import type { RequestData } from './request-data.ts';
@@ -87,7 +87,7 @@ async function mutated(
   let { object } = data;
   const conditions = await evaluateConditions(deps.evaluate, compiled.conditions, data, compiled.variables);
   if (conditions.type === 'excluded') return { object, errors: [] };
-  if (conditions.type === 'failed') return { object, errors: [joinErrors(conditions.errors)] };
+  if (conditions.type === 'failed') return { object, errors: [conditions.error] };
   const errors: string[] = [];
   for (const mutation of compiled.mutations) {
     try {

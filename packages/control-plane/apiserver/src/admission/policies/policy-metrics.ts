@@ -23,22 +23,17 @@ export function createPolicyMetrics(metrics: Metrics, monotonic: () => number): 
   return {
     start({ metadata, spec }) {
       const startedMs = monotonic();
-      const count = (message: string, action: string): void => {
-        const values = [spec.policyName ?? '', metadata.name ?? '', errorTypeOf(message), action.toLowerCase()];
+      // As upstream, a validation that is merely false counts as 'invalid_error' too.
+      const count = (action: string, errorType = 'invalid_error'): void => {
+        const values = [spec.policyName ?? '', metadata.name ?? '', errorType, action.toLowerCase()];
         checks.of(...values).add(1);
         durations.of(...values).observe((monotonic() - startedMs) / 1000);
       };
       return ({ objections, annotationErrors, ignoredErrors }) => {
-        for (const { message } of objections) for (const action of spec.validationActions) count(message, action);
-        for (const message of annotationErrors) count(message, 'Deny');
-        for (const message of ignoredErrors) count(message, 'Allow');
+        for (const { errorType } of objections) for (const action of spec.validationActions) count(action, errorType);
+        for (const { errorType } of annotationErrors) count('Deny', errorType);
+        for (const { errorType } of ignoredErrors) count('Allow', errorType);
       };
     },
   };
-}
-
-/** As upstream, a validation that is merely false counts as 'invalid_error' too. */
-function errorTypeOf(message: string): string {
-  if (message.startsWith('compilation')) return 'compile_error';
-  return message.startsWith('validation failed due to running out of cost budget') ? 'out_of_budget' : 'invalid_error';
 }

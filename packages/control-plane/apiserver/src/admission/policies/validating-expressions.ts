@@ -1,9 +1,9 @@
 import { runtimeCostBudget } from '@trireme/cel';
 import { type CompiledExpression, createExpressionScope } from '@trireme/kinds';
 import type { ValidatingAdmissionPolicy, Validation } from '@trireme/schema/types/admissionregistration/v1';
-import type { NamedExpression, Outcome } from './evaluate-expressions.ts';
+import { type ExpressionError, errorsOf, type NamedExpression, type Outcome } from './evaluate-expressions.ts';
 import { BudgetExceeded, type Evaluate } from './evaluator.ts';
-import { compileConditions, evaluateConditions, joinErrors } from './match-conditions.ts';
+import { compileConditions, evaluateConditions } from './match-conditions.ts';
 import type { RequestData } from './request-data.ts';
 
 /** The expressions of a ValidatingAdmissionPolicy. */
@@ -37,7 +37,7 @@ export function compileValidating({ spec }: ValidatingAdmissionPolicy): Validati
 }
 
 /** A validation that refuses the object. */
-export interface Objection {
+export interface Objection extends Pick<ExpressionError, 'errorType'> {
   /** The position of the validation. */
   readonly index: number;
   readonly message: string;
@@ -48,9 +48,9 @@ export interface ValidatingResult {
   readonly objections: readonly Objection[];
   readonly annotations: readonly { readonly key: string; readonly value: string }[];
   /** Errors of annotations, which refuse the request whatever the actions of the binding are. */
-  readonly annotationErrors: readonly string[];
+  readonly annotationErrors: readonly ExpressionError[];
   /** Errors of conditions and validations that have no effect because of the failurePolicy. */
-  readonly ignoredErrors: readonly string[];
+  readonly ignoredErrors: readonly ExpressionError[];
 }
 
 const nothing: ValidatingResult = { objections: [], annotations: [], annotationErrors: [], ignoredErrors: [] };
@@ -62,19 +62,17 @@ export async function validateWith(
   data: RequestData,
   ignoresErrors: boolean,
 ): Promise<ValidatingResult> {
-  const failed = (message: string): ValidatingResult =>
-    ignoresErrors
-      ? { ...nothing, ignoredErrors: [message] }
-      : { ...nothing, objections: [{ index: 0, message, reason: '' }] };
+  const failed = (error: ExpressionError): ValidatingResult =>
+    ignoresErrors ? { ...nothing, ignoredErrors: [error] } : { ...nothing, objections: [objectionOf(error, 0)] };
   const matched = await evaluateConditions(evaluate, policy.conditions, data, policy.variables);
   if (matched.type === 'excluded') return nothing;
-  if (matched.type === 'failed') return failed(joinErrors(matched.errors));
+  if (matched.type === 'failed') return failed(matched);
   try {
     const found = await findObjections(evaluate, policy, data, ignoresErrors);
     return { ...(await annotate(evaluate, policy, data, ignoresErrors)), ...found };
   } catch (error) {
     if (!(error instanceof BudgetExceeded)) throw error;
-    return failed(error.message);
+    return failed({ error: error.message, errorType: 'out_of_budget' });
   }
 }
 
@@ -94,14 +92,14 @@ async function findObjections(
   const objections = validations.flatMap((validation, index): readonly Objection[] => {
     const outcome = outcomes[index];
     if (!objecting[index]) return [];
-    if (outcome && 'error' in outcome) return ignoresErrors ? [] : [{ index, message: outcome.error, reason: '' }];
+    if (outcome && 'error' in outcome) return ignoresErrors ? [] : [objectionOf(outcome, index)];
     return [{ index, message: messageOf(validation, texts[index]), reason: validation.reason ?? '' }];
   });
   return { objections, ignoredErrors: ignoresErrors ? errorsOf(outcomes) : [] };
 }
 
-function errorsOf(outcomes: readonly (Outcome | undefined)[]): readonly string[] {
-  return outcomes.flatMap((outcome) => (outcome && 'error' in outcome ? [outcome.error] : []));
+function objectionOf({ error, errorType }: ExpressionError, index: number): Objection {
+  return { index, message: error, reason: '', errorType };
 }
 
 const longestMessage = 5 * 1024;

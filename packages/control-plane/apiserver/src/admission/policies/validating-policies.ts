@@ -93,7 +93,7 @@ function collect(
       );
     }
   }
-  for (const error of result.annotationErrors) {
+  for (const { error } of result.annotationErrors) {
     denials.push({ message: denialText(policy, binding, error), reason: '' });
   }
   for (const { key, value } of result.annotations) {

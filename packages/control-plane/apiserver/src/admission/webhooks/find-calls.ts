@@ -3,7 +3,7 @@ import type { ApiCatalogue } from '../../catalogue/api-catalogue.ts';
 import type { ObjectStore } from '../../store/object-store.ts';
 import type { AdmissionRequest } from '../admission.ts';
 import type { Evaluate } from '../policies/evaluator.ts';
-import { evaluateConditions, joinErrors } from '../policies/match-conditions.ts';
+import { evaluateConditions } from '../policies/match-conditions.ts';
 import { requestData } from '../policies/request-data.ts';
 import type { HookCall } from './call-hook.ts';
 import { matchRules } from './match-rules.ts';
@@ -35,7 +35,7 @@ export async function findCall(
   if (result.type === 'matches') return call;
   if (result.type === 'excluded') deps.metrics.excluded(name, type, request.operation);
   else if (failurePolicy !== 'Ignore') {
-    throw statusErrors.forbidden(request.kind.ref, request.name, joinErrors(result.errors));
+    throw statusErrors.forbidden(request.kind.ref, request.name, result.error);
   }
   return undefined;
 }

@@ -47,7 +47,7 @@ export function withMemberApi(deps: MemberApiDeps, routes: readonly MemberRoute[
 function failure({ logger }: MemberApiDeps, { path }: HttpRequest, error: unknown): HttpResponse {
   logger.log('warn', 'member API request failed', { path, error });
   if (error instanceof BadRequest || hasCode(error, 'invalid-request')) return text(400, messageOf(error));
-  return text(hasCode(error, 'name-taken') ? 409 : 503, messageOf(error));
+  return text(hasCode(error, 'name-taken') || hasCode(error, 'machine-removed') ? 409 : 503, messageOf(error));
 }
 
 /** `refusal` is undefined if the token is valid for the role. */

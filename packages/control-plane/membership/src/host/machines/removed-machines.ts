@@ -10,7 +10,7 @@ import {
   prefixEnd,
   type Time,
 } from '@trireme/ports';
-import { removedText } from '../../admission/node-claim.ts';
+import { removedStatus } from '../../admission/node-claim.ts';
 import { repeat } from '../repeat.ts';
 
 /** The machines whose nodes were removed from the cluster. Their certificates are refused although they have not expired. */
@@ -70,15 +70,5 @@ export function refuseRemovedMachines(removed: RemovedMachines, record: RecordRe
 const refusal: HttpResponse = {
   status: 401,
   headers: { 'content-type': 'application/json' },
-  body: utf8(
-    JSON.stringify({
-      kind: 'Status',
-      apiVersion: 'v1',
-      metadata: {},
-      status: 'Failure',
-      message: removedText,
-      reason: 'Unauthorized',
-      code: 401,
-    }),
-  ),
+  body: utf8(JSON.stringify(removedStatus)),
 };

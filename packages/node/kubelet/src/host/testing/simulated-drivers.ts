@@ -69,7 +69,7 @@ function createDriver(files: MemoryNodeFiles, name: string, { capabilities = [],
   const enter = (call: string, volumeId: string): void => {
     const message = failures[call];
     calls.push(message === undefined ? `${call} ${volumeId}` : `${call} ${volumeId} failed`);
-    if (message === 'NotFound') throw new StorageDriverError('infeasible', 'rpc error: code = NotFound desc = gone');
+    if (message === 'NotFound') throw new StorageDriverError('not-found', 'rpc error: code = NotFound desc = gone');
     if (message !== undefined) throw refused(`Internal desc = ${message}`);
   };
   const driver: StorageDriver = {

@@ -49,7 +49,7 @@ export function createClaimGrowth(deps: ClaimGrowthDeps): ClaimGrowth {
         await drivers.expand(pod, ofDriver, quantityValue(parseQuantity(storage)));
       } catch (error) {
         const message = messageOf(error);
-        const isFinal = hasCode(error, 'infeasible');
+        const isFinal = hasCode(error, 'infeasible') || hasCode(error, 'not-found');
         recorder.event(
           pod,
           'Warning',

@@ -130,7 +130,7 @@ async function released(files: NodeFiles, directory: string, call: Promise<void>
   try {
     await call;
   } catch (error) {
-    if (!hasCode(error, 'infeasible') || !messageOf(error).includes('code = NotFound')) throw error;
+    if (!hasCode(error, 'not-found')) throw error;
     for (const mounted of await files.mountsBelow(directory)) await files.unmount(mounted);
   }
 }
