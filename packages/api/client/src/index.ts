@@ -29,6 +29,7 @@ export { createEventRecorder, type EventRecorder, referenceTo } from './event-re
 export type { Informer, InformerFactory, InformerHandler, Lister } from './informer.ts';
 export { createInformerFactory, type InformerFactoryDeps } from './informer-factory.ts';
 export { createLeaderElector, type LeaderElector } from './leader-election.ts';
+export { isRefusal, type JsonRequest, requestJson, requestText } from './request-json.ts';
 export { createRequestMetrics } from './request-metrics.ts';
 export { objectPath, resourcePath, withQuery } from './resource-path.ts';
 export { errorOfResponse } from './response-status.ts';

@@ -6,7 +6,7 @@ import { subjects } from '@trireme/member';
 import { apiSigning, renewedCertificate } from '@trireme/membership/host';
 import type { Identity } from './identify.ts';
 import { auditEtcdCalls } from './member/audit-etcd-calls.ts';
-import type { DiskMember } from './start-member.ts';
+import type { DiskMember } from './start-disk-member.ts';
 
 const [administrators] = subjects.administrator.organizations;
 

@@ -42,7 +42,7 @@ import { readAdmissionControl } from './member/read-admission-control.ts';
 import { type Address, type MemberAddresses, memberAddresses, ownUrlOf } from './member-addresses.ts';
 import { serveApi } from './serve-api.ts';
 import type { ServerOptions } from './server-options.ts';
-import { type DiskMember, startMember } from './start-member.ts';
+import { type DiskMember, startDiskMember } from './start-disk-member.ts';
 import { chooseStore } from './store/choose-store.ts';
 import { checkStoreOptions } from './store/etcd-options.ts';
 
@@ -202,7 +202,7 @@ async function startFromDirectory(
     history: flags,
     ...api,
   };
-  const member = await startMember(world, identity, directory);
+  const member = await startDiskMember(world, identity, directory);
   clearNextStart(dataDirectory);
   return { identity, member, peerUrl };
 }

@@ -28,7 +28,7 @@ import { readHealthMetrics } from './health/health-metrics.ts';
 import type { Identity } from './identify.ts';
 import { isWildcard, type MemberAddresses } from './member-addresses.ts';
 import type { ServerOptions } from './server-options.ts';
-import type { DiskMember } from './start-member.ts';
+import type { DiskMember } from './start-disk-member.ts';
 
 export interface ServedApi {
   /** Where processes of this machine reach this very member. */

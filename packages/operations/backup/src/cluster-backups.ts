@@ -1,8 +1,8 @@
 import { accessSync, constants } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { configuredPath } from '@trireme/adapter-installation';
+import { requestJson } from '@trireme/client';
 import { askMember, type Cluster, homeOf, transportTo } from '@trireme/dev-cluster';
-import { requestJson } from '@trireme/membership/host';
 import {
   type BackupFile,
   type BackupList,

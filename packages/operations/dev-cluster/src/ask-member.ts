@@ -1,8 +1,8 @@
 import { readContext, readKubeconfig } from '@trireme/adapter-credentials';
 import { createHttpsTransport } from '@trireme/adapter-http';
 import { createSystemTime } from '@trireme/adapter-system';
-import { CodedError, hasCode, messageOf } from '@trireme/base';
-import { type JsonRequest, requestJson } from '@trireme/membership/host';
+import { CodedError, messageOf } from '@trireme/base';
+import { isRefusal, type JsonRequest, requestJson } from '@trireme/client';
 import { readMemberRecord } from '@trireme/membership/node';
 import { type HttpTransport, sleep } from '@trireme/ports';
 import { adminTransport } from './admin-client.ts';
@@ -26,7 +26,7 @@ export async function askMember<Answer>(cluster: Cluster, request: JsonRequest, 
       try {
         return await requestJson<Answer>(transport, { ...request, signal: AbortSignal.timeout(patienceMs) });
       } catch (error) {
-        if (hasCode(error, 'refused')) throw error;
+        if (isRefusal(error)) throw error;
         if (time.monotonic() > deadlineMs) {
           const why = `${request.what}: no member of ${cluster.clusterName} is ready (${messageOf(error)})`;
           throw new CodedError('not-ready', `${why}. See ./trireme status, or the log of the server`);

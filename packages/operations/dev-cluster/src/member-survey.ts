@@ -6,7 +6,7 @@ import {
   membersPath,
   statusPath,
 } from '@trireme/membership';
-import { getJson, readMemberRecord } from '@trireme/membership/node';
+import { probe, readMemberRecord } from '@trireme/membership/node';
 import type { HttpTransport } from '@trireme/ports';
 import { serverOf, transportToMembers } from './ask-member.ts';
 import type { Cluster } from './find-cluster.ts';
@@ -39,7 +39,7 @@ export function createMemberSurvey(cluster: Cluster, timeoutMs = 2000): MemberSu
     return transport;
   };
   const askAll = <T>(urls: readonly string[], path: string) =>
-    Promise.all(urls.map((url) => getJson<T>(connect(url), path, timeoutMs)));
+    Promise.all(urls.map((url) => probe<T>(connect(url), path, timeoutMs)));
   let known = firstKnown(cluster, likelyUrl);
   return {
     connect,

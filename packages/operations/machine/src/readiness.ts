@@ -5,7 +5,7 @@ import { httpsUrl } from '@trireme/adapter-system';
 import { nodeTransport, readNodeIdentity } from '@trireme/agent';
 import { getCondition } from '@trireme/api-machinery';
 import type { MemberReport } from '@trireme/membership';
-import { getJson, memberKubeconfig, readMemberRecord } from '@trireme/membership/node';
+import { memberKubeconfig, probe, readMemberRecord } from '@trireme/membership/node';
 import type { HttpTransport } from '@trireme/ports';
 import { awaitsNetworkPlugin } from '@trireme/rules/nodes';
 import type { Node } from '@trireme/schema/types/core/v1';
@@ -41,7 +41,7 @@ export function memberTransport(
 export async function memberProblem(options: ServerOptions): Promise<string | undefined> {
   const transport = memberTransport(options);
   if (!transport) return options.join.length > 0 ? 'it has not joined yet' : 'it starts';
-  const report = await using(transport, (each) => getJson<MemberReport>(each, '/trireme/v1/status', answerTimeoutMs));
+  const report = await using(transport, (each) => probe<MemberReport>(each, '/trireme/v1/status', answerTimeoutMs));
   if (!report) return 'it does not answer yet';
   return report.ready ? undefined : 'it waits for the other members';
 }
@@ -69,5 +69,5 @@ export async function nodeProblem(
 }
 
 export function getNode(transport: HttpTransport, name: string): Promise<Node | undefined> {
-  return getJson<Node>(transport, `/api/v1/nodes/${name}`, answerTimeoutMs);
+  return probe<Node>(transport, `/api/v1/nodes/${name}`, answerTimeoutMs);
 }

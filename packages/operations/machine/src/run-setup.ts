@@ -24,8 +24,8 @@ import { createSystemTime, httpsUrl, writeFileDurably } from '@trireme/adapter-s
 import { createProgress, type Progress, withCommandName } from '@trireme/adapter-terminal';
 import { type AgentOptions, readNodeIdentity } from '@trireme/agent';
 import { CodedError, hasCode, invariant } from '@trireme/base';
+import { requestJson } from '@trireme/client';
 import { type CreateTokenRequest, tokensPath } from '@trireme/membership';
-import { requestJson } from '@trireme/membership/host';
 import { memberKubeconfig, readMemberRecord } from '@trireme/membership/node';
 import type { HttpTransport } from '@trireme/ports';
 import { memberAddresses, type ServerOptions } from '@trireme/server';

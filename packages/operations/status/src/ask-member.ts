@@ -2,8 +2,8 @@ import { clockOffsetOfDate } from '@trireme/adapter-system';
 import { type MemberReport, statusPath } from '@trireme/membership';
 import type { HttpTransport } from '@trireme/ports';
 import { versionText } from '@trireme/upgrade-api';
-import { ask, jsonOf, patientTimeoutMs } from './ask.ts';
 import type { MemberState } from './cluster-status.ts';
+import { jsonOf, measure, patientTimeoutMs } from './measure.ts';
 import { healthOf } from './member-health.ts';
 import { parseScrape } from './scrape.ts';
 
@@ -13,13 +13,13 @@ const confirmedReadPath = '/api/v1/namespaces/kube-system';
 /** Closes the transport. */
 export async function askMember(transport: HttpTransport): Promise<MemberState> {
   try {
-    const answer = await ask(transport, statusPath, patientTimeoutMs);
+    const answer = await measure(transport, statusPath, patientTimeoutMs);
     const report = jsonOf<MemberReport>(answer);
     if (answer.problem !== undefined || !report)
       return { state: 'silent', leader: false, problem: answer.problem ?? 'it is no member of a Trireme cluster' };
     const [read, metrics] = await Promise.all([
-      ask(transport, confirmedReadPath, patientTimeoutMs),
-      ask(transport, '/metrics', patientTimeoutMs),
+      measure(transport, confirmedReadPath, patientTimeoutMs),
+      measure(transport, '/metrics', patientTimeoutMs),
     ]);
     const { ready, leaderId, memberId, term, revision, dataBytes, raftIndex } = report;
     const scrape = metrics.problem === undefined ? parseScrape(metrics.text) : undefined;

@@ -4,8 +4,8 @@ import { isNodeReady } from '@trireme/rules/nodes';
 import type { Node, Pod } from '@trireme/schema/types/core/v1';
 import { countPaths } from '@trireme/service-proxy';
 import { versionOfKubelet, versionText } from '@trireme/upgrade-api';
-import { ask, jsonOf, patientTimeoutMs } from './ask.ts';
 import type { ClusterFacts, NodeStatus } from './cluster-status.ts';
+import { jsonOf, measure, patientTimeoutMs } from './measure.ts';
 import { parseScrape } from './scrape.ts';
 
 const kubeletsAtOnce = 16;
@@ -16,8 +16,8 @@ export async function askNodes(
   expected: readonly string[] = [],
 ): Promise<Pick<ClusterFacts, 'nodes' | 'nodesProblem'>> {
   const [listed, podList] = await Promise.all([
-    ask(transport, '/api/v1/nodes', patientTimeoutMs),
-    ask(transport, '/api/v1/pods', patientTimeoutMs),
+    measure(transport, '/api/v1/nodes', patientTimeoutMs),
+    measure(transport, '/api/v1/pods', patientTimeoutMs),
   ]);
   const items = jsonOf<{ items?: readonly Node[] }>(listed)?.items;
   const pods = jsonOf<{ items?: readonly Pod[] }>(podList)?.items;
@@ -61,7 +61,7 @@ async function askKubelets(transport: HttpTransport, nodes: readonly Node[]): Pr
 }
 
 async function askKubelet(transport: HttpTransport, name: string): Promise<KubeletFacts> {
-  const answer = await ask(transport, `/api/v1/nodes/${encodeURIComponent(name)}/proxy/metrics`);
+  const answer = await measure(transport, `/api/v1/nodes/${encodeURIComponent(name)}/proxy/metrics`);
   if (answer.problem !== undefined) return { problem: answer.problem };
   const { value } = parseScrape(answer.text);
   const shownMs = value('trireme_node_time_seconds', 1000);

@@ -8,10 +8,10 @@ import {
 } from '@trireme/dev-cluster';
 import { membersPath } from '@trireme/membership';
 import { readMemberRecord } from '@trireme/membership/node';
-import { answerTimeoutMs, ask, patientTimeoutMs } from './ask.ts';
 import { askMember } from './ask-member.ts';
 import { askNodes } from './ask-nodes.ts';
 import type { ClusterFacts, MemberStatus } from './cluster-status.ts';
+import { answerTimeoutMs, measure, patientTimeoutMs } from './measure.ts';
 
 type Machines = Exclude<Cluster, { by: 'up' }>;
 
@@ -44,7 +44,7 @@ export async function findMembers(cluster: Machines): Promise<Pick<ClusterFacts,
   const serving = surveyed.find(({ report }) => report)?.url;
   // 0.1 has no list of members, and 0.2 needs a majority for it.
   const isOld = serving !== undefined && !surveyed.some(({ report }) => report?.version);
-  const isMemberListPartial = isOld && (await ask(survey.connect(serving), membersPath)).problem !== undefined;
+  const isMemberListPartial = isOld && (await measure(survey.connect(serving), membersPath)).problem !== undefined;
   await survey.close();
   const first = await Promise.all(
     surveyed.length > 0

@@ -13,12 +13,12 @@ import {
   presentNodes,
   processStatuses,
 } from '@trireme/dev-cluster';
-import { patientTimeoutMs } from './ask.ts';
 import { askMember } from './ask-member.ts';
 import { askNodes } from './ask-nodes.ts';
 import type { ClusterFacts, ClusterStatus, MemberStatus } from './cluster-status.ts';
 import { collectMachines } from './collect-machines.ts';
 import { judge } from './judge/judge.ts';
+import { patientTimeoutMs } from './measure.ts';
 
 /** Asks every member and node, reads the process tables, and judges. A part that does not answer is reported, not thrown. */
 export async function collectStatus(choice: ClusterChoice): Promise<ClusterStatus> {

@@ -1,14 +1,14 @@
 import { CodedError } from '@trireme/base';
 import { type Cluster, transportTo } from '@trireme/dev-cluster';
 import type { Node } from '@trireme/schema/types/core/v1';
-import { ask, jsonOf } from './ask.ts';
+import { jsonOf, measure } from './measure.ts';
 
 const timeoutMs = 15_000;
 
 /** In the order of `status`. Throws 'no-answer'. */
 export async function listNodes(cluster: Cluster): Promise<readonly Node[]> {
   const transport = transportTo(cluster);
-  const answer = await ask(transport, '/api/v1/nodes', timeoutMs);
+  const answer = await measure(transport, '/api/v1/nodes', timeoutMs);
   await transport.close?.();
   const items = jsonOf<{ readonly items?: readonly Node[] }>(answer)?.items;
   if (items) return items;

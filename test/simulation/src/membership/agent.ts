@@ -1,6 +1,6 @@
-import { hasCode } from '@trireme/base';
+import { isRefusal, requestJson } from '@trireme/client';
 import { type AgentJoinAnswer, joinPaths, renewPath } from '@trireme/membership';
-import { followMembers, join, requestJson } from '@trireme/membership/host';
+import { followMembers, join } from '@trireme/membership/host';
 import { sleep } from '@trireme/ports';
 import { type Cluster, printJoinLine } from './operator.ts';
 import { connectFrom } from './server.ts';
@@ -60,7 +60,7 @@ export async function runAgent(cluster: Cluster): Promise<void> {
       }
       trustId = own.trustId;
     } catch (error) {
-      if (hasCode(error, 'refused')) world.note('refused renewals');
+      if (isRefusal(error)) world.note('refused renewals');
     }
   }
 }

@@ -1,7 +1,8 @@
+import { StatusError } from '@trireme/api-machinery';
 import { withTimeout } from '@trireme/async';
 import { hasCode, messageOf, utf8 } from '@trireme/base';
+import { isRefusal, type JsonRequest, requestJson } from '@trireme/client';
 import { encryptionPath, type JoinRole, membersPath, rotationPath, tokensPath } from '@trireme/membership';
-import { type JsonRequest, requestJson } from '@trireme/membership/host';
 import { sleep } from '@trireme/ports';
 import { type Checks, secretsPrefix } from './checks.ts';
 import type { Machine } from './machine.ts';
@@ -20,9 +21,10 @@ const administrator = {
   certificate: { commonName: 'admin', organizations: ['system:masters'], fingerprint: '' },
 };
 /** Errors whose messages tell the operator to print a new token. */
-const needsToken = ['data-lost', 'log-lost', 'refused', 'wrong-cluster', 'member-removed'];
+const needsToken = ['data-lost', 'log-lost', 'wrong-cluster', 'member-removed'];
 /** Errors after which the same command may work. */
-const passing = ['ENOSPC', 'not-ready'];
+const isPassing = (error: unknown): boolean =>
+  hasCode(error, 'ENOSPC') || hasCode(error, 'not-ready') || (error instanceof StatusError && !isRefusal(error));
 
 /** Runs a command on a member's machine. Undefined if it fails. */
 export function ask<T>(
@@ -55,14 +57,14 @@ export async function keepRunning(cluster: Cluster, machine: Machine): Promise<v
   const { world } = cluster;
   for (;;) {
     const { error } = machine;
-    if (needsToken.some((code) => hasCode(error, code))) {
+    if (isRefusal(error) || needsToken.some((code) => hasCode(error, code))) {
       if (hasCode(error, 'member-removed') || messageOf(error).includes('belongs to another cluster'))
         machine.directory.lose(['record', 'store', 'pki', 'note']);
       const namesake = /member remove (\d+)/.exec(messageOf(error))?.[1];
       if (namesake) await ask(cluster, { method: 'DELETE', path: `${membersPath}/${namesake}` });
       machine.joinLine = await printJoinLine(cluster, 'server');
     } else if (messageOf(error).includes('connect to')) machine.joinLine = await printJoinLine(cluster, 'server');
-    else if (error && !passing.some((code) => hasCode(error, code)) && !messageOf(error).includes('connect'))
+    else if (error && !isPassing(error) && !messageOf(error).includes('connect'))
       world.fail('no-crash', `${machine.name}: ${(error as Error).stack}`);
     if (!machine.isRunning) machine.start();
     while (machine.isRunning) await sleep(world.loop, 500);

@@ -1,5 +1,6 @@
 import { formatTable } from '@trireme/adapter-terminal';
 import { CodedError, escapeControls } from '@trireme/base';
+import { requestJson } from '@trireme/client';
 import {
   changedFields,
   compareMoments,
@@ -7,7 +8,7 @@ import {
   formatField,
   type ObjectDifference,
 } from '@trireme/history-client';
-import { readChanges, readHistoryStatus, requestJson } from '@trireme/history-client/host';
+import { readChanges, readHistoryStatus } from '@trireme/history-client/host';
 import { type Change, type ChangeQuery, forgetSecretPath } from '@trireme/history-client/wire';
 import { confirm } from '../../terminal/confirm.ts';
 import type { ChangesOptions, ConfirmedOptions, HistoryOptions } from './command-options.ts';
@@ -133,7 +134,7 @@ export function runForget(object: string, options: ConfirmedOptions): Promise<vo
     const label = escapeControls(`secret/${name} in namespace ${namespace}`);
     if (!options.yes && !(await confirm(`Remove the past of ${label} for good?`)))
       throw new CodedError('not-confirmed', `${action}: nothing was changed. To go on without a question, add --yes`);
-    const answer = await requestJson(transport, forgetSecretPath(namespace, name), { method: 'DELETE' });
+    const answer = await requestJson(transport, { method: 'DELETE', path: forgetSecretPath(namespace, name) });
     if (options.output === 'json') return printJson(answer);
     console.log(`The history has forgotten ${label}. Backups keep their copies.`);
   });

@@ -1,9 +1,9 @@
 import { formatTable } from '@trireme/adapter-terminal';
 import { CodedError, escapeControls, type JsonValue } from '@trireme/base';
-import { resourcePath, withQuery } from '@trireme/client';
-import { requestJson, transportAt } from '@trireme/history-client/host';
+import { requestJson, resourcePath, withQuery } from '@trireme/client';
+import { transportAt } from '@trireme/history-client/host';
 import type { HttpTransport } from '@trireme/ports';
-import { type ApiObject, apiVersionOf, type ObjectList } from '@trireme/schema';
+import { type ApiObject, apiVersionOf, type ObjectList, parseExactJson } from '@trireme/schema';
 import { formatYaml } from '@trireme/schema/yaml';
 import type { GetOptions } from './command-options.ts';
 import { formatMoment, printJson } from './format-past.ts';
@@ -56,7 +56,7 @@ async function readObjects(
   subject: Subject,
   options: GetOptions,
 ): Promise<readonly ApiObject[]> {
-  const answer = await requestJson<ApiObject>(transport, pathOf(subject, options));
+  const answer = await requestJson<ApiObject>(transport, { path: pathOf(subject, options), parse: parseExactJson });
   return (subject.name ? [answer] : (answer as unknown as ObjectList).items).map((item) => {
     const { managedFields: _managedFields, ...metadata } = item.metadata;
     return { ...item, apiVersion: apiVersionOf(subject.ref), kind: subject.ref.kind, metadata };
@@ -71,7 +71,11 @@ async function readTable(
   hasKind: boolean,
 ): Promise<string> {
   const headers = { accept: 'application/json;as=Table;g=meta.k8s.io;v=v1' };
-  const { columnDefinitions, rows } = await requestJson<Table>(transport, pathOf(subject, options), { headers });
+  const { columnDefinitions, rows } = await requestJson<Table>(transport, {
+    path: pathOf(subject, options),
+    headers,
+    parse: parseExactJson,
+  });
   if (!rows?.length) return '';
   const columns = [...columnDefinitions.entries()].filter(([, { priority }]) => !priority || options.output === 'wide');
   const hasNamespace = subject.ref.namespaced && !subject.namespace;

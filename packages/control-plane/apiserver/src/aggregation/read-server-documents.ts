@@ -4,7 +4,7 @@ import type { HttpTransport, Time } from '@trireme/ports';
 import { builtinTypes, decodeObject } from '@trireme/schema';
 import type { APIResourceList } from '@trireme/schema/types/meta/v1';
 import type { EndpointFacts } from '../handlers/endpoint.ts';
-import { getJson } from '../webhook/get-json.ts';
+import { readDocument } from '../webhook/read-document.ts';
 import { type GroupVersionName, remotePath, type ServerDocuments } from './remote-group-version.ts';
 import { aggregatorUser, userHeaders } from './user-headers.ts';
 
@@ -34,7 +34,7 @@ function hashOf(index: unknown, path: string): string | undefined {
 
 /** Reads a JSON document of an aggregated server. Undefined if it has none. Rejects with other failures. */
 function askServer(time: Time, transport: HttpTransport, path: string): Promise<JsonValue | undefined> {
-  return getJson(time, transport, path, userHeaders(aggregatorUser));
+  return readDocument(time, transport, path, userHeaders(aggregatorUser));
 }
 
 /** Reads the APIResourceList of a server. Throws if it is not one: a field of the wrong type would spoil the discovery of all groups. */

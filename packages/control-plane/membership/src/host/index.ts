@@ -27,7 +27,6 @@ export { checkSameCluster } from './join/check-same-cluster.ts';
 export { followMembers } from './join/follow-members.ts';
 export { identify } from './join/identify.ts';
 export { type JoinDeps, join } from './join/join-client.ts';
-export { type JsonRequest, requestJson } from './join/request-json.ts';
 export type { CertificateFiles, CertificateSpec, ConnectToMembers, MemberFiles, Pki } from './ports.ts';
 export { publishSettings, settingsKey } from './publish-settings.ts';
 export { driveRotation } from './secrets/drive-rotation.ts';

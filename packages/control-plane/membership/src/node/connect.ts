@@ -1,7 +1,7 @@
 import { createHttpsTransport } from '@trireme/adapter-http';
 import { memberUrl } from '@trireme/adapter-system';
-import { fromUtf8 } from '@trireme/base';
-import { type HttpTransport, readBody } from '@trireme/ports';
+import { requestJson } from '@trireme/client';
+import type { HttpTransport } from '@trireme/ports';
 import type { ConnectToMembers } from '../host/ports.ts';
 
 export const connectToMembers: ConnectToMembers = (addresses, credentials) =>
@@ -10,19 +10,7 @@ export const connectToMembers: ConnectToMembers = (addresses, credentials) =>
     ...(credentials ? { tls: { ca: credentials.caPem }, token: credentials.token } : { tls: { insecure: true } }),
   });
 
-/** GETs JSON. Undefined if no answer comes within `timeoutMs`, or if the answer is an error. */
-export async function getJson<T>(transport: HttpTransport, path: string, timeoutMs: number): Promise<T | undefined> {
-  try {
-    const response = await transport.request({
-      method: 'GET',
-      path,
-      headers: { accept: 'application/json' },
-      signal: AbortSignal.timeout(timeoutMs),
-    });
-    const body = await readBody(response.body, 64 * 1024 * 1024);
-    if (response.status !== 200 || !body) return undefined;
-    return JSON.parse(fromUtf8(body)) as T;
-  } catch {
-    return undefined;
-  }
+/** For a server that may be down. Undefined if no answer comes within `timeoutMs`, or if the answer is an error. */
+export function probe<T>(transport: HttpTransport, path: string, timeoutMs: number): Promise<T | undefined> {
+  return requestJson<T>(transport, { path, signal: AbortSignal.timeout(timeoutMs) }).catch(() => undefined);
 }

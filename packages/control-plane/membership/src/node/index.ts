@@ -2,7 +2,7 @@
 
 export { clearStartNote as clearNextStart } from '@trireme/etcd-server/start-note';
 export { certificateIssuer } from './certificate-issuer.ts';
-export { connectToMembers, getJson } from './connect.ts';
+export { connectToMembers, probe } from './connect.ts';
 export {
   certificateFiles,
   defaultMemberDirectory,

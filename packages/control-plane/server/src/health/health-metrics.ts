@@ -4,7 +4,7 @@ import { createMetrics, type Reading } from '@trireme/base/metrics';
 import { caBundle } from '@trireme/membership';
 import type { MemberStatus } from '@trireme/store';
 import type { Identity } from '../identify.ts';
-import type { DiskMember } from '../start-member.ts';
+import type { DiskMember } from '../start-disk-member.ts';
 import type { AddGauge } from '../store/server-store.ts';
 import { type ProbedMember, probeMembers, probeTimeoutMs } from './probe-members.ts';
 

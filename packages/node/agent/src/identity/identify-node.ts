@@ -3,11 +3,11 @@ import { join as joinPath } from 'node:path';
 import { certificateServes } from '@trireme/adapter-credentials';
 import { writeFileDurably } from '@trireme/adapter-system';
 import { CodedError, hasCode, messageOf } from '@trireme/base';
+import { isRefusal } from '@trireme/client';
 import { type AgentJoinAnswer, type AgentJoinRequest, joinPaths } from '@trireme/membership';
 import { checkSameCluster, type JoinDeps, join } from '@trireme/membership/host';
 import { readOptionalToken, readToken } from '@trireme/membership/node';
-import type { AgentOptions } from '../agent-options.ts';
-import { cloudNodeOf } from '../agent-options.ts';
+import { type AgentOptions, cloudNodeOf } from '../agent-options.ts';
 import { taintsOf } from '../registration.ts';
 import {
   type NodeIdentity,
@@ -52,7 +52,7 @@ export async function identifyNode(
     deps.logger.log('info', 'renewed the certificates of this node', about);
     return renewed;
   } catch (error) {
-    if (!hasCode(error, 'refused')) {
+    if (!isRefusal(error)) {
       deps.logger.log('warn', 'cannot renew the certificates of this node yet', { ...about, error: messageOf(error) });
       return known;
     }

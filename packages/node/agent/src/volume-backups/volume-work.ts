@@ -1,7 +1,8 @@
+import { isStatus } from '@trireme/api-machinery';
 import { withTimeout } from '@trireme/async';
-import { CodedError, messageOf } from '@trireme/base';
+import { CodedError } from '@trireme/base';
+import { requestJson } from '@trireme/client';
 import { type VolumeBackupAnswer, volumeBackupPath } from '@trireme/membership';
-import { requestJson } from '@trireme/membership/host';
 import type { HttpTransport, Timers } from '@trireme/ports';
 
 /** The volumes that the cluster wants this node to back up. */
@@ -23,7 +24,7 @@ export function createVolumeWork(timers: Timers, transport: HttpTransport): Volu
     requestJson<VolumeBackupAnswer>(transport, { what, method: 'GET', path: volumeBackupPath, signal }).catch(
       (error) => {
         // Members of 0.1 and 0.2 have no backups.
-        if (messageOf(error).includes(`404: no GET ${volumeBackupPath}`)) return {};
+        if (isStatus(error, 'NotFound')) return {};
         throw error;
       },
     );

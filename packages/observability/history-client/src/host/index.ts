@@ -10,4 +10,4 @@
  */
 export { performUndelete, type StepResult } from './perform-undelete.ts';
 export { prepareUndelete } from './prepare-undelete.ts';
-export { type PastDeps, readAt, readChanges, readHistoryStatus, requestJson, transportAt } from './read-past.ts';
+export { type PastDeps, readAt, readChanges, readHistoryStatus, transportAt } from './read-past.ts';

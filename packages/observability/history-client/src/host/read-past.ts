@@ -1,7 +1,7 @@
 import { isStatus } from '@trireme/api-machinery';
-import { CodedError, emptyBytes, fromUtf8 } from '@trireme/base';
-import { errorOfResponse } from '@trireme/client';
-import { type HttpRequest, type HttpTransport, readBody, type Time } from '@trireme/ports';
+import { CodedError } from '@trireme/base';
+import { requestJson } from '@trireme/client';
+import { type HttpTransport, readBody, type Time } from '@trireme/ports';
 import { parseExactJson } from '@trireme/schema';
 import {
   atHeader,
@@ -20,21 +20,6 @@ export interface PastDeps {
   readonly time: Time;
 }
 
-const maxBodyBytes = 1024 * 1024 * 1024;
-
-/** Sends a GET, unless `more` says otherwise. Throws a StatusError for a refusal. */
-export async function requestJson<T>(
-  transport: HttpTransport,
-  path: string,
-  more: Partial<HttpRequest> = {},
-): Promise<T> {
-  const request = { method: 'GET', path, headers: { accept: 'application/json' }, ...more };
-  const { status, body } = await transport.request(request);
-  const bytes = (await readBody(body, maxBodyBytes)) ?? emptyBytes;
-  if (status >= 300) throw errorOfResponse(status, bytes, request);
-  return parseExactJson(fromUtf8(bytes) || '{}') as T;
-}
-
 function noHistory(): CodedError {
   return new CodedError(
     'no-history',
@@ -44,7 +29,7 @@ function noHistory(): CodedError {
 
 /** Throws 'no-history' if the cluster has none. */
 export function readHistoryStatus(transport: HttpTransport): Promise<HistoryStatus> {
-  return requestJson<HistoryStatus>(transport, historyPath).catch((error: unknown) => {
+  return requestJson<HistoryStatus>(transport, { path: historyPath }).catch((error: unknown) => {
     throw isStatus(error, 'NotFound') ? noHistory() : error;
   });
 }
@@ -53,7 +38,8 @@ export function readHistoryStatus(transport: HttpTransport): Promise<HistoryStat
 export async function* readChanges(transport: HttpTransport, query: ChangeQuery): AsyncGenerator<Change> {
   let next: string | undefined;
   do {
-    const page: ChangeList = await requestJson(transport, changesPath({ limit: 500, ...query, continue: next }));
+    const path = changesPath({ limit: 500, ...query, continue: next });
+    const page = await requestJson<ChangeList>(transport, { path, parse: parseExactJson });
     yield* page.items;
     next = page.continue;
   } while (next);

@@ -1,7 +1,7 @@
 import { StatusError } from '@trireme/api-machinery';
 import { withTimeout } from '@trireme/async';
-import { CodedError, emptyBytes, fromUtf8 } from '@trireme/base';
-import { errorOfResponse } from '@trireme/client';
+import { CodedError, emptyBytes } from '@trireme/base';
+import { errorOfResponse, requestJson } from '@trireme/client';
 import { recordsRoot } from '@trireme/history-client/wire';
 import { type Body, type CancelSignal, type HttpTransport, readBody, type Time } from '@trireme/ports';
 
@@ -15,22 +15,21 @@ export interface ReaderDeps {
 }
 
 const answerMs = 60_000;
-const maxJsonBytes = 400 * 2 ** 20;
+
+function late(): never {
+  throw new CodedError('timeout', `the server did not answer within ${answerMs / 1000} seconds`);
+}
 
 /** The body of a GET. Throws a StatusError if the server refuses it. */
 export async function openBody({ transport, time, signal }: ReaderDeps, path: string): Promise<Body> {
   const request = { method: 'GET', path, headers: {}, signal };
-  const { status, body } = await withTimeout(time, answerMs, transport.request(request), () => {
-    throw new CodedError('timeout', `the server did not answer within ${answerMs / 1000} seconds`);
-  });
+  const { status, body } = await withTimeout(time, answerMs, transport.request(request), late);
   if (status === 200) return body;
   throw errorOfResponse(status, (await readBody(body, 64 * 1024)) ?? emptyBytes, request);
 }
 
-export async function readJson<T>(deps: ReaderDeps, path: string): Promise<T> {
-  const bytes = await readBody(await openBody(deps, path), maxJsonBytes);
-  if (!bytes) throw new CodedError('too-large', 'the answer is too large. Ask for fewer pods');
-  return JSON.parse(fromUtf8(bytes)) as T;
+export function readInTime<T>({ transport, time, signal }: ReaderDeps, path: string): Promise<T> {
+  return withTimeout(time, answerMs, requestJson<T>(transport, { path, signal }), late);
 }
 
 /** Another Kubernetes does not know the routes. It answers 404, or 403 for their group to a user who is no administrator. */

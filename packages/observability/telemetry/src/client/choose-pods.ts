@@ -3,7 +3,7 @@ import { CodedError, hasCode, isJsonObject } from '@trireme/base';
 import { createDiscovery, findResource, objectPath } from '@trireme/client';
 import type { ApiObject, ResourceRef } from '@trireme/schema';
 import type { LogsQuery } from '../logs.ts';
-import { type ReaderDeps, readJson } from './api-reader.ts';
+import { type ReaderDeps, readInTime } from './api-reader.ts';
 
 export type PodChoice = Pick<LogsQuery, 'pod' | 'labelSelector' | 'jobs'>;
 
@@ -22,7 +22,7 @@ export async function choosePods(
   const ref = await findKind(deps, kind);
   const isBatch = (resource: string): boolean => ref.group === 'batch' && ref.resource === resource;
   const path = objectPath(ref, { namespace, name });
-  const object = await readJson<Selecting>(deps, path).catch((cause: unknown) => {
+  const object = await readInTime<Selecting>(deps, path).catch((cause: unknown) => {
     if (!isStatus(cause, 'NotFound')) throw cause;
     if (isBatch('jobs') || isBatch('cronjobs')) return undefined;
     const next = 'If it was deleted, choose its pods by their labels, like -l app=web';
@@ -39,7 +39,7 @@ export async function choosePods(
     selectorText(object.spec?.selector) ||
     selectorText(object.status?.selector) ||
     // A custom resource names its pods in its scale.
-    selectorText((await readJson<Selecting>(deps, `${path}/scale`).catch(() => undefined))?.status?.selector);
+    selectorText((await readInTime<Selecting>(deps, `${path}/scale`).catch(() => undefined))?.status?.selector);
   if (labelSelector) return { labelSelector };
   throw new CodedError(
     'no-selector',
@@ -63,7 +63,7 @@ async function findKind({ transport }: ReaderDeps, kind: string): Promise<Resour
 
 /** The Jobs of `kubectl create job --from`, which have any name. */
 async function manualRuns(deps: ReaderDeps, namespace: string, cronJob: ApiObject): Promise<readonly string[]> {
-  const { items } = await readJson<{ items: ApiObject[] }>(
+  const { items } = await readInTime<{ items: ApiObject[] }>(
     deps,
     `/apis/batch/v1/namespaces/${encodeURIComponent(namespace)}/jobs`,
   );

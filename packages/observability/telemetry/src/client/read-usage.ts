@@ -2,7 +2,7 @@ import { isStatus, parseResources, quantityAsNumber, type ResourceList, timeText
 import { CodedError } from '@trireme/base';
 import type { ApiObject } from '@trireme/schema';
 import { type Usage, type UsageQuery, type UsageSeries, usagePath } from '../usage.ts';
-import { isUnknownRoute, type ReaderDeps, readJson } from './api-reader.ts';
+import { isUnknownRoute, type ReaderDeps, readInTime } from './api-reader.ts';
 import { listPods } from './living-pods.ts';
 
 const metricsRoot = '/apis/metrics.k8s.io/v1beta1';
@@ -15,7 +15,7 @@ type PodMetrics = ApiObject & {
 /** From another Kubernetes it reads the present: one step, with a `stepSeconds` of 0. */
 export async function readUsage(deps: ReaderDeps, query: UsageQuery): Promise<Usage> {
   try {
-    return await readJson<Usage>(deps, usagePath(query));
+    return await readInTime<Usage>(deps, usagePath(query));
   } catch (error) {
     if (!isUnknownRoute(error)) throw error;
   }
@@ -37,9 +37,9 @@ async function presentSeries(deps: ReaderDeps, query: UsageQuery): Promise<reado
   const { level, node, labelSelector = '' } = query;
   if (level === 'node') {
     const items = node
-      ? [await readJson<NodeMetrics>(deps, `${metricsRoot}/nodes/${encodeURIComponent(node)}`)]
+      ? [await readInTime<NodeMetrics>(deps, `${metricsRoot}/nodes/${encodeURIComponent(node)}`)]
       : (
-          await readJson<{ items: NodeMetrics[] }>(
+          await readInTime<{ items: NodeMetrics[] }>(
             deps,
             `${metricsRoot}/nodes?${new URLSearchParams({ labelSelector })}`,
           )

@@ -2,14 +2,13 @@ import type { Snapshot } from '@trireme/adapter-restic';
 import { createSystemTime } from '@trireme/adapter-system';
 import { isStatus } from '@trireme/api-machinery';
 import { CodedError, messageOf } from '@trireme/base';
-import { type ApiClient, createApiClient } from '@trireme/client';
+import { type ApiClient, createApiClient, requestJson } from '@trireme/client';
 import {
   restoreOnNodeAnnotation,
   type VolumeCommand,
   type VolumeCommandAnswer,
   volumeCommandPath,
 } from '@trireme/membership';
-import { requestJson } from '@trireme/membership/host';
 import type { HttpTransport } from '@trireme/ports';
 import { bindingAnnotations } from '@trireme/rules/volumes';
 import { nodes, persistentvolumeclaims, persistentvolumes, pods } from '@trireme/schema/resources';

@@ -6,7 +6,7 @@ import { timeInName } from '@trireme/adapter-system';
 import { CodedError, invariant, messageOf } from '@trireme/base';
 import { homeOf, type LocalCluster, transportTo, withStoppedCluster } from '@trireme/dev-cluster';
 import { type ListedMember, membersPath, peerCaBundle } from '@trireme/membership';
-import { getJson, readMemberRecord, readSecrets } from '@trireme/membership/node';
+import { probe, readMemberRecord, readSecrets } from '@trireme/membership/node';
 import type { Clock } from '@trireme/ports';
 import type { RecoveryPlan } from '@trireme/store';
 import { hasNothingToDo, recoverCluster, recoverServer, recoveryText, requireOwnStore } from './recover-data.ts';
@@ -62,7 +62,7 @@ export async function recoverFromLastMember(
 /** The list of members needs a majority. This spares a healthy member its restart. */
 async function requireNoMajority(cluster: LocalCluster): Promise<void> {
   const transport = transportTo(cluster);
-  const members = await getJson<readonly ListedMember[]>(transport, membersPath, askMs);
+  const members = await probe<readonly ListedMember[]>(transport, membersPath, askMs);
   await transport.close?.();
   if (members)
     throw new CodedError(

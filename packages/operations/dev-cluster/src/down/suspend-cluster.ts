@@ -1,6 +1,6 @@
 import { utf8 } from '@trireme/base';
 import type { Suspension } from '@trireme/kubelet/host';
-import { getJson } from '@trireme/membership/node';
+import { probe } from '@trireme/membership/node';
 import { type CancelSignal, type HttpTransport, readBody, silentLogger, sleep, type Time } from '@trireme/ports';
 import type { Pod } from '@trireme/schema/types/core/v1';
 import { adminTransport } from '../admin-client.ts';
@@ -29,7 +29,7 @@ export async function suspendCluster(time: Time, home: Home, spec: ClusterSpec, 
     await endAgents(time, home);
     if (api) void renewLeases(time, api, spec, signal);
     const readPod = async (namespace: string, name: string) =>
-      api && getJson<Pod>(api, `/api/v1/namespaces/${namespace}/pods/${name}`, apiTimeoutMs);
+      api && probe<Pod>(api, `/api/v1/namespaces/${namespace}/pods/${name}`, apiTimeoutMs);
     return await stopPods(time, home, spec, { limitMs, signal, readPod });
   } finally {
     abort();

@@ -3,7 +3,7 @@ import type { Progress } from '@trireme/adapter-terminal';
 import { getCondition } from '@trireme/api-machinery';
 import { CodedError } from '@trireme/base';
 import type { MemberReport } from '@trireme/membership';
-import { getJson } from '@trireme/membership/node';
+import { probe } from '@trireme/membership/node';
 import { awaitsNetworkPlugin } from '@trireme/rules/nodes';
 import type { Node } from '@trireme/schema/types/core/v1';
 import { adminTransport } from '../admin-client.ts';
@@ -46,7 +46,7 @@ export async function waitUntilReady(spec: ClusterSpec, progress: Progress, wait
   try {
     await stage('control-plane member(s) ready', 'server', spec.members.length, async () => {
       const reports = await Promise.all(
-        members.map((member) => getJson<MemberReport>(member, '/trireme/v1/status', answerTimeoutMs)),
+        members.map((member) => probe<MemberReport>(member, '/trireme/v1/status', answerTimeoutMs)),
       );
       return reports.filter((report) => report?.ready).length;
     });
@@ -60,7 +60,7 @@ export async function waitUntilReady(spec: ClusterSpec, progress: Progress, wait
     }
     const hasPlugin = spec.podNetwork === 'off' && spec.runtime === 'containerd';
     await stage(hasPlugin ? 'node(s) started' : 'node(s) Ready', 'agent', wanted, async () => {
-      const list = await getJson<{ items: readonly Node[] }>(cluster, '/api/v1/nodes', answerTimeoutMs);
+      const list = await probe<{ items: readonly Node[] }>(cluster, '/api/v1/nodes', answerTimeoutMs);
       const nodes = new Map((list?.items ?? []).map((node) => [node.metadata.name, node]));
       return spec.nodes.filter(
         ({ name, removed }, index) =>

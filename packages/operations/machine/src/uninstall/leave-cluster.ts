@@ -1,6 +1,7 @@
-import { CodedError, hasCode, invariant, messageOf } from '@trireme/base';
+import { isStatus } from '@trireme/api-machinery';
+import { CodedError, invariant, messageOf } from '@trireme/base';
+import { isRefusal, type JsonRequest, requestJson } from '@trireme/client';
 import { type EndpointsAnswer, endpointsPath, type ListedMember, membersPath, nodesPath } from '@trireme/membership';
-import { requestJson } from '@trireme/membership/host';
 import { readMemberRecord } from '@trireme/membership/node';
 import { type HttpTransport, sleep, type Time } from '@trireme/ports';
 import type { ServerOptions } from '@trireme/server';
@@ -30,8 +31,8 @@ export async function readStanding(server: ServerOptions, known: readonly string
   if (!id || !transport) return { type: 'no-member' };
   try {
     return await using(transport, async () => {
-      const { endpoints } = await ask<EndpointsAnswer>(transport, 'list the servers', 'GET', endpointsPath);
-      const members = await ask<readonly ListedMember[]>(transport, 'list the members', 'GET', membersPath);
+      const { endpoints } = await requestJson<EndpointsAnswer>(transport, timed('list the servers', endpointsPath));
+      const members = await requestJson<readonly ListedMember[]>(transport, timed('list the members', membersPath));
       const left = members.filter((member) => member.id !== id && !member.isLearner).length;
       return left === 0 ? { type: 'only-member' } : { type: 'member', id, others: endpoints, left };
     });
@@ -89,10 +90,10 @@ export async function removeMachine(
   const remove = async (what: string, path: string): Promise<void> => {
     for (; ; await sleep(time, 1000)) {
       try {
-        return await ask(transport, `remove ${what}`, 'DELETE', path);
+        return await requestJson(transport, { ...timed(`remove ${what}`, path), method: 'DELETE' });
       } catch (cause) {
-        if (/there is no (node|member) /.test(messageOf(cause))) return;
-        if (!hasCode(cause, 'refused') && time.monotonic() < deadlineMs) continue;
+        if (isStatus(cause, 'NotFound')) return;
+        if (!isRefusal(cause) && time.monotonic() < deadlineMs) continue;
         const next =
           'The agent is stopped, but the server still runs, because the cluster may need its vote. Start or remove the members that ./trireme status shows as down, then run uninstall again';
         throw new CodedError('cannot-leave', `${messageOf(cause)}\n${next}`, { cause });
@@ -103,6 +104,4 @@ export async function removeMachine(
   await remove('this member', `${membersPath}/${memberId}`);
 }
 
-function ask<Answer>(transport: HttpTransport, what: string, method: 'GET' | 'DELETE', path: string): Promise<Answer> {
-  return requestJson<Answer>(transport, { what, method, path, signal: AbortSignal.timeout(answerMs) });
-}
+const timed = (what: string, path: string): JsonRequest => ({ what, path, signal: AbortSignal.timeout(answerMs) });

@@ -5,13 +5,12 @@ import { createHttpsTransport } from '@trireme/adapter-http';
 import { dataDirectoryOf } from '@trireme/adapter-installation';
 import { isRunning, readProcessTable } from '@trireme/adapter-supervisor';
 import { parseAddress, pathsIn } from '@trireme/adapter-system';
-import type { Cluster } from '@trireme/dev-cluster';
-import { adminTransport, homeOf, transportToMembers } from '@trireme/dev-cluster';
+import { adminTransport, type Cluster, homeOf, transportToMembers } from '@trireme/dev-cluster';
 import { memberProcessTable, readMemberRecord } from '@trireme/membership/node';
 import type { HttpTransport } from '@trireme/ports';
 import { findMembers } from '@trireme/status';
+import { timeoutMs } from './observe.ts';
 import type { Address } from './port-facts.ts';
-import { timeoutMs } from './time-limit.ts';
 
 /** Where a member keeps its data and listens. */
 export interface MemberPlace {

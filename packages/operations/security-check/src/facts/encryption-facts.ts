@@ -1,15 +1,14 @@
 import type { EncryptionStatus } from '@trireme/apiserver';
 import { encryptionPath } from '@trireme/membership';
-import { getJson } from '@trireme/membership/node';
+import { probe } from '@trireme/membership/node';
 import type { HttpTransport } from '@trireme/ports';
 import { readEncryptionFile } from '@trireme/server';
-import { ask } from './ask.ts';
+import { observe, timeoutMs } from './observe.ts';
 import type { SecurityFacts } from './security-facts.ts';
-import { timeoutMs } from './time-limit.ts';
 
 /** The provider for new Secrets, or 'unknown'. `file`: the member's EncryptionConfiguration, if it has one. */
 export async function readSecretsProvider(api: HttpTransport, file: string | undefined): Promise<string> {
-  const status = await getJson<EncryptionStatus>(api, encryptionPath, timeoutMs);
+  const status = await probe<EncryptionStatus>(api, encryptionPath, timeoutMs);
   if (!status) return 'unknown';
   // While a new key is on its way to the members, the former one encrypts.
   if (!status.isConfigured) return status.waitsFor.length === 0 || status.clusterKeys.length > 1 ? 'kms' : 'identity';
@@ -28,7 +27,7 @@ export async function readSecretsProvider(api: HttpTransport, file: string | und
 export async function readStoredSecrets(api: HttpTransport): Promise<SecurityFacts['storedSecrets']> {
   // The status leaves out Secrets that are meant to be in plain text. Two counts keep a concurrent change from looking like one.
   const before = await countSecrets(api);
-  const status = await getJson<EncryptionStatus>(api, encryptionPath, timeoutMs);
+  const status = await probe<EncryptionStatus>(api, encryptionPath, timeoutMs);
   const after = await countSecrets(api);
   if (!status || before === undefined || after === undefined) return undefined;
   const counts: Record<string, number> = {};
@@ -43,7 +42,7 @@ export async function readStoredSecrets(api: HttpTransport): Promise<SecurityFac
 
 async function countSecrets(api: HttpTransport): Promise<number | undefined> {
   const accept = 'application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1';
-  const answer = await ask(api, 'GET', '/api/v1/secrets?limit=1', { accept });
+  const answer = await observe(api, { path: '/api/v1/secrets?limit=1', headers: { accept } });
   if (answer?.status !== 200) return undefined;
   const { items, metadata } = JSON.parse(answer.text) as {
     readonly items: readonly unknown[] | null;

@@ -17,12 +17,12 @@ import {
   roles,
   subjectaccessreviews,
 } from '@trireme/schema/resources';
-import { ask } from './ask.ts';
 import { type ClusterPlaces, type MemberPlace, placesOf } from './cluster-places.ts';
 import { readStoredSecrets } from './encryption-facts.ts';
 import { below, credentialFacts, factsOf, memberFiles, nodeFiles, serviceUnits } from './file-facts.ts';
 import { readMember } from './member-facts.ts';
 import { readNode } from './node-facts.ts';
+import { observe } from './observe.ts';
 import type { ClientCertificate } from './port-facts.ts';
 import type { ClusterObjects, FileFact, Rights, SecurityFacts } from './security-facts.ts';
 
@@ -146,7 +146,11 @@ async function readPodSecurity(api: HttpTransport, objects: ClusterObjects): Pro
   };
   const found: SecurityFacts['podSecurity'][number][] = [];
   for (const namespace of new Set(objects.pods.map(({ metadata }) => metadata.namespace ?? ''))) {
-    const answer = await ask(api, 'POST', `/api/v1/namespaces/${namespace}/pods?dryRun=All`, {}, probe);
+    const answer = await observe(api, {
+      method: 'POST',
+      path: `/api/v1/namespaces/${namespace}/pods?dryRun=All`,
+      body: probe,
+    });
     const isRefused = answer?.status === 403 && answer.text.includes('violates PodSecurity');
     found.push({ namespace, isEnforced: isRefused || (answer?.status === 201 ? false : undefined) });
   }

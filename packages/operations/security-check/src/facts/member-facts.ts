@@ -4,10 +4,10 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { readProcessTable } from '@trireme/adapter-supervisor';
 import { memberProcessTable } from '@trireme/membership/node';
 import type { HttpTransport } from '@trireme/ports';
-import { ask } from './ask.ts';
 import type { MemberPlace } from './cluster-places.ts';
 import { readSecretsProvider } from './encryption-facts.ts';
 import { listenersOf } from './listeners.ts';
+import { observe } from './observe.ts';
 import { type ClientCertificate, certificateOf, isSignedBy, readPort, statusFor } from './port-facts.ts';
 import type { MemberFacts } from './security-facts.ts';
 
@@ -22,8 +22,8 @@ export async function readMember(
 ): Promise<MemberFacts> {
   const { api, apiAddress, peerAddress, etcdAddress, directory } = place;
   const [settings, profiling, apiPort, etcd, peer, isPeerSigned, foreignClient, hasTokenKey] = await Promise.all([
-    ask(api, 'GET', '/flagz', { accept: flagsType }),
-    ask(api, 'GET', '/debug/pprof/'),
+    observe(api, { path: '/flagz', headers: { accept: flagsType } }),
+    observe(api, { path: '/debug/pprof/' }),
     readPort(apiAddress, '/api', nowMs),
     typeof etcdAddress === 'string' ? etcdAddress : readPort(etcdAddress, '/version', nowMs),
     peerAddress ? readPort(peerAddress, '/', nowMs) : ('unknown' as const),
@@ -51,7 +51,7 @@ export async function readMember(
 }
 
 async function hasOwnTokenKey({ api, apiAddress }: MemberPlace, ca: string): Promise<boolean | undefined> {
-  const [answer, serving] = await Promise.all([ask(api, 'GET', '/openid/v1/jwks'), certificateOf(apiAddress)]);
+  const [answer, serving] = await Promise.all([observe(api, { path: '/openid/v1/jwks' }), certificateOf(apiAddress)]);
   if (!answer || !serving || !ca) return undefined;
   const { keys = [] } = (answer.status === 200 ? JSON.parse(answer.text) : {}) as {
     readonly keys?: readonly webcrypto.JsonWebKey[];
@@ -68,8 +68,8 @@ async function readAudited(api: HttpTransport, log: string): Promise<MemberFacts
   const sizeBytes = statSync(log, { throwIfNoEntry: false })?.size ?? 0;
   const probe = { apiVersion: 'v1', kind: 'ConfigMap', metadata: { generateName: 'security-check-' } };
   const answers = await Promise.all([
-    ask(api, 'POST', '/api/v1/namespaces/default/configmaps?dryRun=All', {}, probe),
-    ask(api, 'GET', '/api/v1/namespaces/default/secrets/security-check-absent'),
+    observe(api, { method: 'POST', path: '/api/v1/namespaces/default/configmaps?dryRun=All', body: probe }),
+    observe(api, { path: '/api/v1/namespaces/default/secrets/security-check-absent' }),
   ]);
   if (answers.includes(undefined)) return undefined;
   for (let tries = 0; ; tries++) {

@@ -1,14 +1,14 @@
 import { join } from 'node:path';
 import { isRunning, readProcessTable } from '@trireme/adapter-supervisor';
 import { readNodeIdentity } from '@trireme/agent';
-import { getJson } from '@trireme/membership/node';
+import { probe } from '@trireme/membership/node';
 import type { HttpTransport } from '@trireme/ports';
 import { isNodeSimulated, networkPoliciesAnnotation } from '@trireme/rules/nodes';
 import type { Node } from '@trireme/schema/types/core/v1';
 import { listenersOf } from './listeners.ts';
+import { timeoutMs } from './observe.ts';
 import { type ClientCertificate, isOverdue, isSignedBy, readPort, statusFor } from './port-facts.ts';
 import type { KubeletSettings, LocalNodeFacts, NodeFacts } from './security-facts.ts';
-import { timeoutMs } from './time-limit.ts';
 
 export interface NodeProbes {
   readonly api: HttpTransport;
@@ -32,7 +32,7 @@ export async function readNode(
   const kubeletPort = status?.daemonEndpoints?.kubeletEndpoint?.Port;
   const address = host && kubeletPort ? { host, port: kubeletPort } : undefined;
   const [shown, port, isVerified, foreignClient, withoutRights] = await Promise.all([
-    getJson<{ readonly kubeletconfig: KubeletSettings }>(probes.api, `/api/v1/nodes/${name}/proxy/configz`, timeoutMs),
+    probe<{ readonly kubeletconfig: KubeletSettings }>(probes.api, `/api/v1/nodes/${name}/proxy/configz`, timeoutMs),
     address && readPort(address, '/pods', probes.nowMs),
     address && probes.ca && isSignedBy(address, probes.ca),
     address && statusFor(address, '/pods', probes.foreign),

@@ -1,8 +1,8 @@
 import { request } from 'node:https';
 import { type ConnectionOptions, connect, type TLSSocket } from 'node:tls';
 import { renewalMs } from '@trireme/adapter-credentials';
+import { timeoutMs } from './observe.ts';
 import type { PortFacts, Status } from './security-facts.ts';
-import { timeoutMs } from './time-limit.ts';
 
 export interface Address {
   readonly host: string;

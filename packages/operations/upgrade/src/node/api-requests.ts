@@ -1,28 +1,12 @@
 import { createHttpsTransport } from '@trireme/adapter-http';
 import { readNodeIdentity } from '@trireme/agent';
-import { CodedError, fromUtf8, utf8 } from '@trireme/base';
-import { type HttpTransport, readBody } from '@trireme/ports';
+import { CodedError } from '@trireme/base';
+import type { JsonRequest } from '@trireme/client';
+import type { HttpTransport } from '@trireme/ports';
 
-const answerMs = 10_000;
-
-/** Sends JSON to the API of a member of any release. Throws 'status-N' for an answer with the status N, unless that is a success. */
-export async function askApi<Answer>(
-  transport: HttpTransport,
-  method: string,
-  path: string,
-  body?: object,
-): Promise<Answer> {
-  const response = await transport.request({
-    method,
-    path,
-    headers: { accept: 'application/json', ...(body && { 'content-type': 'application/json' }) },
-    ...(body && { body: utf8(JSON.stringify(body)) }),
-    signal: AbortSignal.timeout(answerMs),
-  });
-  const text = fromUtf8((await readBody(response.body, 64 * 2 ** 20)) ?? new Uint8Array());
-  if (response.status < 300) return JSON.parse(text) as Answer;
-  const why = text.startsWith('{') ? (JSON.parse(text) as { readonly message?: string }).message : text.trim();
-  throw new CodedError(`status-${response.status}`, `${method} ${path}: ${why}`);
+/** A request that ends after ten seconds. */
+export function timed(method: string, path: string, body?: object): JsonRequest {
+  return { what: `${method} ${path}`, method, path, body, signal: AbortSignal.timeout(10_000) };
 }
 
 /** Connects as the kubelet or the proxy of the node in `directory`. */

@@ -1,8 +1,9 @@
+import { requestJson } from '@trireme/client';
 import { sleep, type Time } from '@trireme/ports';
 import { upgradePaths, versionText } from '@trireme/upgrade-api';
 import { healthProblem, labelOf } from '../cluster-view.ts';
 import type { Outcome } from '../host/drive-upgrade.ts';
-import { askApi } from './api-requests.ts';
+import { timed } from './api-requests.ts';
 import type { ObservedCluster } from './driver/observe-cluster.ts';
 import { readRecord } from './driver/upgrade-record.ts';
 
@@ -25,7 +26,7 @@ export async function finalize(
   const { record } = await readRecord(api);
   if (record && !record.outcome) return refuse('an upgrade has not ended. First run ./trireme upgrade');
   if (dryRun) return { isSuccess: true, text: `Nothing was changed. The cluster can take the format of ${version}` };
-  await askApi(api, 'POST', upgradePaths.finalize, {});
+  await requestJson(api, timed('POST', upgradePaths.finalize, {}));
   for (const deadlineMs = time.monotonic() + timeout; time.monotonic() < deadlineMs; await sleep(time, 500)) {
     const { isFinalized, parts } = await observed.observe();
     if (isFinalized && !parts.some((part) => part.role === 'member' && part.problem))

@@ -4,7 +4,9 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { isRunning, programRoot } from '@trireme/adapter-supervisor';
 import { createSystemTime, isDirectory, readJsonFile } from '@trireme/adapter-system';
-import { CodedError, hasCode } from '@trireme/base';
+import { isStatus } from '@trireme/api-machinery';
+import { CodedError } from '@trireme/base';
+import { requestJson } from '@trireme/client';
 import {
   type Cluster,
   type ClusterChoice,
@@ -19,7 +21,7 @@ import { type Goal, type PartPlace, upgradePaths, versionPath } from '@trireme/u
 import { startWorker, upgradeFiles } from '@trireme/upgrade-api/node';
 import { describePlan } from '../describe-plan.ts';
 import type { Outcome } from '../host/drive-upgrade.ts';
-import { askApi } from './api-requests.ts';
+import { timed } from './api-requests.ts';
 import { type ObservedCluster, observeCluster, observeFromNode } from './driver/observe-cluster.ts';
 import { readRecord, type UpgradeRecord } from './driver/upgrade-record.ts';
 import { finalize } from './finalize.ts';
@@ -170,8 +172,8 @@ async function driveAtMember(
   say: Say,
 ): Promise<Outcome> {
   const api = observed.api() as HttpTransport;
-  await askApi(api, 'GET', versionPath).catch((error) => {
-    if (!hasCode(error, 'status-404')) throw error;
+  await requestJson(api, timed('GET', versionPath)).catch((error) => {
+    if (!isStatus(error, 'NotFound')) throw error;
     throw new CodedError(
       'old-release',
       'upgrade: members of 0.1 and 0.2 take no orders. Run ./trireme upgrade on each machine',
@@ -185,7 +187,7 @@ async function driveAtMember(
       await uploadProgram(api, upgradePaths.program, archive);
     });
   }
-  await askApi(api, 'POST', upgradePaths.start, goal);
+  await requestJson(api, timed('POST', upgradePaths.start, goal));
   const outcome = await followRecord(time, () => readFromCluster(observed, goal.id), say);
   return (
     outcome ?? {

@@ -1,7 +1,7 @@
 import { followRedirects } from '@trireme/async';
 import { isJsonObject, type JsonObject, toBase64, utf8 } from '@trireme/base';
 import type { HttpTransport, Time } from '@trireme/ports';
-import { getJson } from '../../webhook/get-json.ts';
+import { readDocument } from '../../webhook/read-document.ts';
 import type { RemoteServers } from '../../webhook/remote-servers.ts';
 import type { JwtAuthenticator } from './authentication-configuration.ts';
 
@@ -25,7 +25,7 @@ export function createIssuerKeys(
     const following: HttpTransport = {
       request: (request) => followRedirects(({ href }) => servers.connect({ url: href, caBundle }), from, request),
     };
-    const found = await getJson(time, following, `${pathname}${search}`);
+    const found = await readDocument(time, following, `${pathname}${search}`);
     if (isJsonObject(found)) return found;
     throw new Error(`${from} has no JSON object`);
   };

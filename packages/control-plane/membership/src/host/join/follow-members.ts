@@ -1,9 +1,9 @@
 import { withTimeout } from '@trireme/async';
 import { messageOf } from '@trireme/base';
+import { requestJson } from '@trireme/client';
 import type { CancelSignal, HttpTransport, Logger, Time } from '@trireme/ports';
 import { type EndpointsAnswer, endpointsPath } from '../../messages.ts';
 import { repeat } from '../repeat.ts';
-import { requestJson } from './request-json.ts';
 
 const everyMs = 10_000;
 const answerTimeoutMs = 5000;

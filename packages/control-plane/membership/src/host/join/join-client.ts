@@ -1,14 +1,14 @@
 import { CodedError, fromUtf8, hasCode, messageOf } from '@trireme/base';
+import { isRefusal, requestJson } from '@trireme/client';
 import { type Logger, readBody, sleep, type Time } from '@trireme/ports';
 import { caPath } from '../../messages.ts';
 import { caHash, certificatesIn } from '../../secrets/pem.ts';
 import { parseJoinToken } from '../../tokens/token.ts';
 import type { ConnectToMembers } from '../ports.ts';
-import { requestJson } from './request-json.ts';
 
 const retryMs = 500;
-const finalErrors = ['refused', 'wrong-cluster', 'bad-address'];
-const answerLimitBytes = 1024 * 1024;
+const finalErrors = ['wrong-cluster', 'bad-address'];
+const limitBytes = 1024 * 1024;
 
 export interface JoinDeps {
   readonly time: Time;
@@ -40,12 +40,13 @@ export async function join<Answer>(
       const caPem = await fetchCa(deps.connect, addresses, token.caHash);
       const transport = deps.connect(addresses, { caPem, token: token.secret });
       try {
-        return await requestJson<Answer>(transport, { what: 'join', method: 'POST', path, body });
+        return await requestJson<Answer>(transport, { what: 'join', method: 'POST', path, body, limitBytes });
       } finally {
         await transport.close?.();
       }
     } catch (error) {
-      if (finalErrors.some((code) => hasCode(error, code)) || deps.time.monotonic() > deadlineMs) throw error;
+      const isFinal = isRefusal(error) || finalErrors.some((code) => hasCode(error, code));
+      if (isFinal || deps.time.monotonic() > deadlineMs) throw error;
       if (!waited) deps.logger.log('info', 'waiting for the cluster', { addresses, why: messageOf(error) });
       waited = true;
       await sleep(deps.time, retryMs);
@@ -77,7 +78,7 @@ export async function fetchCaCertificates(
       headers: {},
       ...(signal && { signal }),
     });
-    const body = await readBody(response.body, answerLimitBytes);
+    const body = await readBody(response.body, limitBytes);
     if (response.status !== 200 || !body)
       throw new CodedError('not-ready', `read the cluster's CA: HTTP ${response.status}`);
     return certificatesIn(fromUtf8(body));

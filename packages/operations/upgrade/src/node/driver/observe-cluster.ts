@@ -1,7 +1,8 @@
 import { readNodeIdentity } from '@trireme/agent';
 import { messageOf } from '@trireme/base';
+import { requestJson } from '@trireme/client';
 import { type Cluster, createMemberSurvey, homeOf, type SurveyedMember, transportTo } from '@trireme/dev-cluster';
-import { getJson, readMemberRecord } from '@trireme/membership/node';
+import { probe, readMemberRecord } from '@trireme/membership/node';
 import type { HttpTransport } from '@trireme/ports';
 import { isNodeReady } from '@trireme/rules/nodes';
 import type { Node } from '@trireme/schema/types/core/v1';
@@ -15,7 +16,7 @@ import {
 } from '@trireme/upgrade-api';
 import { readPartState } from '@trireme/upgrade-api/node';
 import type { ClusterView, Part } from '../../cluster-view.ts';
-import { askApi, connectAsNode } from '../api-requests.ts';
+import { connectAsNode, timed } from '../api-requests.ts';
 import { localNodeDirectories } from '../local-nodes.ts';
 
 /** A cluster as an upgrade sees and reaches it. */
@@ -60,7 +61,7 @@ export function observeCluster(cluster: Cluster): ObservedCluster {
     const { transport, path } = routeTo(part);
     return {
       ...part,
-      state: part.version === undefined ? undefined : await getJson<PartState>(transport, path, answerMs),
+      state: part.version === undefined ? undefined : await probe<PartState>(transport, path, answerMs),
     };
   };
   return {
@@ -94,11 +95,11 @@ export function observeFromNode(directory: string): ObservedCluster {
   const askMember = async ({ url, transport }: (typeof members)[number]): Promise<Part> => {
     const { hostname: name } = new URL(url);
     const known = { id: url, role: 'member', name, address: name, isLocal: false } as const;
-    const problem = await askApi(transport, 'GET', '/version').then(
+    const problem = await requestJson(transport, timed('GET', '/version')).then(
       () => undefined,
       () => 'does not answer',
     );
-    const version = (await getJson<{ readonly version: string }>(transport, versionPath, answerMs))?.version;
+    const version = (await probe<{ readonly version: string }>(transport, versionPath, answerMs))?.version;
     return { ...known, problem, version, state: version === undefined ? undefined : { changes: [], installed: [] } };
   };
   return {
@@ -149,7 +150,7 @@ function partOfMember({ id, name, url, isLearner, report }: SurveyedMember): Par
 /** If the list fails, the nodes are unhealthy, so that no step begins and none is forgotten. */
 async function listNodes(transport: HttpTransport, before: readonly Part[]): Promise<readonly Part[]> {
   try {
-    const { items } = await askApi<{ readonly items: readonly Node[] }>(transport, 'GET', '/api/v1/nodes');
+    const { items } = await requestJson<{ readonly items: readonly Node[] }>(transport, timed('GET', '/api/v1/nodes'));
     return items.map((node) => ({
       id: `node ${node.metadata.name}`,
       role: 'node',

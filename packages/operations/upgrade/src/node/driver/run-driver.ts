@@ -5,13 +5,14 @@ import { writeFileAtomically } from '@trireme/adapter-system';
 import { Semaphore, TaskGroup } from '@trireme/async';
 import { backUpCluster } from '@trireme/backup';
 import { CodedError, messageOf } from '@trireme/base';
+import { requestJson } from '@trireme/client';
 import { type Cluster, defaultClusterName, findLocalCluster, homeOf } from '@trireme/dev-cluster';
 import { sleep, type Time } from '@trireme/ports';
 import { type Goal, type Order, type PartPlace, upgradePaths } from '@trireme/upgrade-api';
 import { startJob, upgradeFiles } from '@trireme/upgrade-api/node';
 import type { Part } from '../../cluster-view.ts';
 import { driveUpgrade } from '../../host/drive-upgrade.ts';
-import { askApi } from '../api-requests.ts';
+import { timed } from '../api-requests.ts';
 import { takeOverKeeper } from '../job/keeper-launcher.ts';
 import { packProgram, uploadProgram } from '../program-archive.ts';
 import { type ObservedCluster, observeCluster, observeFromNode } from './observe-cluster.ts';
@@ -44,7 +45,7 @@ export async function runDriver(time: Time, place: PartPlace, goal: Goal): Promi
       holdLock: reporter.holdLock,
       say: reporter.say,
       backUp: () => backUp(cluster, files.directory, reporter.say),
-      handOver: () => askApi<void>(observed.api() ?? noAdministrator(), 'POST', upgradePaths.handOver, {}),
+      handOver: () => requestJson<void>(observed.api() ?? noAdministrator(), timed('POST', upgradePaths.handOver, {})),
       give: createOrderGiver(time, observed, { source: place.source, archive }),
     };
     return driveUpgrade(ports, goal);
@@ -94,7 +95,7 @@ function createOrderGiver(
       isPacked = true;
       await uploadProgram(transport, `${path}/program`, archive);
     }
-    await askApi(transport, 'POST', path, order);
+    await requestJson(transport, timed('POST', path, order));
   };
 }
 

@@ -1,8 +1,9 @@
-import { hasCode } from '@trireme/base';
+import { isStatus } from '@trireme/api-machinery';
+import { requestJson } from '@trireme/client';
 import type { HttpTransport } from '@trireme/ports';
 import type { ConfigMap } from '@trireme/schema/types/core/v1';
 import type { Outcome } from '../../host/drive-upgrade.ts';
-import { askApi } from '../api-requests.ts';
+import { timed } from '../api-requests.ts';
 
 /** The progress of an upgrade. In the cluster it is also the lock, as a ConfigMap, which every release can store. */
 export interface UpgradeRecord {
@@ -28,13 +29,13 @@ export async function readRecord(
   transport: HttpTransport,
 ): Promise<{ readonly record?: UpgradeRecord; readonly resourceVersion?: string | undefined }> {
   try {
-    const { data, metadata } = await askApi<ConfigMap>(transport, 'GET', `${collection}/${name}`);
+    const { data, metadata } = await requestJson<ConfigMap>(transport, timed('GET', `${collection}/${name}`));
     return {
       ...(data?.record && { record: JSON.parse(data.record) as UpgradeRecord }),
       resourceVersion: metadata.resourceVersion,
     };
   } catch (error) {
-    if (hasCode(error, 'status-404')) return {};
+    if (isStatus(error, 'NotFound')) return {};
     throw error;
   }
 }
@@ -54,7 +55,7 @@ export async function writeRecord(
     data: { record: JSON.stringify(record) },
   };
   await (resourceVersion
-    ? askApi(transport, 'PUT', `${collection}/${name}`, object)
-    : askApi(transport, 'POST', collection, object));
+    ? requestJson(transport, timed('PUT', `${collection}/${name}`, object))
+    : requestJson(transport, timed('POST', collection, object)));
   return undefined;
 }

@@ -3,6 +3,7 @@ import { createHttpsTransport } from '@trireme/adapter-http';
 import { isRunning } from '@trireme/adapter-supervisor';
 import { readNodeIdentity } from '@trireme/agent';
 import { messageOf } from '@trireme/base';
+import { requestJson } from '@trireme/client';
 import { type MemberReport, statusPath } from '@trireme/membership';
 import { memberKubeconfig, readMemberRecord } from '@trireme/membership/node';
 import type { HttpTransport } from '@trireme/ports';
@@ -11,7 +12,7 @@ import type { ApiObject } from '@trireme/schema';
 import type { Lease } from '@trireme/schema/types/coordination/v1';
 import type { Node } from '@trireme/schema/types/core/v1';
 import { type PartPlace, versionOfKubelet, versionText } from '@trireme/upgrade-api';
-import { askApi, connectAsNode } from '../api-requests.ts';
+import { connectAsNode, timed } from '../api-requests.ts';
 import { tableOf } from './running-process.ts';
 
 const configMaps = '/api/v1/namespaces/kube-system/configmaps';
@@ -41,17 +42,17 @@ function connectToMember({ directory, url }: PartPlace): HttpTransport {
 }
 
 async function checkMember(transport: HttpTransport, version: string | undefined): Promise<string | undefined> {
-  const report = await askApi<MemberReport>(transport, 'GET', statusPath);
+  const report = await requestJson<MemberReport>(transport, timed('GET', statusPath));
   if (report.version !== version) return `did not start: ${versionText(report.version)} answers`;
   if (!report.ready) return 'is not ready';
   if (report.leaderId === '0') return 'knows no leader';
   const probe = { apiVersion: 'v1', kind: 'ConfigMap', metadata: { generateName: 'trireme-upgrade-check-' } };
-  const { metadata } = await askApi<ApiObject>(transport, 'POST', configMaps, probe);
+  const { metadata } = await requestJson<ApiObject>(transport, timed('POST', configMaps, probe));
   const path = `${configMaps}/${metadata.name}`;
-  await askApi(transport, 'GET', path).finally(() => askApi(transport, 'DELETE', path));
+  await requestJson(transport, timed('GET', path)).finally(() => requestJson(transport, timed('DELETE', path)));
   // Only a member that can decrypt Secrets lists them.
-  await askApi(transport, 'GET', '/api/v1/secrets?limit=1');
-  const { revision } = await askApi<MemberReport>(transport, 'GET', statusPath);
+  await requestJson(transport, timed('GET', '/api/v1/secrets?limit=1'));
+  const { revision } = await requestJson<MemberReport>(transport, timed('GET', statusPath));
   return revision >= Number(metadata.resourceVersion) ? undefined : 'has not caught up';
 }
 
@@ -62,14 +63,13 @@ async function checkNode(
   sinceMs: number,
 ): Promise<string | undefined> {
   const name = readNodeIdentity(directory)?.nodeName;
-  const node = await askApi<Node>(transport, 'GET', `/api/v1/nodes/${name}`);
+  const node = await requestJson<Node>(transport, timed('GET', `/api/v1/nodes/${name}`));
   const reported = versionOfKubelet(node.status?.nodeInfo?.kubeletVersion);
   if (reported !== version) return `did not start: the Node shows ${versionText(reported)}`;
   if (!isNodeReady(node)) return 'is not Ready';
-  const lease = await askApi<Lease>(
+  const lease = await requestJson<Lease>(
     transport,
-    'GET',
-    `/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases/${name}`,
+    timed('GET', `/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases/${name}`),
   );
   return Date.parse(lease.spec?.renewTime ?? '') >= sinceMs ? undefined : 'sends no heartbeat';
 }

@@ -6,7 +6,7 @@ import { addProcessMetrics, askWorker, systemCiphers, verifySignature, type Worl
 import type { AdmissionControl, FlowControlOptions, NodeDialer } from '@trireme/apiserver';
 import { messageOf } from '@trireme/base';
 import { createMetrics, type Metrics } from '@trireme/base/metrics';
-import { type RunningMember, startMember as startAnyMember, subjects } from '@trireme/member';
+import { type RunningMember, startMember, subjects } from '@trireme/member';
 import { caBundle } from '@trireme/membership';
 import {
   createFrontProxy,
@@ -83,7 +83,7 @@ export interface DiskMember extends RunningMember {
 }
 
 /** Starts a member on its directory and its store. */
-export async function startMember(
+export async function startDiskMember(
   world: World,
   identity: Identity,
   options: MemberDirectoryOptions,
@@ -102,7 +102,7 @@ export async function startMember(
   const connectRemote = createRemoteConnector();
   const audit = await openAudit(world, { dataDirectory, metrics, connectRemote }, options.audit);
   const isFounder = readNextStart(dataDirectory)?.type === 'found';
-  const member = await startAnyMember(
+  const member = await startMember(
     {
       time,
       random: world.random,
