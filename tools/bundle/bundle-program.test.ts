@@ -58,6 +58,18 @@ describe('a bundled program', () => {
     expect(String(printed)).toBe('true false\n');
   });
 
+  it('has the values of an inlined module, and does not need the files that the module read', async () => {
+    const sources = directoryWith({
+      'main.ts': `import { text } from './page.inlined.ts'; console.log(text);`,
+      'page.inlined.ts': `import { readFileSync } from 'node:fs';
+        export const text = readFileSync(import.meta.dirname + '/page.md', 'utf8');`,
+      'page.md': 'a "page"…',
+    });
+    const [, file] = await bundleProgram(join(sources, 'main.ts'), 'builds/one');
+    const printed = execFileSync(process.execPath, [join(directoryWith({ 'a.mjs': file?.contents ?? '' }), 'a.mjs')]);
+    expect(String(printed)).toBe('a "page"…\n');
+  });
+
   it('refuses a part that loads another part, because both would have their own copies of classes', async () => {
     const nested = {
       'src/main.ts': `await import('./late.ts');`,

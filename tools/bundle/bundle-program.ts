@@ -1,6 +1,6 @@
 import { dirname, relative, resolve, sep } from 'node:path';
 import { type BuildOptions, build, type OnResolveResult, type OutputFile, type Plugin } from 'esbuild';
-import { lazyLibraries, leanHttp, tables } from './plugins.ts';
+import { inlinedModules, lazyLibraries, leanHttp, tables } from './plugins.ts';
 
 export interface BundledFile {
   /** Relative to the output directory. */
@@ -85,7 +85,7 @@ async function bundle(
     // V8 keeps the text of a program in memory. Names stay, and lines stay short, so that stacks can be read.
     minifyWhitespace: true,
     lineLimit: 160,
-    plugins: [tables, leanHttp, lazyLibraries, plugin, ...(settings.plugins ?? [])],
+    plugins: [tables, inlinedModules, leanHttp, lazyLibraries, plugin, ...(settings.plugins ?? [])],
     // CommonJS libraries need these names, which ES modules lack.
     banner: {
       js: "import { createRequire as __createRequire } from 'node:module'; const require = __createRequire(import.meta.url); const __filename = import.meta.filename; const __dirname = import.meta.dirname;",

@@ -23,6 +23,21 @@ export const tables: Plugin = {
 };
 
 /**
+ * Runs each module `NAME.inlined.ts` while bundling, and keeps only its exports, which must be JSON values. Such a module can read
+ * files of the checkout that an installed program does not have.
+ */
+export const inlinedModules: Plugin = {
+  name: 'inlined-modules',
+  setup(build) {
+    build.onLoad({ filter: /\.inlined\.ts$/ }, async ({ path }) => ({
+      contents: Object.entries(await import(path))
+        .map(([name, value]) => `export const ${name} = ${JSON.stringify(value)};`)
+        .join('\n'),
+    }));
+  },
+};
+
+/**
  * An ES import of `node:http` evaluates all of its exports, including a WebSocket that loads an unused HTTP client of 8
  * MB. `require` does not; the bundle's banner must define it.
  */

@@ -16,7 +16,7 @@ export function bundledProgram(): string {
 
 function isOld(bundle: string): boolean {
   if (!existsSync(bundle)) return true;
-  const sources = ['packages', 'apps', 'tools/bundle'].map((directory) => join(root, directory));
+  const sources = ['packages', 'apps', 'tools/bundle', 'docs/guides/emergency.md'].map((path) => join(root, path));
   const but = ['-name', 'node_modules', '-prune', '-o'];
   const newer = ['-type', 'f', '-newer', bundle, '-not', '-name', '*.test.ts', '-print', '-quit'];
   return execFileSync('find', [...sources, ...but, ...newer], { encoding: 'utf8' }) !== '';

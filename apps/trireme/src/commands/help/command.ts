@@ -5,10 +5,14 @@ import { examples } from '../options/index.ts';
 export function registerHelp(program: Command): void {
   program
     .command('help')
-    .argument('[command...]', 'the command, for example: store snapshot')
-    .description('print the usage of a command')
-    .addHelpText('after', examples('help', 'help up', 'help store snapshot save'))
-    .action((words: readonly string[]) => commandOf(program, words).outputHelp());
+    .argument('[command...]', 'the command, for example: store snapshot; or the word emergency')
+    .description('print the usage of a command, or what to do in an emergency')
+    .addHelpText('after', examples('help', 'help up', 'help store snapshot save', 'help emergency'))
+    .action(async (words: readonly string[]) => {
+      if (words.join(' ') !== 'emergency') return commandOf(program, words).outputHelp();
+      const { emergencyText } = await import('./emergency.inlined.ts');
+      process.stdout.write(emergencyText);
+    });
 }
 
 /** Finds the command with these words. Exits with an error that names the first unknown word and similar commands. */
@@ -22,10 +26,7 @@ function commandOf(program: Command, words: readonly string[]): Command {
     }
     const path = words.slice(0, index + 1).join(' ');
     const visible = command.createHelp().visibleCommands(command);
-    const near = nearNames(
-      word,
-      visible.map((each) => each.name()),
-    );
+    const near = nearNames(word, [...visible.map((each) => each.name()), ...(index === 0 ? ['emergency'] : [])]);
     const hint = near.length > 0 ? ` Did you mean ${near.join(' or ')}?` : '';
     return program.error(`error: there is no command "${path}".${hint}`);
   }
