@@ -6,7 +6,7 @@ import { runTrial } from './trial.ts';
 
 const usage = `Usage: npm run ecosystem -- [--charts DIR] [--keep] [NAME...]
 
-  --charts DIR  the directory with the programs' charts; docs/reference/ecosystem.md lists them
+  --charts DIR  the directory with the programs' charts; test/ecosystem/README.md lists them
   --keep        leave the last cluster running; the next run removes it
   NAME          default: all of ${programs.map(({ name }) => name).join(', ')}
 
