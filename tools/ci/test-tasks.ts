@@ -33,6 +33,7 @@ export const longFiles: readonly string[] = [
   'test/clients/src/simulate.test.ts',
   'test/machines/src/backup.test.ts',
   'test/machines/src/egress-by-hand.test.ts',
+  'test/machines/src/emergency.test.ts',
   'test/machines/src/failover.test.ts',
   'test/machines/src/firewalls.test.ts',
   'test/machines/src/healing.test.ts',
