@@ -41,12 +41,14 @@ export {
   type RestoreDeps,
   type RestoreReport,
   type RestoreRequest,
+  type RevisionRaise,
   recoverMember,
   restoreSnapshot,
   type SnapshotSource,
   type SnapshotStatus,
   snapshotStatus,
   sourceOfFile,
+  storedRevision,
 } from './backup/index.ts';
 export { hasLog, LogDamagedError } from './log/index.ts';
 export {

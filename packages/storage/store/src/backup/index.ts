@@ -11,8 +11,14 @@
 export { createLogReader, type LoggedCommand, type LogReader } from './log-reader.ts';
 export { type OpenedSnapshot, type OpenSnapshotOptions, openSnapshot } from './open-snapshot.ts';
 export type { PointInTime } from './point-in-time.ts';
-export { type RecoverDeps, type RecoveryPlan, recoverMember } from './recover-member.ts';
-export { type RestoreDeps, type RestoreReport, type RestoreRequest, restoreSnapshot } from './restore-snapshot.ts';
+export { type RecoverDeps, type RecoveryPlan, recoverMember, storedRevision } from './recover-member.ts';
+export {
+  type RestoreDeps,
+  type RestoreReport,
+  type RestoreRequest,
+  type RevisionRaise,
+  restoreSnapshot,
+} from './restore-snapshot.ts';
 export { type SnapshotSource, sourceOfFile } from './snapshot-source.ts';
 export { type SnapshotStatus, snapshotStatus } from './snapshot-status.ts';
 export { writeSnapshot } from './write-snapshot.ts';

@@ -1,20 +1,27 @@
 import { type Bytes, CodedError } from '@trireme/base';
 import type { Disk, Logger, StateLevel, Time } from '@trireme/ports';
 import { hasLog, openLog } from '../log/index.ts';
-import { createMemberRegistry, encodeAddresses, type MemberAddress } from '../member/replica/index.ts';
-import { openCheckpoints } from '../member/storage/index.ts';
+import { defaultOptions } from '../member/options.ts';
+import { createMemberRegistry, createReplica, encodeAddresses, type MemberAddress } from '../member/replica/index.ts';
+import { emptyMeta } from '../member/start-up.ts';
+import { generationBounds, openCheckpoints } from '../member/storage/index.ts';
+import { createKeySpace } from '../mvcc/index.ts';
 import {
   type ConfigChange,
   type Configuration,
   changeConfiguration,
   type Entry,
+  emptyConfiguration,
   isJoint,
   membersOf,
 } from '../raft/index.ts';
+import { type RevisionRaise, raiseRevision } from './restore-snapshot.ts';
 
 export interface RecoverDeps {
   /** The stopped member. */
   readonly id: bigint;
+  /** The option that the member starts with. It counts only if the member has not stored a state yet. */
+  readonly clusterId?: bigint | undefined;
   readonly disk: Disk;
   readonly level: StateLevel;
   readonly time: Time;
@@ -42,62 +49,86 @@ export interface RecoveryPlan {
  * This equals etcd's --force-new-cluster, except for entries at the end of the log that are not known to be committed.
  * etcd drops them. Here they are kept: an acknowledged write may be among them, and an unacknowledged write may take
  * effect.
+ *
+ * A member that is alone already and has its log stays as it is, and keeps its revision.
  */
-export async function recoverMember(deps: RecoverDeps, { dryRun = false } = {}): Promise<RecoveryPlan> {
-  const { disk, time, logger } = deps;
-  const { stored } = await openCheckpoints(deps.level, time);
-  const applied = stored?.meta.replica ?? { index: 0, term: 0 };
+export async function recoverMember(
+  deps: RecoverDeps,
+  options: RevisionRaise & { readonly dryRun?: boolean } = {},
+): Promise<RecoveryPlan> {
+  const { checkpoints, stored } = await openCheckpoints(deps.level, deps.time);
+  const applied = { index: stored?.meta.replica.index ?? 0, term: stored?.meta.replica.term ?? 0 };
   const id = Number(deps.id);
-  const isLogLost = !(await hasLog(disk));
-  if (isLogLost && !stored) throw noState();
-  // Opening the log would create an empty one, with which the member could start as if it had lost nothing.
-  if (isLogLost && dryRun) {
-    const removed = othersIn(configAtEnd(stored?.meta.replica.config, applied.index, []), id);
-    const addresses = addressesOf(removed, stored?.meta.replica.addresses, []);
-    return { lastIndex: applied.index, uncertainEntries: 0, removed, addresses, isLogLost };
-  }
-  const { log, contents } = await openLog(
-    { disk, time, logger },
-    { applied: { index: applied.index, term: applied.term } },
+  const isLogLost = !(await hasLog(deps.disk));
+  // Opening a lost log would create an empty one, with which the member could start as if it had lost nothing.
+  const { entries, hardState, mark } = isLogLost
+    ? { entries: [], hardState: { term: 0, commit: 0 }, mark: applied }
+    : await withLog(deps, applied, async ({ contents }) => contents);
+  const last = entries.at(-1) ?? mark;
+  if (last.index === 0 && !stored) throw noState();
+  const unapplied = entries.filter(({ index }) => index > applied.index);
+  const config = configAtEnd(stored?.meta.replica.config, unapplied);
+  const removed = othersIn(config, id);
+  const addresses = addressesOf(removed, stored?.meta.replica.addresses, unapplied);
+  const term = Math.max(hardState.term, last.term) + 1;
+  const added = changesToOne(config, id).map(
+    (change, i): Entry => ({
+      index: last.index + 1 + i,
+      term,
+      kind: 'config',
+      change,
+      data: givenUp(change, addresses),
+    }),
   );
-  try {
-    const { entries, hardState, mark } = contents;
-    const last = entries.at(-1) ?? mark;
-    if (last.index === 0 && !stored) throw noState();
-    const config = configAtEnd(stored?.meta.replica.config, applied.index, entries);
-    const changes = changesToOne(config, id);
-    const term = Math.max(hardState.term, last.term) + 1;
-    const removed = othersIn(config, id);
-    const unapplied = entries.filter(({ index }) => index > applied.index);
-    const addresses = addressesOf(removed, stored?.meta.replica.addresses, unapplied);
-    const added = changes.map(
-      (change, i): Entry => ({
-        index: last.index + 1 + i,
-        term,
-        kind: 'config',
-        change,
-        data: givenUp(change, addresses),
-      }),
-    );
-    const plan: RecoveryPlan = {
-      lastIndex: last.index,
-      uncertainEntries: Math.max(0, last.index - Math.max(hardState.commit, applied.index)),
-      removed,
-      addresses,
-      isLogLost,
-    };
-    if (!dryRun && added.length > 0)
-      await log.append({ hardState: { term, vote: id, commit: last.index + added.length }, entries: added });
-    return plan;
-  } finally {
-    await log.close();
-  }
+  const uncertainEntries = Math.max(0, last.index - Math.max(hardState.commit, applied.index));
+  const plan = { lastIndex: last.index, uncertainEntries, removed, addresses, isLogLost };
+  if (options.dryRun || (added.length === 0 && !isLogLost)) return plan;
+
+  // One checkpoint removes the others and raises the revision, so a crash leaves both or neither. It replaces the log, so members
+  // that join receive this state, and do not compute their own from the entries.
+  const space = stored ? (await checkpoints.build(stored, {})).space : createKeySpace({ stored: checkpoints.reader() });
+  const before = stored?.meta ?? emptyMeta(deps.clusterId ?? defaultOptions.clusterId, space);
+  const replica = createReplica(before.replica, space);
+  for (const entry of [...unapplied, ...added]) replica.apply(entry);
+  // An interrupted checkpoint leaves newer versions, which a raised revision would bring to life.
+  await deps.level.clear(
+    generationBounds(checkpoints.generation, { revision: checkpoints.revision, sub: 2 ** 32 - 1 }),
+  );
+  await checkpoints.write(space, {
+    ...before,
+    replica: replica.meta(configAtEnd(config, added)),
+    space: { ...space.meta(), ...raiseRevision(space, options) },
+  });
+  // The votes of a lost log would make the new one look damaged.
+  if (isLogLost) await deps.disk.remove('log');
+  const end = { index: replica.index, term: replica.term };
+  await withLog(deps, end, ({ log }) =>
+    log.append({ hardState: { term, vote: id, commit: end.index }, mark: end, entries: [] }),
+  );
+  return plan;
 }
 
-function configAtEnd(config: Configuration | undefined, applied: number, entries: readonly Entry[]): Configuration {
-  let current = config ?? { voters: [], votersOutgoing: [], learners: [], learnersNext: [], autoLeave: false };
+/** The revision of a stopped member's last checkpoint. Undefined if it has none. */
+export async function storedRevision({
+  level,
+  time,
+}: Pick<RecoverDeps, 'level' | 'time'>): Promise<number | undefined> {
+  return (await openCheckpoints(level, time)).stored?.meta.space.revision;
+}
+
+async function withLog<T>(
+  deps: RecoverDeps,
+  applied: { readonly index: number; readonly term: number },
+  use: (opened: Awaited<ReturnType<typeof openLog>>) => Promise<T>,
+): Promise<T> {
+  const opened = await openLog(deps, { applied });
+  return use(opened).finally(() => opened.log.close());
+}
+
+function configAtEnd(config: Configuration | undefined, entries: readonly Entry[]): Configuration {
+  let current = config ?? emptyConfiguration;
   for (const entry of entries) {
-    if (entry.kind !== 'config' || entry.index <= applied) continue;
+    if (entry.kind !== 'config') continue;
     const next = changeConfiguration(current, entry.change);
     // A refused change has no effect, as when it is applied.
     if ('config' in next) current = next.config;

@@ -26,18 +26,32 @@ export interface RestoreDeps {
   readonly logger: Logger;
 }
 
-export interface RestoreRequest {
+/**
+ * Lifts the revision above those that clients of the old cluster have seen. The history is then compacted, so that watches from
+ * an old revision fail and clients list again. With neither field, revision and history stay.
+ */
+export interface RevisionRaise {
+  /** Added to the revision. */
+  readonly bumpRevision?: number | undefined;
+  /** In place of `bumpRevision`: the new revision. It is at least one above the old one. */
+  readonly raiseTo?: number | undefined;
+}
+
+export function raiseRevision(
+  space: Pick<StateMeta['space'], 'revision' | 'compactRevision'>,
+  { bumpRevision = 0, raiseTo }: RevisionRaise,
+): typeof space {
+  const revision = raiseTo === undefined ? space.revision + bumpRevision : Math.max(raiseTo, space.revision + 1);
+  return { revision, compactRevision: revision > space.revision ? revision : space.compactRevision };
+}
+
+export interface RestoreRequest extends RevisionRaise {
   /** All members of the new cluster. Must be the same for each of them. */
   readonly members: readonly { readonly id: bigint; readonly name?: string | undefined; readonly peerUrl: string }[];
   /** The id of the new cluster. Must be the same for each member, and never used before. */
   readonly clusterId: bigint;
   /** Default: the newest state in the snapshot. */
   readonly at?: PointInTime | undefined;
-  /**
-   * Added to the revision, so that it is larger than any revision that clients of the old cluster have seen, also after
-   * the snapshot. The history is then compacted, so that watches from an old revision fail and clients list again.
-   */
-  readonly bumpRevision?: number | undefined;
   /** Leaves out users and roles: every client that can connect then reads and writes all keys. Default: restores them. */
   readonly withoutUsers?: boolean | undefined;
 }
@@ -79,8 +93,11 @@ export async function restoreSnapshot(
   );
   const range = { fromRevision: await oldestRevision(snapshot), toRevision: await newestRevision(snapshot) };
   const restoredRevision = request.at ? resolvePoint(request.at, range, snapshot.facts) : range.toRevision;
-  const revision = restoredRevision + bumpRevision;
-  const compactRevision = bumpRevision > 0 ? revision : Math.min(snapshot.facts.compactRevision, restoredRevision);
+  const compacted = Math.min(snapshot.facts.compactRevision, restoredRevision);
+  const { revision, compactRevision } = raiseRevision(
+    { revision: restoredRevision, compactRevision: compacted },
+    request,
+  );
   const { checkpoints, stored } = await openCheckpoints(deps.level, deps.time);
   if (stored)
     throw new CodedError(

@@ -131,7 +131,7 @@ async function nextIncarnation({ disk }: MemberDeps): Promise<number> {
   return last + 1;
 }
 
-function emptyMeta(clusterId: bigint, space: KeySpace): StateMeta {
+export function emptyMeta(clusterId: bigint, space: KeySpace): StateMeta {
   const replica: ReplicaMeta = {
     clusterId,
     index: 0,

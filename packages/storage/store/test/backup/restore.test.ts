@@ -349,6 +349,24 @@ describe('recover', () => {
     await world.stop();
   });
 
+  it('raises the revision of a member that has only its log, and only once', async () => {
+    const world = new World({ checkpointEntries: 1000 });
+    const machines = [machine(1), machine(2), machine(3)];
+    await world.start(machines);
+    const { kv } = world.members[0] as Member;
+    await world.put(kv, 'before', 'v');
+    const { clusterId } = (await world.all(kv)).header;
+    await world.stop();
+    const survivor = { ...(machines[0] as Machine), level: machine(1).level };
+    await survivor.level.open();
+    const deps = { ...survivor, disk: survivor.disk.attach(), time: world.time, logger: silentLogger };
+    for (const raiseTo of [500, 900]) await world.run(recoverMember(deps, { raiseTo }));
+    await world.start([survivor]);
+    const now = await world.all((world.members[0] as Member).kv);
+    expect([now.header.clusterId, now.header.revision, ...texts(now)]).toEqual([clusterId, 500, 'before=v 2/2/1']);
+    await world.stop();
+  });
+
   it('refuses the directory of a member that never ran', async () => {
     const world = new World();
     const { id, disk, level } = machine(1);
