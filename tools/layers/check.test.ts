@@ -19,6 +19,7 @@ const packageOf = (
     '@trireme/adapter-disk',
     '@trireme/client',
     '@trireme/kubelet',
+    '@trireme/dev-cluster',
     'left-pad',
     'yaml',
   ]),
@@ -35,6 +36,7 @@ const packages = new Map(
       entryPoints: new Map([['./host', './src/host/index.ts']]),
     }),
     packageOf('@trireme/adapter-disk', 'adapter', 'shared'),
+    packageOf('@trireme/dev-cluster', 'adapter', 'composition'),
   ].map((each) => [each.packageName, each]),
 );
 const rulesOf = (from: WorkspacePackage, text: string, path = 'src/a.ts'): string[] =>
@@ -45,6 +47,13 @@ describe('layers', () => {
   const host = packageOf('@trireme/y', 'host', 'cluster');
 
   it.each([
+    [
+      'an adapter on the clusters of up',
+      packageOf('@trireme/z', 'adapter', 'composition'),
+      "import { a } from '@trireme/dev-cluster';",
+      ['only the app may import the clusters of up: take a Target of @trireme/target'],
+    ],
+    ['the app on them', packageOf('@trireme/z', 'app', 'composition'), "import { a } from '@trireme/dev-cluster';", []],
     ['core on base', core, "import { a } from '@trireme/base';", []],
     ['core with I/O', core, "import { a } from 'node:fs';", ['layer core does no I/O: take a port']],
     ['host with I/O', host, "import { a } from 'http';", ['layer host does no I/O: take a port']],

@@ -140,6 +140,8 @@ function checkPackage(
   if (!mayImport[layer].includes(below)) forbid(imported, `layer ${layer} may not import layer ${below}`);
   if (groups.indexOf(target.group) > groups.indexOf(file.owner.group))
     forbid(imported, `group ${file.owner.group} may not import the higher group ${target.group}`);
+  if (name === '@trireme/dev-cluster' && layer !== 'app')
+    forbid(imported, 'only the app may import the clusters of up: take a Target of @trireme/target');
   const seen = scopesSeen[file.owner.scope];
   if (seen && !seen.includes(target.scope))
     forbid(imported, `scope ${file.owner.scope} may not see scope ${target.scope}`);

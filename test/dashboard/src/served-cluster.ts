@@ -9,6 +9,7 @@ import { serviceaccounts } from '@trireme/cluster/resources';
 import { serveDashboard, startDashboard } from '@trireme/dashboard-host';
 import { createCa, issue, kubeconfig } from '@trireme/pki';
 import { type HttpHandler, silentLogger } from '@trireme/ports';
+import { contextTarget } from '@trireme/target';
 import type { VirtualTime } from '@trireme/testkit';
 
 export interface User {
@@ -88,7 +89,7 @@ export async function serveCluster(cluster: SimulatedCluster, time: VirtualTime,
           credentials,
         }),
       );
-      const host = await startDashboard({ kubeconfig: file, directory: app });
+      const host = await startDashboard(contextTarget([file]), { directory: app });
       closers.push(host.close);
       return host.url;
     },

@@ -4,7 +4,7 @@
 
 export { certificateDays, certificateServes, renewalMs, writeCertificate } from './certificates.ts';
 export { pluginCredentials } from './credential-plugin.ts';
-export { readContext, readUser, type UserCredentials } from './kubeconfig-context.ts';
+export { type KubeconfigContext, readContext, readUser, type UserCredentials } from './kubeconfig-context.ts';
 export {
   type AdminAccess,
   accessTo,

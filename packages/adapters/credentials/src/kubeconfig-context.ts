@@ -1,9 +1,9 @@
-import { statSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import type { ClientTls } from '@trireme/adapter-http';
-import { readUserConfiguration, readUserText } from '@trireme/adapter-terminal';
-import { CodedError, decodeText, fromBase64, toBase64, utf8 } from '@trireme/base';
-import { checkedKubeconfig, type Kubeconfig } from './kubeconfig-entries.ts';
+import { readUserText } from '@trireme/adapter-terminal';
+import { CodedError, decodeText, fromBase64, messageOf, toBase64, utf8 } from '@trireme/base';
+import type { Kubeconfig } from './kubeconfig-entries.ts';
+import { loadKubeconfig } from './kubeconfig-file.ts';
 
 type Fields = Readonly<Record<string, unknown>>;
 
@@ -20,13 +20,15 @@ export interface KubeconfigContext {
   readonly user: Fields;
 }
 
-/** Reads the named context of a kubeconfig, or its current one. */
-export function readContext(file: string, contextName?: string): KubeconfigContext {
-  if (!statSync(file, { throwIfNoEntry: false }))
-    throw new CodedError('bad-kubeconfig', `read ${file}: the file does not exist`);
-  return readUserConfiguration(file, 'bad-kubeconfig', ({ value }) =>
-    contextOf(file, checkedKubeconfig(value), contextName),
-  );
+/** Reads the named context of a kubeconfig, or its current one. `loaded`: the content of `file`, which may be a pipe. */
+export function readContext(file: string, contextName?: string, loaded?: Kubeconfig): KubeconfigContext {
+  const config = loaded ?? loadKubeconfig(file);
+  try {
+    if (!config) throw new Error('the file does not exist');
+    return contextOf(file, config, contextName);
+  } catch (cause) {
+    throw new CodedError('bad-kubeconfig', `read ${file}: ${messageOf(cause)}`, { cause });
+  }
 }
 
 function contextOf(file: string, config: Kubeconfig, contextName: string | undefined): KubeconfigContext {

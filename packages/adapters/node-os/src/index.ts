@@ -39,3 +39,4 @@ export {
   waitForEnd,
   withDescendants,
 } from './processes.ts';
+export { removePodLogs } from './remove-pod-logs.ts';

@@ -2,7 +2,6 @@ import { accessSync, constants } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { configuredPath } from '@trireme/adapter-installation';
 import { requestJson } from '@trireme/client';
-import { askMember, type Cluster, homeOf, transportTo } from '@trireme/dev-cluster';
 import {
   type BackupFile,
   type BackupList,
@@ -11,47 +10,38 @@ import {
   defaultBackupDirectory,
   type Passphrase,
 } from '@trireme/server';
+import { askCluster, type Target, withTransport } from '@trireme/target';
 import { type BackupFacts, saveBackup } from './save-backup.ts';
 
 const askMs = 15_000;
 
 /** Saves and verifies a backup of a running cluster. Without a passphrase, that of its scheduled backups is used. */
-export async function backUpCluster(cluster: Cluster, file: string, given?: Passphrase): Promise<BackupFacts> {
+export async function backUpCluster(cluster: Target, file: string, given?: Passphrase): Promise<BackupFacts> {
   const passphrase = given ?? (await passphraseOfCluster(cluster));
-  const transport = transportTo(cluster);
-  try {
-    return await saveBackup(transport, { file, passphrase, scratchDirectory: scratchDirectory() });
-  } finally {
-    await transport.close?.();
-  }
+  return withTransport(cluster, (api) => saveBackup(api, { file, passphrase, scratchDirectory: scratchDirectory() }));
 }
 
 /** The passphrase of the cluster's scheduled backups. The request is audited. */
-export function passphraseOfCluster(cluster: Cluster): Promise<Passphrase> {
-  return askMember(cluster, { what: 'read the passphrase of backups', method: 'POST', path: backupPaths.passphrase });
+export function passphraseOfCluster(cluster: Target): Promise<Passphrase> {
+  return askCluster(cluster, { what: 'read the passphrase of backups', method: 'POST', path: backupPaths.passphrase });
 }
 
 /**
  * The scheduled backups on this machine, also of a cluster that does not run. From another machine: those of the member that
  * answers.
  */
-export async function listBackups(cluster: Cluster): Promise<readonly BackupFile[]> {
-  if (cluster.by === 'up') {
-    const { members, backup } = cluster.spec;
-    const { memberDirectory } = homeOf(cluster.clusterName);
-    const own = members.map(({ ordinal }) => defaultBackupDirectory(memberDirectory(ordinal)));
-    const files = (backup?.backupDir ? [backup.backupDir] : own).flatMap(backupFilesIn);
-    return files.toSorted((a, b) => a.takenAtMs - b.takenAtMs);
-  }
-  const transport = transportTo(cluster);
+export async function listBackups(cluster: Target): Promise<readonly BackupFile[]> {
+  const filesHere = (given: string | undefined): readonly BackupFile[] =>
+    (given ? [given] : cluster.members.map(({ directory }) => defaultBackupDirectory(directory)))
+      .flatMap(backupFilesIn)
+      .toSorted((a, b) => a.takenAtMs - b.takenAtMs);
+  if (cluster.keeper) return filesHere(cluster.keeper.backupDirectory);
   try {
-    const request = { what: 'list backups', method: 'GET', path: backupPaths.files } as const;
-    return (await requestJson<BackupList>(transport, { ...request, signal: AbortSignal.timeout(askMs) })).files;
+    const request = { what: 'list backups', path: backupPaths.files, signal: AbortSignal.timeout(askMs) };
+    return (await withTransport(cluster, (api) => requestJson<BackupList>(api, request))).files;
   } catch (error) {
-    if (cluster.by === 'kubeconfig') throw error;
-    return backupFilesIn(configuredPath('server', 'backup-dir') ?? defaultBackupDirectory(cluster.dataDir));
-  } finally {
-    await transport.close?.();
+    if (cluster.members.length === 0) throw error;
+    return filesHere(configuredPath('server', 'backup-dir'));
   }
 }
 

@@ -5,7 +5,7 @@
  * @example
  * import { startDashboard } from '@trireme/dashboard-host';
  *
- * const dashboard = await startDashboard({ kubeconfig: '/home/ada/.kube/config' });
+ * const dashboard = await startDashboard(contextTarget(['/home/ada/.kube/config']), {});
  * console.log(dashboard.url); // http://127.0.0.1:41000/?secret=...
  * await dashboard.close();
  */

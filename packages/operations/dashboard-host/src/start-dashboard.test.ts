@@ -3,6 +3,7 @@ import { request } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createCluster, execTable, type ServedCluster } from '@trireme/cluster/node';
+import { contextTarget } from '@trireme/target';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { type Dashboard, startDashboard } from './start-dashboard.ts';
 
@@ -27,7 +28,7 @@ beforeAll(async () => {
   writeFileSync(join(directory, 'app/app.js'), 'export {}');
   const kubeconfig = join(directory, 'kubeconfig');
   writeFileSync(kubeconfig, cluster.kubeconfig);
-  dashboard = await startDashboard({ kubeconfig, directory: join(directory, 'app') });
+  dashboard = await startDashboard(contextTarget([kubeconfig]), { directory: join(directory, 'app') });
   const { headers } = await fetch(dashboard.url, { redirect: 'manual' });
   root = new URL(headers.get('location') ?? '', dashboard.url);
   cookie = headers.get('set-cookie')?.split(';')[0] ?? '';

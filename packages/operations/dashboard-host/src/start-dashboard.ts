@@ -2,17 +2,17 @@ import { join } from 'node:path';
 import { createHttpServer } from '@trireme/adapter-http';
 import { programRoot } from '@trireme/adapter-supervisor';
 import { createSystemTime } from '@trireme/adapter-system';
-import { emptyBytes } from '@trireme/base';
-import { errorOfResponse } from '@trireme/client';
-import { type ClusterChoice, connectCluster, defaultClusterName, preferUserKubeconfig } from '@trireme/dev-cluster';
+import { StatusError } from '@trireme/api-machinery';
+import { requestJson } from '@trireme/client';
 import { membersPath } from '@trireme/membership';
-import { type HttpTransport, readBody, silentLogger } from '@trireme/ports';
+import { type HttpTransport, silentLogger } from '@trireme/ports';
 import { collectStatus } from '@trireme/status';
+import { accessOf, connect, type Target } from '@trireme/target';
 import { guardLoopback } from './loopback-guard.ts';
 import { createRoutes } from './routes.ts';
 import { readStaticFiles } from './static-files.ts';
 
-export interface DashboardOptions extends Partial<ClusterChoice> {
+export interface DashboardOptions {
   /** Default: a free one. */
   readonly port?: number | undefined;
   /** The built app. Default: `dist/dashboard` of the program. */
@@ -28,16 +28,16 @@ export interface Dashboard {
 }
 
 /** Serves the dashboard on 127.0.0.1, as the user of a kubeconfig. */
-export async function startDashboard(options: DashboardOptions): Promise<Dashboard> {
+export async function startDashboard(target: Target, options: DashboardOptions): Promise<Dashboard> {
   const files = readStaticFiles(options.directory ?? join(programRoot(), 'dist/dashboard'));
-  const choice = preferUserKubeconfig({ name: defaultClusterName, ...options });
-  const { transport, namespace, context } = connectCluster(choice);
+  const transport = connect(target);
+  const { name: context, namespace = 'default' } = accessOf(target);
   const routes = createRoutes({
     files,
     time: createSystemTime(),
     sessionOf: () => ({ cluster: context, namespace, login: 'none' }),
     transportOf: () => transport,
-    status: () => requireMembers(transport).then(() => collectStatus(choice)),
+    status: () => requireMembers(transport).then(() => collectStatus(target)),
   });
   const guard = guardLoopback(routes);
   const address = { host: '127.0.0.1', port: options.port ?? 0 };
@@ -55,8 +55,7 @@ export async function startDashboard(options: DashboardOptions): Promise<Dashboa
 
 /** Throws a StatusError if the server is not Trireme, or if the user may not see its members. */
 async function requireMembers(transport: HttpTransport): Promise<void> {
-  const request = { method: 'GET', path: membersPath, headers: {} };
-  const { status, body } = await transport.request(request);
-  const bytes = (await readBody(body, 1024 * 1024)) ?? emptyBytes;
-  if ([401, 403, 404].includes(status)) throw errorOfResponse(status, bytes, request);
+  await requestJson(transport, { path: membersPath }).catch((error: unknown) => {
+    if (error instanceof StatusError && [401, 403, 404].includes(error.status.code ?? 0)) throw error;
+  });
 }

@@ -3,6 +3,7 @@ import { dirname, join } from 'node:path';
 import { homeRoot } from '@trireme/adapter-supervisor';
 import { isDirectory } from '@trireme/adapter-system';
 import { CodedError, messageOf } from '@trireme/base';
+import { noCluster } from '@trireme/target';
 import type { ClusterSpec } from './cluster-spec.ts';
 
 /** The paths of a cluster on this machine, below ${TRIREME_HOME:-~/.trireme}/NAME. */
@@ -28,9 +29,6 @@ export interface Home {
   memberDirectory(ordinal: number): string;
   nodeDirectory(nodeName: string): string;
 }
-
-/** The default of `--name`. */
-export const defaultClusterName = 'trireme';
 
 export function homeOf(name: string): Home {
   const directory = join(homeRoot(), name);
@@ -102,13 +100,7 @@ export function readSpec(name: string): ClusterSpec | undefined {
 export function requireSpec(name: string): ClusterSpec {
   const spec = readSpec(name);
   if (spec) return spec;
-  const others = clusterNames();
-  const hint = others.length > 0 ? `\nClusters on this machine: ${others.join(', ')}. Choose one with --name.` : '';
-  throw new CodedError(
-    'no-cluster',
-    `no cluster "${name}" on this machine. Create it with: ./trireme up --name ${name}${hint}\n` +
-      'For a member that was started by hand, use kubectl, kubeconfig or token with --data-dir.',
-  );
+  throw noCluster(name, clusterNames());
 }
 
 function reasonOf(error: unknown): string {

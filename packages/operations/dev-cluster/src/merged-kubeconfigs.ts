@@ -11,8 +11,8 @@ import {
   withoutCluster,
 } from '@trireme/adapter-credentials';
 import { writeFileAtomically } from '@trireme/adapter-system';
+import { defaultClusterName } from '@trireme/target';
 import type { Home } from './home.ts';
-import { defaultClusterName } from './home.ts';
 
 /** The user's own kubeconfig: the first file in KUBECONFIG other than the cluster's own, otherwise kubectl's default file. */
 export function userKubeconfig(ownFile: string): string {

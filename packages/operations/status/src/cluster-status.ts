@@ -1,6 +1,6 @@
-import type { ProcessStatus } from '@trireme/dev-cluster';
 import type { Egress } from '@trireme/membership';
 import type { PathCounts } from '@trireme/service-proxy';
+import type { ProcessStatus } from '@trireme/target';
 import type { MemberHealth } from './member-health.ts';
 
 /** What `status -o json` prints. Sizes are bytes, times milliseconds since the epoch. */
@@ -35,9 +35,9 @@ export interface ClusterFacts {
   /** Only for a cluster of `up`. */
   readonly runtime?: 'containerd' | 'simulated';
   /** Whether pods, DNS and image pulls may reach beyond the cluster. */
-  readonly egress?: Egress;
+  readonly egress?: Egress | undefined;
   /** The free space on the disk with the cluster's data, images and pods. */
-  readonly freeDiskBytes?: number;
+  readonly freeDiskBytes?: number | undefined;
   /** The address of the API for clients. */
   readonly server: string;
   /** Certificate files for etcd clients, which connect to the `etcd` addresses of the members. Only for a cluster of `up`. */

@@ -1,65 +1,36 @@
 import { X509Certificate } from 'node:crypto';
 import { readContext } from '@trireme/adapter-credentials';
-import {
-  adminTransport,
-  type Cluster,
-  type ClusterChoice,
-  type ClusterSpec,
-  findCluster,
-  freeDiskBytes,
-  type Home,
-  homeOf,
-  type MemberSpec,
-  presentNodes,
-  processStatuses,
-} from '@trireme/dev-cluster';
-import { askMember } from './ask-member.ts';
+import { connect, freeDiskBytes, processesOf, serverOf, type Target } from '@trireme/target';
 import { askNodes } from './ask-nodes.ts';
-import type { ClusterFacts, ClusterStatus, MemberStatus } from './cluster-status.ts';
-import { collectMachines } from './collect-machines.ts';
+import type { ClusterFacts, ClusterStatus } from './cluster-status.ts';
+import { findMembers } from './find-members.ts';
 import { judge } from './judge/judge.ts';
 import { patientTimeoutMs } from './measure.ts';
 
 /** Asks every member and node, reads the process tables, and judges. A part that does not answer is reported, not thrown. */
-export async function collectStatus(choice: ClusterChoice): Promise<ClusterStatus> {
-  const cluster = findCluster(choice);
-  const found = await (cluster.by === 'up' ? collectUp(cluster.clusterName, cluster.spec) : collectMachines(cluster));
-  const facts = { ...found, kubeconfig: kubeconfigOf(cluster) };
+export async function collectStatus(target: Target): Promise<ClusterStatus> {
+  const { keeper } = target;
+  const found = await findMembers(target);
+  const serving = found.members.filter(({ hasMajority }) => hasMajority).map(({ address }) => `https://${address}`);
+  // The directory of a node that was started by hand stays after its removal.
+  const expected = keeper ? target.nodes.filter(({ isRemoved }) => !isRemoved).map(({ name }) => name) : [];
+  const facts: ClusterFacts = {
+    name: target.name,
+    ...(keeper && { runtime: keeper.runtime, etcdClient: keeper.adminFiles }),
+    egress: target.egress,
+    freeDiskBytes: keeper && freeDiskBytes(target.directory ?? ''),
+    server: serverOf(target),
+    ...found,
+    ...(await askNodes(connect(target, serving.length > 0 ? serving : undefined, patientTimeoutMs), expected)),
+    processes: processesOf(target),
+    kubeconfig: kubeconfigOf(target),
+  };
   return { ...facts, ...judge(facts, Date.now()) };
 }
 
-async function collectUp(name: string, spec: ClusterSpec): Promise<ClusterFacts> {
-  const nodeNames = presentNodes(spec).map((node) => node.name);
-  const home = homeOf(name);
-  const [members, nodes] = await Promise.all([
-    Promise.all(spec.members.map((member) => memberStatus(home, member))),
-    askNodes(adminTransport(home, spec.port, patientTimeoutMs), nodeNames),
-  ]);
-  const freeBytes = freeDiskBytes(home.directory);
-  return {
-    name,
-    runtime: spec.runtime,
-    egress: spec.egress ?? 'on',
-    ...(freeBytes === undefined ? {} : { freeDiskBytes: freeBytes }),
-    server: `https://127.0.0.1:${spec.port}`,
-    etcdClient: home.etcdClient,
-    members,
-    ...nodes,
-    processes: processStatuses(home),
-  };
-}
-
-async function memberStatus(home: Home, member: MemberSpec): Promise<MemberStatus> {
-  const address = `127.0.0.1:${member.apiPort}`;
-  const etcd = member.etcdPort ? { etcd: `https://127.0.0.1:${member.etcdPort}` } : {};
-  const known = { ordinal: member.ordinal, name: member.name, address, ...etcd };
-  return { ...known, ...(await askMember(adminTransport(home, member.apiPort, patientTimeoutMs))) };
-}
-
-function kubeconfigOf(cluster: Cluster): ClusterFacts['kubeconfig'] {
-  const file = cluster.by === 'kubeconfig' ? cluster.kubeconfig : cluster.adminKubeconfig;
+function kubeconfigOf({ kubeconfig: file, name, login }: Target): ClusterFacts['kubeconfig'] {
   try {
-    const { cert } = readContext(file, cluster.clusterName).tls;
+    const { cert } = (login ?? readContext(file, name)).tls;
     return { file, expiresMs: cert ? Date.parse(new X509Certificate(cert).validTo) : undefined };
   } catch {
     return { file };

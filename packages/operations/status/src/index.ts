@@ -4,11 +4,11 @@
  * @example
  * import { collectStatus } from '@trireme/status';
  *
- * const { verdict, findings } = await collectStatus({ name: 'trireme' });
+ * const { verdict, findings } = await collectStatus(target);
  */
 
 export { alertRulesText } from './alert-rules.ts';
 export type { ClusterStatus, Finding, NodeStatus } from './cluster-status.ts';
 export { collectStatus } from './collect.ts';
-export { findMembers } from './collect-machines.ts';
+export { findMembers } from './find-members.ts';
 export { listNodes } from './list-nodes.ts';

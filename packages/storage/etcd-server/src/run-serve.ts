@@ -1,7 +1,12 @@
 import { createWriteStream, mkdirSync } from 'node:fs';
 import { thisProgram } from '@trireme/adapter-supervisor';
-import type { World } from '@trireme/adapter-system';
-import { createLineLogger, createProcessTasks, createSystemRandom, createSystemTime } from '@trireme/adapter-system';
+import {
+  createLineLogger,
+  createProcessTasks,
+  createSystemRandom,
+  createSystemTime,
+  type World,
+} from '@trireme/adapter-system';
 import { readUserConfiguration } from '@trireme/adapter-terminal';
 import { withTimeout } from '@trireme/async';
 import { CodedError, isJsonObject, messageOf } from '@trireme/base';
@@ -9,7 +14,6 @@ import { createEtcdPages, createEtcdServer, type EtcdServerTls, runAutoCompactio
 import { sleep } from '@trireme/ports';
 import type { Member } from '@trireme/store';
 import { signedTokensOf } from './auth-token.ts';
-import { forceNewCluster } from './force-new-cluster.ts';
 import { identifyMember } from './identify-member.ts';
 import { createWorkerPasswords } from './passwords/worker-passwords.ts';
 import { readFlags } from './read-flags.ts';
@@ -21,15 +25,22 @@ import { requireLog, startStore } from './start-store.ts';
 import { etcdServices } from './store/etcd-services.ts';
 import { explainFullDisk } from './store/full-disk.ts';
 import { publishMember } from './store/publish-member.ts';
-import { memberDirectory, readStoreRecord, writeStoreRecord } from './store-record.ts';
+import { logDirectory, memberDirectory, readStoreRecord, writeStoreRecord } from './store-record.ts';
 import { clientTls, peerTls } from './tls-files.ts';
 
 /** The version of etcd whose API is served. */
 const etcdVersion = '3.6.0';
 const handOverMs = 2_000;
 
+/** Makes the stopped member in `dataDir` the only one of its cluster. The app gives the engine that restores. */
+type ForceNewCluster = (logger: World['logger'], dataDir: string, logDirectory: string) => Promise<void>;
+
 /** Runs a member until a signal asks it to end, or its store fails. */
-export async function serve(args: readonly string[], environment: NodeJS.ProcessEnv): Promise<void> {
+export async function serve(
+  args: readonly string[],
+  environment: NodeJS.ProcessEnv,
+  forceNewCluster: ForceNewCluster,
+): Promise<void> {
   const { values, remarks } = readFlags(args, environment, readConfig);
   if (values.get('help') === 'true') return void process.stdout.write(serveHelp());
   if (values.get('version') === 'true') {
@@ -42,10 +53,14 @@ export async function serve(args: readonly string[], environment: NodeJS.Process
   const logger = createLineLogger({ level, format, now: time.now, write: logOutput(options.logOutputs) });
   for (const remark of remarks) logger.log('info', remark);
   const world = { time, logger, random: createSystemRandom() };
-  await runUntilEnd(world, options, await explainFullDisk(options.dataDir, () => start(world, options)));
+  await runUntilEnd(
+    world,
+    options,
+    await explainFullDisk(options.dataDir, () => start(world, options, forceNewCluster)),
+  );
 }
 
-async function start(world: World, options: ServeOptions) {
+async function start(world: World, options: ServeOptions, forceNewCluster: ForceNewCluster) {
   const { time, logger } = world;
   mkdirSync(options.dataDir, { recursive: true, mode: 0o700 });
   const { dataDir } = options;
@@ -60,8 +75,8 @@ async function start(world: World, options: ServeOptions) {
     writeStartNote(directory, { type: record.joined ? 'join' : 'found' });
     writeStoreRecord(dataDir, record);
   }
-  const alone = options.forceNewCluster && known ? await forceNewCluster(world, options, known) : record;
-  const store = await startStore(world, options, alone, forPeers);
+  if (options.forceNewCluster && known) await forceNewCluster(logger, dataDir, logDirectory(options));
+  const store = await startStore(world, options, readStoreRecord(dataDir) ?? record, forPeers);
   clearStartNote(directory);
   return { store, forClients };
 }

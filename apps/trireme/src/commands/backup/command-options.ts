@@ -1,8 +1,8 @@
-import type { ClusterChoice } from '@trireme/dev-cluster';
 import type { BackupOptions } from '@trireme/server';
+import type { ClusterOptions } from '../options/index.ts';
 
 export interface BackupCommandOptions
-  extends ClusterChoice,
+  extends ClusterOptions,
     Pick<BackupOptions, 'backupRepository' | 'backupCredentialsFile'> {
   readonly passphraseFile?: string;
   readonly config?: string;

@@ -17,7 +17,7 @@ export function registerBackup(program: Command): void {
       .description(description)
       .addHelpText('after', examples(...lines.map((line) => `backup ${name} ${line}`.trim())));
   const ofFile = 'cluster.tar.age --passphrase-file passphrase.txt';
-  withCluster(subcommand('save', 'save store, keys, CAs and settings in a file, and verify it', ofFile))
+  withCluster(subcommand('save', 'save store, keys, CAs and settings in a file, and verify it', ofFile), 'saves')
     .argument('<file>', 'the file to write', newFile)
     .addOption(passphraseFile())
     .action(async (path: string, options: Options) => (await load()).save(path, options));
@@ -29,6 +29,7 @@ export function registerBackup(program: Command): void {
         ofFile,
         `latest ${fromRepository}`,
       ),
+      'changes',
     ),
     'take the backup from this restic repository',
   )
@@ -40,6 +41,7 @@ export function registerBackup(program: Command): void {
   withRepository(
     withCluster(
       subcommand('verify', 'open all of a backup, and print what it holds', ofFile, `latest ${fromRepository}`),
+      'reads',
     ),
     'take the backup from this restic repository',
   )
@@ -47,16 +49,20 @@ export function registerBackup(program: Command): void {
     .addOption(passphraseFile())
     .action(async (name: string, options: Options) => (await load()).verify(name, options));
   withRepository(
-    withCluster(subcommand('list', 'list the scheduled backups, and the copies in the repository', '', fromRepository)),
+    withCluster(
+      subcommand('list', 'list the scheduled backups, and the copies in the repository', '', fromRepository),
+      'reads',
+    ),
     'list this restic repository, without a cluster',
   )
     .addOption(passphraseFile())
     .addOption(new Option('-o, --output <format>', 'how to print them').choices(['table', 'json']).default('table'))
     .action(async (options: Options) => (await load()).list(options));
-  withCluster(subcommand('passphrase', 'print the passphrase of scheduled backups, to keep it elsewhere', '')).action(
-    async (options: Options) => (await load()).printPassphrase(options),
-  );
-  withCluster(subcommand('save-claim', "copy a claim's data to the repository now", 'default/data-db-0'))
+  withCluster(
+    subcommand('passphrase', 'print the passphrase of scheduled backups, to keep it elsewhere', ''),
+    'reads',
+  ).action(async (options: Options) => (await load()).printPassphrase(options));
+  withCluster(subcommand('save-claim', "copy a claim's data to the repository now", 'default/data-db-0'), 'changes')
     .argument('<namespace/name>', 'a claim of the class standard', claimName)
     .action(async (claim: ClaimName, options: Options) => (await load()).saveOneClaim(claim, options));
   withCluster(
@@ -66,6 +72,7 @@ export function registerBackup(program: Command): void {
       'default/data-db-0',
       'default/data-db-0 --snapshot 4f1c09ab --node m2',
     ),
+    'changes',
   )
     .argument('<namespace/name>', 'a claim of the class standard', claimName)
     .option('--snapshot <id>', 'an id of ./trireme backup list (default: the newest)', nonEmpty)

@@ -2,13 +2,11 @@ import { resolve } from 'node:path';
 import { text as readText } from 'node:stream/consumers';
 import { defaultConfigFile } from '@trireme/adapter-installation';
 import { createRestic, type Snapshot } from '@trireme/adapter-restic';
-import { createSystemTime } from '@trireme/adapter-system';
 import { createProgress, formatBytes, formatDuration, formatTable, withCommandName } from '@trireme/adapter-terminal';
 import {
   type BackupFacts,
   backUpCluster,
   type ClaimName,
-  findBackupTarget,
   listBackups,
   listCopies,
   passphraseOfCluster,
@@ -21,16 +19,15 @@ import {
   withDownload,
 } from '@trireme/backup';
 import { CodedError, hasCode, messageOf } from '@trireme/base';
-import { type Cluster, findCluster, findClusterToChange, transportTo } from '@trireme/dev-cluster';
-import type { HttpTransport } from '@trireme/ports';
 import { type BackupFile, type Passphrase, readPassphraseFile, readRepository } from '@trireme/server';
+import { withTransport } from '@trireme/target';
 import type { BackupCommandOptions as Options } from './command-options.ts';
 
 export async function save(file: string, options: Options): Promise<void> {
   if (options.passphraseFile !== undefined && resolve(options.passphraseFile) === resolve(file))
     throw new CodedError('bad-flag', `save a backup: ${file} is the file with the passphrase. Give another name`);
   const given = givenPassphrase(options);
-  const cluster = findCluster(options);
+  const cluster = options.target();
   const facts = await createProgress().stage('save and verify', () => backUpCluster(cluster, file, given));
   print(`Saved ${describe(facts)} in ${file} (${formatBytes(facts.sizeBytes)}).`, ...keyServiceNotes(facts));
   if (!given) print('It opens with the passphrase of the cluster. Keep that elsewhere: ./trireme backup passphrase');
@@ -48,16 +45,13 @@ export async function verify(name: string, options: Options): Promise<void> {
 export async function restore(name: string, options: Options): Promise<void> {
   const passphrase = givenPassphrase(options);
   const { config: configFile = defaultConfigFile } = options;
-  const request = {
-    target: findBackupTarget(options),
-    configFile,
-    passphrase,
-    force: options.force ?? false,
-  };
-  const { facts, next } = await createProgress().stage('verify and restore', (note) =>
-    withFile(name, options, passphrase, (file) => restoreBackup(createSystemTime(), file, request, note)),
+  const target = options.target({ accepts: 'empty-directory' });
+  const request = { configFile, passphrase, force: options.force ?? false };
+  const { facts, next, caution } = await createProgress().stage('verify and restore', () =>
+    withFile(name, options, passphrase, (file) => restoreBackup(target, file, request)),
   );
   print(`Restored ${describe(facts)}.`, ...keyServiceNotes(facts), next);
+  if (caution) console.error(caution);
 }
 
 export async function list(options: Options): Promise<void> {
@@ -66,10 +60,10 @@ export async function list(options: Options): Promise<void> {
     const { text: password } = await requirePassphrase(options);
     return printList(options, [], await createRestic({ ...repository, password }).snapshots());
   }
-  const cluster = findCluster(options);
+  const cluster = options.target();
   const files = await listBackups(cluster);
   // The files are needed most when the cluster does not run.
-  const copies = await connected(cluster, listCopies).catch((error: unknown) => {
+  const copies = await withTransport(cluster, listCopies).catch((error: unknown) => {
     console.error(`Cannot ask a server for the copies in a repository: ${messageOf(error)}`);
   });
   printList(options, files, copies?.snapshots ?? []);
@@ -94,22 +88,24 @@ function printList({ output }: Options, files: readonly BackupFile[], snapshots:
 }
 
 export async function printPassphrase(options: Options): Promise<void> {
-  console.log((await passphraseOfCluster(findCluster(options))).text);
+  console.log((await passphraseOfCluster(options.target())).text);
   console.error(
     'Keep it away from the machines and the backups, as in a password manager. Without it, no backup opens.',
   );
 }
 
 export async function saveOneClaim(claim: ClaimName, options: Options): Promise<void> {
-  const cluster = findClusterToChange(options);
-  const node = await createProgress().stage('copy the data', () => connected(cluster, (api) => saveClaim(api, claim)));
+  const cluster = options.target();
+  const node = await createProgress().stage('copy the data', () =>
+    withTransport(cluster, (api) => saveClaim(api, claim)),
+  );
   print(`Saved ${claim.namespace}/${claim.name} from the node ${node}.`);
 }
 
 export async function restoreOneClaim(claim: ClaimName, options: Options): Promise<void> {
-  const cluster = findClusterToChange(options);
+  const cluster = options.target();
   const { snapshot, nodeName, kept } = await createProgress().stage('copy the data', () =>
-    connected(cluster, (api) => restoreClaim(api, claim, options)),
+    withTransport(cluster, (api) => restoreClaim(api, claim, options)),
   );
   print(
     `Restored ${claim.namespace}/${claim.name} as of ${timeText(snapshot.takenAtMs)} on the node ${nodeName}.`,
@@ -119,15 +115,6 @@ export async function restoreOneClaim(claim: ClaimName, options: Options): Promi
 
 export async function runJob(): Promise<void> {
   await runBackupJob(JSON.parse(await readText(process.stdin)));
-}
-
-async function connected<T>(cluster: Cluster, work: (transport: HttpTransport) => Promise<T>): Promise<T> {
-  const transport = transportTo(cluster);
-  try {
-    return await work(transport);
-  } finally {
-    await transport.close?.();
-  }
 }
 
 function withFile<T>(
@@ -149,7 +136,7 @@ function givenPassphrase({ passphraseFile }: Options): Passphrase | undefined {
 
 async function requirePassphrase(options: Options): Promise<Passphrase> {
   try {
-    return givenPassphrase(options) ?? (await passphraseOfCluster(findCluster(options)));
+    return givenPassphrase(options) ?? (await passphraseOfCluster(options.target()));
   } catch (cause) {
     if (!hasCode(cause, 'no-cluster') && !hasCode(cause, 'not-ready')) throw cause;
     throw new CodedError(

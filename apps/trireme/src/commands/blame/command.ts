@@ -1,6 +1,6 @@
 import { type Command, Option } from 'commander';
 import { examples, integerIn, nonEmpty, withUserCluster } from '../options/index.ts';
-import type { BlameOptions } from './command-options.ts';
+import type { BlameOptions } from './run-blame.ts';
 
 export function registerBlame(program: Command): void {
   withUserCluster(
@@ -20,6 +20,7 @@ export function registerBlame(program: Command): void {
         'after',
         examples('blame deploy/web', 'blame svc web -n shop -o json', 'blame deploy/web --revert 4711'),
       ),
+    ({ revert }) => (revert !== undefined || process.stdin.isTTY ? 'changes' : 'reads'),
   ).action(async (object: string, name: string | undefined, options: BlameOptions) => {
     const { runBlame } = await import('./run-blame.ts');
     await runBlame(name === undefined ? object : `${object}/${name}`, options);

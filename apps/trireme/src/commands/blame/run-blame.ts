@@ -3,10 +3,17 @@ import { CodedError, escapeControls } from '@trireme/base';
 import { revertWrite } from '@trireme/blame/host';
 import { blame } from '@trireme/cluster/node';
 import { confirm } from '../../terminal/confirm.ts';
+import type { ClusterOptions } from '../options/index.ts';
 import { printJson } from '../past/format-past.ts';
 import { withConnection } from '../past/with-connection.ts';
-import type { BlameOptions } from './command-options.ts';
 import { formatBlame, revertText } from './format-blame.ts';
+
+export interface BlameOptions extends ClusterOptions {
+  readonly namespace?: string;
+  /** The revision of the write that the user has agreed to revert. */
+  readonly revert?: number;
+  readonly output: 'text' | 'json';
+}
 
 /** `object`: 'KIND/NAME'. */
 export function runBlame(object: string, options: BlameOptions): Promise<void> {

@@ -1,7 +1,6 @@
-import type { ClusterChoice } from '@trireme/dev-cluster';
 import { type Command, Option } from 'commander';
-import { duration, examples, withCluster } from '../options/index.ts';
-import type { RotateOptions } from './command-options.ts';
+import { type ClusterOptions, duration, examples, withCluster } from '../options/index.ts';
+import type { RotateOptions } from './rotate.ts';
 
 /** Replaces the keys that sign certificates and tokens. */
 export function registerCertificate(program: Command): void {
@@ -17,6 +16,7 @@ export function registerCertificate(program: Command): void {
             .argParser(duration),
         )
         .addHelpText('after', examples(`certificate ${name}`, `certificate ${name} --overlap 1h`)),
+      'changes',
     ).action(async (options: RotateOptions) => {
       const { beginRotation } = await import('./rotate.ts');
       await beginRotation(subject, options);
@@ -33,7 +33,8 @@ export function registerCertificate(program: Command): void {
       .command('status')
       .description('print the progress of a rotation')
       .addHelpText('after', examples('certificate status')),
-  ).action(async (options: ClusterChoice) => {
+    'reads',
+  ).action(async (options: ClusterOptions) => {
     const { printRotation } = await import('./rotate.ts');
     await printRotation(options);
   });

@@ -1,23 +1,28 @@
 import { withCommandName } from '@trireme/adapter-terminal';
-import { askMember, type ClusterChoice, findCluster, findClusterToChange } from '@trireme/dev-cluster';
 import { type BeginRotationRequest, type RotationStatus, rotationPath } from '@trireme/membership';
-import type { RotateOptions } from './command-options.ts';
+import { askCluster } from '@trireme/target';
+import type { ClusterOptions } from '../options/index.ts';
+
+export interface RotateOptions extends ClusterOptions {
+  /** In milliseconds. */
+  readonly overlap: number;
+}
 
 export async function beginRotation(
   subject: BeginRotationRequest['subject'],
-  { overlap, ...choice }: RotateOptions,
+  { overlap, ...options }: RotateOptions,
 ): Promise<void> {
   const body: BeginRotationRequest = { subject, overlapMs: overlap };
-  await askMember(findClusterToChange(choice), { what: 'rotate keys', method: 'POST', path: rotationPath, body });
+  await askCluster(options.target(), { what: 'rotate keys', method: 'POST', path: rotationPath, body });
   const note =
     subject === 'authorities' ? 'Renew the certificates that you gave to users before the former CA expires.\n' : '';
   process.stdout.write(withCommandName(`The cluster replaces its keys now. See ./trireme certificate status\n${note}`));
 }
 
-export async function printRotation(choice: ClusterChoice): Promise<void> {
-  const cluster = findCluster(choice);
+export async function printRotation(options: ClusterOptions): Promise<void> {
+  const cluster = options.target();
   const request = { what: 'read the state of the keys', method: 'GET', path: rotationPath } as const;
-  process.stdout.write(renderRotation(await askMember<RotationStatus>(cluster, request)));
+  process.stdout.write(renderRotation(await askCluster<RotationStatus>(cluster, request)));
 }
 
 const subjects = { authorities: 'the CAs', 'service-account-key': 'the key of service accounts' } as const;

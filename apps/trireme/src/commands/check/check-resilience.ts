@@ -1,13 +1,14 @@
 import { createSystemTime } from '@trireme/adapter-system';
 import { checkResilience, takeSnapshot } from '@trireme/cluster/node';
-import { connectCluster, preferUserKubeconfig } from '@trireme/dev-cluster';
 import { formatJson } from '@trireme/schema';
+import { withTransport } from '@trireme/target';
 import { formatResilience } from '../what-if/format-outcome.ts';
 import type { CheckClusterOptions } from './command-options.ts';
 
 export async function runCheckResilience(options: CheckClusterOptions): Promise<void> {
-  const { transport } = connectCluster(preferUserKubeconfig(options));
-  const snapshot = await takeSnapshot({ transport, time: createSystemTime() }).finally(() => transport.close?.());
+  const snapshot = await withTransport(options.target(), (transport) =>
+    takeSnapshot({ transport, time: createSystemTime() }),
+  );
   const result = await checkResilience(snapshot, (node) => {
     if (process.stderr.isTTY) console.error(`Switching off ${node} in a copy of the cluster...`);
   });

@@ -1,12 +1,11 @@
 import { createSystemWorld } from '@trireme/adapter-system';
 import { withCommandName } from '@trireme/adapter-terminal';
-import { findCluster } from '@trireme/dev-cluster';
 import { countResults, gatherFacts, renderReport, rules } from '@trireme/security-check';
 import type { CheckClusterOptions } from './command-options.ts';
 
 /** Prints the result of every check. Exits with 1 if one fails. */
 export async function checkSecurity(options: CheckClusterOptions): Promise<void> {
-  const facts = await gatherFacts(createSystemWorld(), findCluster(options));
+  const facts = await gatherFacts(createSystemWorld(), options.target());
   const results = rules.map((rule) => ({ id: rule.id, title: rule.title, verdict: rule.judge(facts) }));
   const totals = countResults(results);
   const checks = results.map(({ verdict, ...check }) => ({ ...check, ...verdict }));

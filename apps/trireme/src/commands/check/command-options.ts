@@ -1,6 +1,6 @@
-import type { ClusterChoice } from '@trireme/dev-cluster';
+import type { ClusterOptions } from '../options/index.ts';
 
-export interface CheckClusterOptions extends ClusterChoice {
+export interface CheckClusterOptions extends ClusterOptions {
   readonly json?: boolean;
 }
 

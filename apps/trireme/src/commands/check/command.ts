@@ -38,6 +38,7 @@ Changes nothing. A check passes only if it measured something. Exits with 1 if a
 Files are checked on this machine only, so run it on each machine that has a member.
 With only a kubeconfig, what needs a machine's files or processes is reported as not measured.`,
       ),
+    'reads',
   ).action(async (options: CheckClusterOptions) => {
     const { checkSecurity } = await import('./check-security.ts');
     await checkSecurity(options);
@@ -53,6 +54,7 @@ With only a kubeconfig, what needs a machine's files or processes is reported as
 
 Only reads the cluster, which can be any Kubernetes. Exits with 1 if a loss leaves a pod without a place or a claim without its data.`,
       ),
+    'reads',
   ).action(async (options: CheckClusterOptions) => {
     const { runCheckResilience } = await import('./check-resilience.ts');
     await runCheckResilience(options);

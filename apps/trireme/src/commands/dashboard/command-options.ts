@@ -1,11 +1,11 @@
-import type { ClusterChoice } from '@trireme/dev-cluster';
+import type { ClusterOptions } from '../options/index.ts';
 
-export interface DashboardOptions extends ClusterChoice {
+export interface DashboardOptions extends ClusterOptions {
   readonly open: boolean;
   readonly port?: number;
 }
 
-export interface ExposeOptions extends ClusterChoice {
+export interface ExposeOptions extends ClusterOptions {
   readonly host?: string;
   readonly tlsSecret?: string;
   readonly oidcIssuerUrl?: string;

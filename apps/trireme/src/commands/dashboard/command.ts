@@ -1,5 +1,14 @@
 import type { Command } from 'commander';
-import { examples, file, hostName, integerIn, nonEmpty, withParentOptions, withUserCluster } from '../options/index.ts';
+import {
+  examples,
+  file,
+  hostName,
+  integerIn,
+  nonEmpty,
+  unlessDryRun,
+  withParentOptions,
+  withUserCluster,
+} from '../options/index.ts';
 import type { DashboardOptions, ExposeOptions } from './command-options.ts';
 
 const load = () => import('./run-dashboard.ts');
@@ -12,6 +21,7 @@ export function registerDashboard(program: Command): void {
       .option('--no-open', 'print the address, and start no browser')
       .option('--port <port>', 'the port on 127.0.0.1 (default: a free one)', integerIn(0, 65_535))
       .addHelpText('after', examples('dashboard', 'dashboard --no-open --port 8800', 'dashboard --context production')),
+    'reads',
   ).action(async (options: DashboardOptions) => (await load()).runDashboard(options));
   withUserCluster(
     dashboard
@@ -37,6 +47,7 @@ export function registerDashboard(program: Command): void {
         'after',
         examples('dashboard expose', 'dashboard expose --host dashboard.example.com --tls-secret certificate'),
       ),
+    unlessDryRun,
   ).action(async (_options: unknown, command: Command) =>
     (await load()).runExpose(withParentOptions<ExposeOptions>(command)),
   );

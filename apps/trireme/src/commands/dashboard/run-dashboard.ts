@@ -14,7 +14,7 @@ export async function runServe(settingsFile: string): Promise<void> {
 
 /** Serves until the process is ended. Only the address goes to standard output, for scripts. */
 export async function runDashboard(options: DashboardOptions): Promise<void> {
-  const dashboard = await startDashboard(options);
+  const dashboard = await startDashboard(options.target(), options);
   console.error('The dashboard acts with your credentials, so keep this address to yourself. Ctrl-C ends it.');
   console.log(dashboard.url);
   if (options.open) openBrowser(dashboard.singleUseUrl());

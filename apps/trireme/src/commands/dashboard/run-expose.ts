@@ -4,12 +4,12 @@ import { isStatus } from '@trireme/api-machinery';
 import { CodedError, type JsonObject } from '@trireme/base';
 import { type ApiClient, createApiClient } from '@trireme/client';
 import { dashboardManifests, dashboardNamespace, proxyPath } from '@trireme/dashboard-host';
-import { connectCluster, preferUserKubeconfig } from '@trireme/dev-cluster';
 import { statusPath } from '@trireme/membership';
 import { readBody } from '@trireme/ports';
 import type { ApiObject, ResourceRef } from '@trireme/schema';
 import { deployments, ingresses, namespaces, secrets, services } from '@trireme/schema/resources';
 import { formatYaml } from '@trireme/schema/yaml';
+import { accessOf, connect } from '@trireme/target';
 import type { ExposeOptions } from './command-options.ts';
 
 const kinds: readonly ResourceRef<ApiObject>[] = [namespaces, secrets, deployments, services, ingresses];
@@ -19,7 +19,9 @@ export async function runExpose(options: ExposeOptions): Promise<void> {
   const { host, tlsSecret } = options;
   if (tlsSecret && !host) throw refusal('--tls-secret needs --host');
   const openId = openIdOf(options);
-  const { transport, context } = connectCluster(preferUserKubeconfig(options));
+  const target = options.target();
+  const transport = connect(target);
+  const { name: context } = accessOf(target);
   try {
     const objects = dashboardManifests({ cluster: context, host, tlsSecret, openId });
     if (options.dryRun)

@@ -1,9 +1,9 @@
-import { type DownOptions, podLimitsMs } from '@trireme/dev-cluster';
+import { type DownOptions, podLimitsMs, readSpec } from '@trireme/dev-cluster';
 import type { Command } from 'commander';
-import { examples, timeout, withName } from '../options/index.ts';
+import { type ClusterOptions, examples, timeout, withName, withTarget } from '../options/index.ts';
 
 export function registerDown(program: Command): void {
-  withName(
+  const down = withName(
     program
       .command('down')
       .description('stop the pods in order, then the cluster, and keep its data; `up` starts it again')
@@ -14,8 +14,13 @@ export function registerDown(program: Command): void {
         timeout,
       )
       .addHelpText('after', examples('down', 'down --grace-period 5m', 'down --purge', 'down --name other')),
-  ).action(async (options: DownOptions) => {
-    const { runDown } = await import('@trireme/dev-cluster/down');
-    await runDown(options);
-  });
+  );
+  withTarget(down, () => ({ as: 'machine', effect: 'changes' })).action(
+    async (options: DownOptions & ClusterOptions) => {
+      // Without its cluster, `down` waits for an `up` that creates it, or fails. It never means the server of this machine.
+      if (readSpec(options.name)) options.target();
+      const { runDown } = await import('@trireme/dev-cluster/down');
+      await runDown(options);
+    },
+  );
 }

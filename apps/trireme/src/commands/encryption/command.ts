@@ -1,6 +1,5 @@
-import type { ClusterChoice } from '@trireme/dev-cluster';
 import type { Command } from 'commander';
-import { examples, withCluster } from '../options/index.ts';
+import { type ClusterOptions, examples, withCluster } from '../options/index.ts';
 
 /** The keys that encrypt Secrets in the store. */
 export function registerEncryption(program: Command): void {
@@ -13,9 +12,10 @@ export function registerEncryption(program: Command): void {
         .command(name)
         .description(description)
         .addHelpText('after', examples(`encryption ${name}`)),
-    ).action(async (choice: ClusterChoice) => {
+      name === 'status' ? 'reads' : 'changes',
+    ).action(async (options: ClusterOptions) => {
       const commands = await import('./run-encryption.ts');
-      await commands[run](choice);
+      await commands[run](options);
     });
   };
   subcommand('status', 'print which keys encrypt how many objects', 'printStatus');

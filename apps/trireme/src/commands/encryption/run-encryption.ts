@@ -1,17 +1,18 @@
 import { createProgress, formatTable, withCommandName } from '@trireme/adapter-terminal';
 import type { EncryptionStatus } from '@trireme/apiserver';
-import { askMember, type Cluster, type ClusterChoice, findCluster, findClusterToChange } from '@trireme/dev-cluster';
 import { type EncryptionRequest, encryptionPath } from '@trireme/membership';
+import { askCluster, type Target } from '@trireme/target';
+import type { ClusterOptions } from '../options/index.ts';
 
 const pollMs = 500;
 
-export async function printStatus(choice: ClusterChoice): Promise<void> {
-  process.stdout.write(renderEncryption(await statusOf(findCluster(choice))));
+export async function printStatus(options: ClusterOptions): Promise<void> {
+  process.stdout.write(renderEncryption(await statusOf(options.target())));
 }
 
 /** Waits until all Secrets are encrypted with the new key. The cluster goes on if the command is interrupted. */
-export async function rotateKey(choice: ClusterChoice): Promise<void> {
-  const cluster = findClusterToChange(choice);
+export async function rotateKey(options: ClusterOptions): Promise<void> {
+  const cluster = options.target();
   const before = (await statusOf(cluster)).clusterKeys[0];
   await change(cluster, 'rotate the encryption key', 'rotate');
   const status = await createProgress().stage('encrypt all Secrets with the new key', async (note) => {
@@ -29,12 +30,8 @@ export async function rotateKey(choice: ClusterChoice): Promise<void> {
   );
 }
 
-export async function rewriteObjects(choice: ClusterChoice): Promise<void> {
-  const { rewritten } = await change<{ readonly rewritten: number }>(
-    findClusterToChange(choice),
-    'rewrite objects',
-    'rewrite',
-  );
+export async function rewriteObjects(options: ClusterOptions): Promise<void> {
+  const { rewritten } = await change<{ readonly rewritten: number }>(options.target(), 'rewrite objects', 'rewrite');
   process.stdout.write(`Encrypted ${rewritten} objects as new ones are.\n`);
 }
 
@@ -62,11 +59,11 @@ function renderEncryption({ clusterKeys, waitsFor, isConfigured, isUnused, objec
   return `${source}\n${waits}${former}${table}`;
 }
 
-function statusOf(cluster: Cluster): Promise<EncryptionStatus> {
-  return askMember(cluster, { what: 'read the state of the encryption', method: 'GET', path: encryptionPath });
+function statusOf(cluster: Target): Promise<EncryptionStatus> {
+  return askCluster(cluster, { what: 'read the state of the encryption', method: 'GET', path: encryptionPath });
 }
 
-function change<Answer>(cluster: Cluster, what: string, action: EncryptionRequest['action']): Promise<Answer> {
+function change<Answer>(cluster: Target, what: string, action: EncryptionRequest['action']): Promise<Answer> {
   const body: EncryptionRequest = { action };
-  return askMember<Answer>(cluster, { what, method: 'POST', path: encryptionPath, body });
+  return askCluster<Answer>(cluster, { what, method: 'POST', path: encryptionPath, body });
 }

@@ -1,7 +1,7 @@
 import type { Command } from 'commander';
 import { Option } from 'commander';
 import { examples, withLocalCluster } from '../options/index.ts';
-import type { KubeconfigOptions } from './command-options.ts';
+import type { KubeconfigOptions } from './run-kubeconfig.ts';
 
 export function registerKubeconfig(program: Command): void {
   withLocalCluster(
@@ -19,6 +19,7 @@ export function registerKubeconfig(program: Command): void {
         'after',
         `${examples('kubeconfig --merge')}\n  export KUBECONFIG=$(./trireme kubeconfig)\n  ./trireme kubeconfig --print > cluster.yaml`,
       ),
+    ({ merge }) => (merge ? 'saves' : 'reads'),
   ).action(async (options: KubeconfigOptions) => {
     const { runKubeconfig } = await import('./run-kubeconfig.ts');
     await runKubeconfig(options);

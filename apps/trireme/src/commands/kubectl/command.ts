@@ -1,9 +1,8 @@
 import { spawn } from 'node:child_process';
 import { loadKubeconfig, otherContext } from '@trireme/adapter-credentials';
-import { type ClusterChoice, findLocalCluster } from '@trireme/dev-cluster';
 import type { Command } from 'commander';
 import { findKubectl } from '../../installation/find-kubectl.ts';
-import { examples, withLocalCluster } from '../options/index.ts';
+import { type ClusterOptions, examples, withLocalCluster } from '../options/index.ts';
 
 export function registerKubectl(program: Command): void {
   withLocalCluster(
@@ -19,15 +18,19 @@ export function registerKubectl(program: Command): void {
         'after',
         examples('kubectl get nodes', 'kubectl --name other get pods -A', 'kubectl apply -f examples/hello.yaml'),
       ),
+    'reads',
   ).action(runKubectl);
 }
 
 /** `--name` and `--data-dir` must come before kubectl's own arguments. */
 async function runKubectl(
   args: readonly string[],
-  options: ClusterChoice & { readonly which?: boolean },
+  options: ClusterOptions & { readonly name: string; readonly which?: boolean },
 ): Promise<void> {
-  const { adminKubeconfig, clusterName } = findLocalCluster(options);
+  // With a kubeconfig in its arguments, kubectl uses neither this machine's cluster nor $KUBECONFIG.
+  const isOverridden = options.which || args.some((each) => /^--kubeconfig(=|$)/.test(each));
+  const more = isOverridden ? { name: options.name } : ({ otherFlag: '--kubeconfig' } as const);
+  const { kubeconfig: adminKubeconfig, name: clusterName } = options.target(more);
   const kubectl = await findKubectl();
   if (options.which) {
     process.stdout.write(`${kubectl.path}\n`);

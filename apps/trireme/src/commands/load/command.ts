@@ -1,7 +1,7 @@
 import { parseImageReference } from '@trireme/base';
 import type { Command } from 'commander';
 import { examples, file, machineName, repeated, withCluster } from '../options/index.ts';
-import type { LoadOptions } from './command-options.ts';
+import type { LoadOptions } from './run-load.ts';
 
 export function registerLoad(program: Command): void {
   withCluster(
@@ -18,6 +18,7 @@ export function registerLoad(program: Command): void {
         'after',
         examples('load shop:1', 'load app.tar', 'load app.tar.gz db.tar --node node-1', 'load app.tar --name shop'),
       ),
+    'changes',
   ).action(async (sources: readonly string[], options: LoadOptions) => {
     const { runLoad } = await import('./run-load.ts');
     await runLoad(sources, options);

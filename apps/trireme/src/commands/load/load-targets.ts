@@ -2,10 +2,11 @@ import type { Readable } from 'node:stream';
 import { importArchive } from '@trireme/adapter-containerd';
 import { imagesRoot } from '@trireme/agent';
 import { CodedError, fromUtf8, messageOf } from '@trireme/base';
-import { type Cluster, homeOf, pathsOfNode, presentNodes, transportTo } from '@trireme/dev-cluster';
+import { homeOf, pathsOfNode } from '@trireme/dev-cluster';
 import { readBody } from '@trireme/ports';
 import { awaitsNetworkPlugin, isNodeReady } from '@trireme/rules/nodes';
 import { listNodes } from '@trireme/status';
+import { connect, type Target } from '@trireme/target';
 
 /** A node that can get images. */
 export interface LoadTarget {
@@ -17,15 +18,17 @@ export interface LoadTarget {
 }
 
 /** The nodes of `up` get images directly, and all others through the API server and their kubelets. */
-export async function loadTargets(cluster: Cluster): Promise<readonly LoadTarget[]> {
-  if (cluster.by === 'up') {
-    const { spec } = cluster;
-    return presentNodes(spec).map(({ name }) => ({
-      name,
-      isSimulated: spec.runtime === 'simulated',
-      isReachable: true,
-      load: (archive, images) => importArchive(pathsOfNode(homeOf(spec.name), spec.name, name), archive, images),
-    }));
+export async function loadTargets(cluster: Target): Promise<readonly LoadTarget[]> {
+  if (cluster.keeper) {
+    const { name: clusterName, keeper } = cluster;
+    return cluster.nodes
+      .filter(({ isRemoved }) => !isRemoved)
+      .map(({ name }) => ({
+        name,
+        isSimulated: keeper.runtime === 'simulated',
+        isReachable: true,
+        load: (archive, images) => importArchive(pathsOfNode(homeOf(clusterName), clusterName, name), archive, images),
+      }));
   }
   return (await listNodes(cluster)).map((node) => {
     const { name = '' } = node.metadata;
@@ -39,8 +42,8 @@ export async function loadTargets(cluster: Cluster): Promise<readonly LoadTarget
   });
 }
 
-async function upload(cluster: Cluster, node: string, archive: Readable, images: readonly string[]): Promise<void> {
-  const transport = transportTo(cluster);
+async function upload(cluster: Target, node: string, archive: Readable, images: readonly string[]): Promise<void> {
+  const transport = connect(cluster);
   const query = new URLSearchParams(images.map((image): [string, string] => ['name', image]));
   const path = `/api/v1/nodes/${node}/proxy/${imagesRoot}?${query}`;
   const fail = (why: string | undefined, cause?: unknown): never => {

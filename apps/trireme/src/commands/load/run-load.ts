@@ -3,16 +3,20 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { createProgress } from '@trireme/adapter-terminal';
 import { CodedError, withDefaultTag } from '@trireme/base';
-import { findClusterToChange } from '@trireme/dev-cluster';
-import type { LoadOptions } from './command-options.ts';
+import type { ClusterOptions } from '../options/index.ts';
 import { imageNames, openArchive } from './image-archive.ts';
 import { type LoadTarget, loadTargets } from './load-targets.ts';
 import { saveLocalImage } from './local-image.ts';
 
+export interface LoadOptions extends ClusterOptions {
+  /** Empty: all nodes. */
+  readonly node: readonly string[];
+}
+
 /** Loads the images of all archives, and those of Docker or Podman, on the nodes, and prints the names that pods can use. */
 export async function runLoad(sources: readonly string[], options: LoadOptions): Promise<void> {
-  const cluster = findClusterToChange(options);
-  const { clusterName } = cluster;
+  const cluster = options.target();
+  const { name: clusterName } = cluster;
   const nodes = chooseNodes(clusterName, await loadTargets(cluster), options.node).filter((node) => !node.isSimulated);
   const progress = createProgress();
   const saved: string[] = [];

@@ -1,5 +1,4 @@
-import type { ClusterChoice } from '@trireme/dev-cluster';
-import type { PodChoiceOptions } from '../options/index.ts';
+import type { ClusterOptions, PodChoiceOptions } from '../options/index.ts';
 
 export const logParts = [
   'up',
@@ -21,7 +20,7 @@ export interface PodLogsOptions extends PodChoiceOptions {
   readonly output: 'text' | 'json';
 }
 
-export interface LogsOptions extends ClusterChoice {
+export interface LogsOptions extends ClusterOptions {
   /** A name, or a position from 1 in the table of `status`. Absent: that of this machine, else the first. */
   readonly member?: number | string;
   readonly node?: number | string;

@@ -1,6 +1,6 @@
 import { mostLines } from '@trireme/adapter-installation/logs';
 import { Argument, type Command, Option } from 'commander';
-import { examples, integerIn, nonEmpty, withCluster, withPodChoice } from '../options/index.ts';
+import { examples, integerIn, nonEmpty, withClusterFlags, withPodChoice, withTarget } from '../options/index.ts';
 import { type LogsOptions, logParts, type PodLogsOptions } from './command-options.ts';
 
 const nameOrNumber = (most: number) => (text: string) =>
@@ -19,7 +19,7 @@ export function registerLogs(program: Command): void {
     .description('print the merged logs of pods, deleted ones too, or the log of a process of the cluster')
     .addArgument(subject)
     .argument('[name]', 'the name, after KIND');
-  withCluster(
+  withClusterFlags(
     withPodChoice(command, '')
       .option('-c, --container <name>', 'only this container of the pods', nonEmpty)
       .option(
@@ -55,9 +55,12 @@ export function registerLogs(program: Command): void {
         ),
       ),
     'for pods $KUBECONFIG; else the cluster of this machine; else $KUBECONFIG or ~/.kube/config',
-  ).action(async (part: string | undefined, name: string | undefined, options: LogsOptions & PodLogsOptions) => {
+  );
+  const isOfPart = (): boolean => command.args.length === 1 && logParts.some((each) => each === command.args[0]);
+  withTarget(command, () => ({ as: isOfPart() ? 'administrator' : 'user', effect: 'reads' }));
+  command.action(async (part: string | undefined, name: string | undefined, options: LogsOptions & PodLogsOptions) => {
     const isGiven = (flag: string): boolean => command.getOptionValueSource(flag) === 'cli';
-    const isPart = name === undefined && logParts.some((each) => each === part);
+    const isPart = isOfPart();
     const object = name === undefined ? part : `${part}/${name}`;
     const parts = `Allowed choices are ${logParts.join(', ')}`;
     if (object === undefined && options.selector === undefined)

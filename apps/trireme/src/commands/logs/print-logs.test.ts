@@ -1,6 +1,6 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { homeOf, portsOf } from '@trireme/dev-cluster';
+import { devClusters, homeOf, portsOf } from '@trireme/dev-cluster';
 import { afterAll, beforeAll, expect, it, vi } from 'vitest';
 import { printLogs } from './print-logs.ts';
 
@@ -23,13 +23,13 @@ it.each([
   ['containerd', 'there is no node 9, the cluster has 1 node'],
   ['kitchen', 'there is no part "kitchen"'],
 ])('an error tells why there is no log of %s 9', async (part, why) => {
-  const options = { name: 'test', member: 9, node: 9, follow: false, tail: 1 };
+  const options = { target: () => devClusters.read('test'), member: 9, node: 9, follow: false, tail: 1 };
   await expect(printLogs(part, options)).rejects.toThrow(why);
 });
 
 it.each(['containerd', 'proxy'])('says that simulated nodes have no %s', async (part) => {
   const { specFile } = homeOf('test');
   writeFileSync(specFile, JSON.stringify({ name: 'test', runtime: 'simulated', members: [], nodes: [{ name: 'n' }] }));
-  const options = { name: 'test', member: 1, node: 1, follow: false, tail: 1 };
+  const options = { target: () => devClusters.read('test'), member: 1, node: 1, follow: false, tail: 1 };
   await expect(printLogs(part, options)).rejects.toThrow('the nodes of test are simulated and have no such process');
 });

@@ -8,7 +8,7 @@ import {
   openLog,
 } from '@trireme/adapter-installation/logs';
 import { type Bytes, CodedError, hasCode, messageOf } from '@trireme/base';
-import { findCluster, meansLocalCluster } from '@trireme/dev-cluster';
+import { requireSpec } from '@trireme/dev-cluster';
 import { type LogsOptions, logParts } from './command-options.ts';
 import { logOfOwnMember, logOfOwnNode, logOfUp } from './local-log.ts';
 import { logOfMember, logOfNode } from './remote-log.ts';
@@ -24,16 +24,16 @@ export async function printLogs(given: string, options: LogsOptions): Promise<vo
 async function findLog(part: MemberPart | NodePart | 'up', options: LogsOptions): Promise<AsyncIterable<Bytes>> {
   const nodePart = nodeParts.find((each) => each === part);
   const memberPart = memberParts.find((each) => each === part);
-  const isRemote = options.kubeconfig !== undefined || options.context !== undefined;
-  const ownNode = nodePart && !isRemote ? logOfOwnNode(nodePart, options) : undefined;
+  const ownNode = nodePart && options.dataDir === undefined ? logOfOwnNode(nodePart, options) : undefined;
   // A machine that is only a node has no kubeconfig of its cluster.
-  if (ownNode?.source && !meansLocalCluster(options)) return open(ownNode.source, options);
-  const cluster = findCluster(options);
-  if (cluster.by === 'up') return open(logOfUp(cluster.spec, part, options), options);
+  const cluster = options.target({ accepts: ownNode?.source && 'node' });
+  const open = (source: LogSource) =>
+    openLog(source, options).catch((cause: unknown) => notOpened(cluster.name, cause));
+  if (cluster.keeper) return open(logOfUp(requireSpec(cluster.name), part, options));
   if (nodePart) {
-    const own = cluster.by === 'hand' && options.dataDir === undefined ? ownNode : undefined;
+    const own = cluster.directory === undefined ? undefined : ownNode;
     return own?.source
-      ? open(own.source, options)
+      ? open(own.source)
       : logOfNode(cluster, nodePart, { ...options, ...(own && { node: own.name }) });
   }
   if (!memberPart)
@@ -41,14 +41,12 @@ async function findLog(part: MemberPart | NodePart | 'up', options: LogsOptions)
       'no-log',
       'logs up: only a cluster that ./trireme up runs on this machine has this log. See ./trireme logs server',
     );
-  const source = cluster.by === 'hand' ? logOfOwnMember(cluster.dataDir, memberPart, options) : undefined;
-  return source ? open(source, options) : logOfMember(cluster, memberPart, options);
+  const source = cluster.directory && logOfOwnMember(cluster.directory, memberPart, options);
+  return source ? open(source) : logOfMember(cluster, memberPart, options);
 }
 
-function open(source: LogSource, options: LogsOptions): Promise<AsyncIterable<Bytes>> {
-  return openLog(source, options).catch((cause: unknown) => {
-    if (!hasCode(cause, 'no-log')) throw cause;
-    const next = `Is the cluster up? See ./trireme status --name ${options.name}`;
-    throw new CodedError('no-log', `logs: ${messageOf(cause)}. ${next}`, { cause });
-  });
+function notOpened(clusterName: string, cause: unknown): never {
+  if (!hasCode(cause, 'no-log')) throw cause;
+  const next = `Is the cluster up? See ./trireme status --name ${clusterName}`;
+  throw new CodedError('no-log', `logs: ${messageOf(cause)}. ${next}`, { cause });
 }

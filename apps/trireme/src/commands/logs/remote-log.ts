@@ -6,32 +6,29 @@ import {
   nodeLogsRoot,
 } from '@trireme/adapter-installation/logs';
 import { type Bytes, CodedError, fromUtf8, messageOf } from '@trireme/base';
-import { type Cluster, transportTo, transportToMembers } from '@trireme/dev-cluster';
-import { readMemberRecord } from '@trireme/membership/node';
 import { type HttpTransport, readBody } from '@trireme/ports';
 import { findMembers, listNodes } from '@trireme/status';
+import { connect, type Target } from '@trireme/target';
 import type { LogsOptions } from './command-options.ts';
 import { pick } from './pick.ts';
 
-type Machines = Exclude<Cluster, { by: 'up' }>;
-
-export async function* logOfMember(cluster: Machines, part: MemberPart, options: LogsOptions): AsyncGenerator<Bytes> {
+export async function* logOfMember(cluster: Target, part: MemberPart, options: LogsOptions): AsyncGenerator<Bytes> {
   const { members } = await findMembers(cluster);
-  const own = cluster.by === 'hand' ? readMemberRecord(cluster.dataDir)?.name : undefined;
+  const own = cluster.members[0]?.name;
   const { name, address } = pick(
     members,
     options.member ?? own ?? members.find(({ state }) => state !== 'silent')?.name,
     'member',
   );
-  const transport = transportToMembers(cluster, [`https://${address}`]);
+  const transport = connect(cluster, [`https://${address}`]);
   yield* stream(transport, 'POST', `${memberLogsPath}${part}${logQuery(options)}`, `logs ${part} of ${name}`);
 }
 
-export async function* logOfNode(cluster: Machines, part: NodePart, options: LogsOptions): AsyncGenerator<Bytes> {
+export async function* logOfNode(cluster: Target, part: NodePart, options: LogsOptions): AsyncGenerator<Bytes> {
   const nodes = (await listNodes(cluster)).map(({ metadata }) => ({ name: metadata.name ?? '' }));
   const { name } = pick(nodes, options.node, 'node');
   const path = `/api/v1/nodes/${name}/proxy/${nodeLogsRoot}/${part}${logQuery(options)}`;
-  yield* stream(transportTo(cluster), 'GET', path, `logs ${part} of ${name}`);
+  yield* stream(connect(cluster), 'GET', path, `logs ${part} of ${name}`);
 }
 
 async function* stream(transport: HttpTransport, method: string, path: string, what: string): AsyncGenerator<Bytes> {

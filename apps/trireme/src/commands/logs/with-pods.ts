@@ -1,6 +1,6 @@
 import { createSystemTime } from '@trireme/adapter-system';
 import { CodedError, escapeControls, messageOf } from '@trireme/base';
-import { connectCluster, preferUserKubeconfig } from '@trireme/dev-cluster';
+import { accessOf, connect } from '@trireme/target';
 import { choosePods, type PodChoice, type ReaderDeps } from '@trireme/telemetry/client';
 import type { PodChoiceOptions } from '../options/index.ts';
 
@@ -22,11 +22,12 @@ export async function withPods(
     throw new CodedError('bad-subject', `${action}: "${object}" names no object. Give KIND/NAME, like deploy/web`);
   const time = createSystemTime();
   const [since, until] = [options.since, options.until].map((ms) => (ms ? new Date(ms).toISOString() : undefined));
-  const connection = connectCluster(preferUserKubeconfig(options));
+  const target = options.target();
+  const transport = connect(target);
   const ending = new AbortController();
   const note = (text: string): void => console.error(`note: ${escapeControls(text)}`);
-  const deps = { transport: connection.transport, time, note, signal: ending.signal };
-  const namespace = options.namespace ?? connection.namespace;
+  const deps = { transport, time, note, signal: ending.signal };
+  const namespace = options.namespace ?? accessOf(target).namespace ?? 'default';
   // A reader such as `head` may leave early.
   process.stdout.on('error', (error: NodeJS.ErrnoException) => process.exit(error.code === 'EPIPE' ? 0 : 1));
   try {
@@ -37,6 +38,6 @@ export async function withPods(
     throw new CodedError('not-read', `${action}${object ? ` ${object}` : ''}: ${messageOf(cause)}`, { cause });
   } finally {
     ending.abort();
-    await connection.transport.close?.();
+    await transport.close?.();
   }
 }

@@ -1,18 +1,12 @@
 import { formatTable, withCommandName } from '@trireme/adapter-terminal';
-import {
-  askMember,
-  type Cluster,
-  type ClusterChoice,
-  changeSpec,
-  createMemberSurvey,
-  findCluster,
-  findClusterToChange,
-} from '@trireme/dev-cluster';
+import { changeSpec } from '@trireme/dev-cluster';
 import { addressesPath, type ListedMember, membersPath } from '@trireme/membership';
+import { askCluster, createMemberSurvey, type Target } from '@trireme/target';
 import { versionText } from '@trireme/upgrade-api';
+import type { ClusterOptions } from '../options/index.ts';
 
-export async function listMembers(choice: ClusterChoice): Promise<void> {
-  const cluster = findCluster(choice);
+export async function listMembers(options: ClusterOptions): Promise<void> {
+  const cluster = options.target();
   const members = await readMembers(cluster);
   const survey = createMemberSurvey(cluster);
   const reports = new Map((await survey.ask()).map(({ id, report }) => [id, report]));
@@ -28,25 +22,25 @@ export async function listMembers(choice: ClusterChoice): Promise<void> {
   process.stdout.write(`${formatTable(['NAME', 'ID', 'ADDRESS', 'ROLE', 'VERSION'], rows)}\n`);
 }
 
-export async function findMembers(addresses: readonly string[], choice: ClusterChoice): Promise<void> {
-  const cluster = findClusterToChange(choice);
-  await askMember(cluster, { what: 'find the members', method: 'POST', path: addressesPath, body: { addresses } });
-  await askMember(cluster, { what: `find the members at ${addresses.join(', ')}`, method: 'GET', path: membersPath });
+export async function findMembers(addresses: readonly string[], options: ClusterOptions): Promise<void> {
+  const cluster = options.target();
+  await askCluster(cluster, { what: 'find the members', method: 'POST', path: addressesPath, body: { addresses } });
+  await askCluster(cluster, { what: `find the members at ${addresses.join(', ')}`, method: 'GET', path: membersPath });
   process.stdout.write(
     withCommandName('A majority is connected, and stores its addresses now. See ./trireme member list\n'),
   );
 }
 
-export async function removeMember(given: string, choice: ClusterChoice): Promise<void> {
-  const cluster = findClusterToChange(choice);
+export async function removeMember(given: string, options: ClusterOptions): Promise<void> {
+  const cluster = options.target();
   const name = (await readMembers(cluster)).find(({ id }) => id === given)?.name ?? given;
   const request = { what: `remove member ${given}`, method: 'DELETE', path: `${membersPath}/${given}` } as const;
   // A member cannot remove itself, so another one is asked.
-  const asked = cluster.by === 'up' ? cluster.spec.members.find((member) => member.name !== name) : undefined;
-  await askMember(cluster, request, asked?.apiPort);
+  const asked = cluster.keeper ? cluster.members.find((member) => member.name !== name) : undefined;
+  await askCluster(cluster, request, asked && [asked.url]);
   // The keeper ends the member's processes when it sees the new spec.
-  if (cluster.by === 'up')
-    await changeSpec(cluster.clusterName, 'member remove', (spec) => ({
+  if (cluster.keeper)
+    await changeSpec(cluster.name, 'member remove', (spec) => ({
       ...spec,
       members: spec.members.filter((member) => member.name !== name),
     }));
@@ -55,6 +49,6 @@ export async function removeMember(given: string, choice: ClusterChoice): Promis
   process.stdout.write(withCommandName(`Removed member ${name}.\n${keys}`));
 }
 
-function readMembers(cluster: Cluster): Promise<readonly ListedMember[]> {
-  return askMember(cluster, { what: 'list members', method: 'GET', path: membersPath });
+function readMembers(cluster: Target): Promise<readonly ListedMember[]> {
+  return askCluster(cluster, { what: 'list members', method: 'GET', path: membersPath });
 }

@@ -1,6 +1,5 @@
-import type { ClusterChoice } from '@trireme/dev-cluster';
 import type { Command } from 'commander';
-import { examples, machineName, withCluster } from '../options/index.ts';
+import { type ClusterOptions, examples, machineName, withCluster } from '../options/index.ts';
 
 export function registerNode(program: Command): void {
   const node = program.command('node').description('remove nodes from the cluster');
@@ -10,7 +9,8 @@ export function registerNode(program: Command): void {
       .description('delete a node and refuse the certificates of its machine; drain the node first')
       .argument('<name>', 'the name of the node', machineName)
       .addHelpText('after', examples('kubectl drain node-2 --ignore-daemonsets', 'node remove node-2')),
-  ).action(async (name: string, options: ClusterChoice) => {
+    'changes',
+  ).action(async (name: string, options: ClusterOptions) => {
     const { removeNode } = await import('./remove-node.ts');
     await removeNode(name, options);
   });

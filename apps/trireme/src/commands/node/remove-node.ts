@@ -1,14 +1,16 @@
 import { withCommandName } from '@trireme/adapter-terminal';
-import { askMember, type ClusterChoice, changeSpec, findClusterToChange } from '@trireme/dev-cluster';
+import { changeSpec } from '@trireme/dev-cluster';
 import { nodesPath } from '@trireme/membership';
+import { askCluster } from '@trireme/target';
+import type { ClusterOptions } from '../options/index.ts';
 
-export async function removeNode(name: string, choice: ClusterChoice): Promise<void> {
-  const cluster = findClusterToChange(choice);
-  const isLocal = cluster.by === 'up' && cluster.spec.nodes.some((node) => node.name === name);
-  await askMember(cluster, { what: `remove node ${name}`, method: 'DELETE', path: `${nodesPath}/${name}` });
+export async function removeNode(name: string, options: ClusterOptions): Promise<void> {
+  const cluster = options.target();
+  const isLocal = cluster.keeper && cluster.nodes.some((node) => node.name === name);
+  await askCluster(cluster, { what: `remove node ${name}`, method: 'DELETE', path: `${nodesPath}/${name}` });
   // The keeper ends the node's processes when it sees the new spec.
   if (isLocal)
-    await changeSpec(cluster.clusterName, 'node remove', (spec) => ({
+    await changeSpec(cluster.name, 'node remove', (spec) => ({
       ...spec,
       nodes: spec.nodes.map((node) => (node.name === name ? { ...node, removed: true } : node)),
     }));

@@ -14,6 +14,18 @@ export {
   serviceRange,
   virtualAddress,
 } from './addresses.ts';
+export {
+  type ClusterOptions,
+  type EffectOf,
+  unlessDryRun,
+  withCluster,
+  withClusterFlags,
+  withLocalCluster,
+  withName,
+  withParentOptions,
+  withTarget,
+  withUserCluster,
+} from './cluster-options.ts';
 export { withContainers } from './container-options.ts';
 export { withControlLoops, withControlPlane } from './control-loop-options.ts';
 export { enablePriorityAndFairness, maxMutatingRequestsInflight, maxRequestsInflight } from './flow-control-options.ts';
@@ -30,9 +42,4 @@ export {
   joinTimeout,
   logLevel,
   runtimeConfig,
-  withCluster,
-  withLocalCluster,
-  withName,
-  withParentOptions,
-  withUserCluster,
 } from './shared-options.ts';

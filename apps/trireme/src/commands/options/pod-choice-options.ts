@@ -1,9 +1,9 @@
-import type { ClusterChoice } from '@trireme/dev-cluster';
 import type { Command } from 'commander';
+import type { ClusterOptions } from './cluster-options.ts';
 import { moment } from './moment.ts';
 import { nonEmpty } from './repeated.ts';
 
-export interface PodChoiceOptions extends ClusterChoice {
+export interface PodChoiceOptions extends ClusterOptions {
   readonly namespace?: string;
   readonly selector?: string;
   /** Milliseconds since the epoch. */

@@ -1,7 +1,7 @@
-import type { ClusterChoice } from '@trireme/dev-cluster';
+import type { ClusterOptions } from '../options/index.ts';
 
 /** Moments are milliseconds since the epoch. */
-export interface PastOptions extends ClusterChoice {
+export interface PastOptions extends ClusterOptions {
   readonly namespace?: string;
   readonly allNamespaces?: boolean;
   readonly output: string;

@@ -1,16 +1,26 @@
 import { type Command, Option } from 'commander';
-import { examples, integerIn, moment, nonEmpty, withParentOptions, withUserCluster } from '../options/index.ts';
+import {
+  type EffectOf,
+  examples,
+  integerIn,
+  moment,
+  nonEmpty,
+  unlessDryRun,
+  withParentOptions,
+  withUserCluster,
+} from '../options/index.ts';
 import type { ChangesOptions, ConfirmedOptions, GetOptions, HistoryOptions } from './command-options.ts';
 
 const load = () => import('./run-past.ts');
 
 /** The options of all these commands. The first format is the default. */
-function withSubject(command: Command, formats = ['text', 'json']): Command {
+function withSubject(command: Command, effect: EffectOf, formats = ['text', 'json']): Command {
   return withUserCluster(
     command
       .argument('[name]', 'the name, after KIND')
       .option('-n, --namespace <name>', 'the namespace (default: that of the context)', nonEmpty)
       .addOption(new Option('-o, --output <format>', 'the output format').choices(formats).default(formats[0])),
+    effect,
   );
 }
 
@@ -37,7 +47,7 @@ export function registerHistory(program: Command): void {
     )
     .option('--limit <count>', 'show only this many of the last changes', integerIn(1, 1_000_000), 20)
     .addHelpText('after', examples('history deploy/web', 'history -A --since 1h', 'history pod/db-0 --status'));
-  withSubject(withChanges(history)).action(
+  withSubject(withChanges(history), 'reads').action(
     async (object: string | undefined, name: string | undefined, options: HistoryOptions) =>
       (await load()).runHistory(object && joined(object, name), options),
   );
@@ -47,8 +57,9 @@ export function registerHistory(program: Command): void {
     .argument('<object>', 'secret/NAME')
     .option('-y, --yes', 'do not ask')
     .addHelpText('after', examples('history forget secret/database -n shop'));
-  withSubject(forget).action(async (object: string, name: string | undefined, _options: unknown, command: Command) =>
-    (await load()).runForget(joined(object, name), withParentOptions<ConfirmedOptions>(command)),
+  withSubject(forget, 'changes').action(
+    async (object: string, name: string | undefined, _options: unknown, command: Command) =>
+      (await load()).runForget(joined(object, name), withParentOptions<ConfirmedOptions>(command)),
   );
 }
 
@@ -58,7 +69,7 @@ export function registerDiff(program: Command): void {
     .description('show how objects differ between two moments')
     .requiredOption('--since <time>', 'the first moment, like 03:12, 10m or "yesterday 14:00"', moment)
     .addHelpText('after', examples('diff --since 1h', 'diff deploy/web --since "yesterday 14:00" --until 03:12'));
-  withSubject(withChanges(diff)).action(
+  withSubject(withChanges(diff), 'reads').action(
     async (object: string | undefined, name: string | undefined, options: ChangesOptions) =>
       (await load()).runDiff(object && joined(object, name), options),
   );
@@ -74,7 +85,7 @@ export function registerGet(program: Command): void {
     .option('-l, --selector <labels>', 'only objects with these labels, like app=web')
     .option('--field-selector <fields>', 'only objects with these fields, like spec.nodeName=node-1')
     .addHelpText('after', examples('get pods --at 03:12', 'get configmap/settings --at 2d -o yaml'));
-  withSubject(get, ['text', 'wide', 'json', 'yaml', 'name']).action(
+  withSubject(get, 'reads', ['text', 'wide', 'json', 'yaml', 'name']).action(
     async (object: string, name: string | undefined, options: GetOptions) =>
       (await load()).runGet(joined(object, name), options),
   );
@@ -88,7 +99,8 @@ export function registerUndelete(program: Command): void {
     .option('-y, --yes', 'do not ask')
     .option('--dry-run', 'only show what would return')
     .addHelpText('after', examples('undelete configmap/settings', 'undelete namespace/shop --dry-run'));
-  withSubject(undelete).action(async (object: string, name: string | undefined, options: ConfirmedOptions) =>
-    (await load()).runUndelete(joined(object, name), options),
+  withSubject(undelete, unlessDryRun).action(
+    async (object: string, name: string | undefined, options: ConfirmedOptions) =>
+      (await load()).runUndelete(joined(object, name), options),
   );
 }

@@ -2,9 +2,9 @@ import { createSystemTime } from '@trireme/adapter-system';
 import { StatusError } from '@trireme/api-machinery';
 import { CodedError } from '@trireme/base';
 import { createApiClient, createDiscovery, findResource } from '@trireme/client';
-import { connectCluster, preferUserKubeconfig } from '@trireme/dev-cluster';
 import type { HttpTransport, Time } from '@trireme/ports';
 import type { ApiObject, ResourceRef } from '@trireme/schema';
+import { accessOf, connect } from '@trireme/target';
 import type { PastOptions } from './command-options.ts';
 
 export interface Subject {
@@ -29,7 +29,9 @@ export async function withConnection(
   options: PastOptions,
   work: (connection: Connection) => Promise<void>,
 ): Promise<void> {
-  const { transport, namespace: own } = connectCluster(preferUserKubeconfig(options));
+  const target = options.target();
+  const transport = connect(target);
+  const { namespace: own = 'default' } = accessOf(target);
   const time = createSystemTime();
   const namespace = options.allNamespaces ? undefined : (options.namespace ?? own);
   const discovery = createDiscovery(createApiClient(transport, { time }));

@@ -1,10 +1,10 @@
-import type { ClusterChoice } from '@trireme/dev-cluster';
 import type { Command } from 'commander';
-import { examples, integerIn, withLocalCluster } from '../options/index.ts';
+import { type ClusterOptions, examples, integerIn, withLocalCluster } from '../options/index.ts';
 
 export function registerRecover(program: Command): void {
   withLocalCluster(
     program.command('recover').description('make the last server a cluster again, after the others were lost for good'),
+    'changes',
   )
     .option(
       '--member <n>',
@@ -13,7 +13,7 @@ export function registerRecover(program: Command): void {
     )
     .option('-y, --yes', 'do not ask')
     .addHelpText('after', examples('recover', 'recover --yes'))
-    .action(async (options: ClusterChoice) => {
+    .action(async (options: ClusterOptions) => {
       const { runRecover } = await import('./run-recover.ts');
       await runRecover(options);
     });

@@ -1,25 +1,24 @@
 import { setupLine } from '@trireme/adapter-installation';
-import { createSystemTime } from '@trireme/adapter-system';
 import { withCommandName } from '@trireme/adapter-terminal';
 import { recoverFromLastMember } from '@trireme/backup';
 import { CodedError } from '@trireme/base';
-import { type ClusterChoice, findLocalCluster, serverOf } from '@trireme/dev-cluster';
+import { serverOf } from '@trireme/target';
 import { confirm } from '../../terminal/confirm.ts';
+import type { ClusterOptions } from '../options/index.ts';
 import { createToken } from '../token/token-client.ts';
 
 const tokenLifeMs = 24 * 3_600_000;
 
 export async function runRecover(
-  options: ClusterChoice & { readonly member?: number; readonly yes?: boolean },
+  options: ClusterOptions & { readonly member?: number; readonly yes?: boolean },
 ): Promise<void> {
-  const cluster = findLocalCluster(options);
-  const recovery = await recoverFromLastMember(createSystemTime(), cluster, options.member, {
+  const cluster = options.target();
+  const recovery = await recoverFromLastMember(cluster, options.member, {
     print,
     confirm: options.yes ? async () => undefined : ask,
   });
   if (!recovery) return;
-  if (cluster.by === 'up')
-    return print(`Start it: ./trireme up --name ${cluster.clusterName}. The other members join again.`);
+  if (cluster.keeper) return print(`Start it: ./trireme up --name ${cluster.name}. The other members join again.`);
   if (recovery.givenUp.length > 0)
     print(
       'The pods and claims of lost machines move only when their nodes are removed. For those that were nodes, run:',

@@ -1,6 +1,5 @@
-import type { ClusterChoice } from '@trireme/dev-cluster';
 import type { Command } from 'commander';
-import { examples, file, withCluster } from '../options/index.ts';
+import { type ClusterOptions, examples, file, withCluster } from '../options/index.ts';
 
 export function registerRegistries(program: Command): void {
   const registries = program
@@ -17,19 +16,22 @@ export function registerRegistries(program: Command): void {
         'after',
         examples('registries set registries.yaml', 'registries set /etc/rancher/k3s/registries.yaml'),
       ),
-  ).action(async (path: string, choice: ClusterChoice) =>
-    (await import('./run-registries.ts')).setRegistries(path, choice),
+    'changes',
+  ).action(async (path: string, options: ClusterOptions) =>
+    (await import('./run-registries.ts')).setRegistries(path, options),
   );
   withCluster(
     registries
       .command('show')
       .description('print the settings without their passwords, and which nodes have them')
       .addHelpText('after', examples('registries show')),
-  ).action(async (choice: ClusterChoice) => (await import('./run-registries.ts')).showRegistries(choice));
+    'reads',
+  ).action(async (options: ClusterOptions) => (await import('./run-registries.ts')).showRegistries(options));
   withCluster(
     registries
       .command('remove')
       .description('remove all settings; files that you wrote on nodes stay')
       .addHelpText('after', examples('registries remove')),
-  ).action(async (choice: ClusterChoice) => (await import('./run-registries.ts')).removeRegistries(choice));
+    'changes',
+  ).action(async (options: ClusterOptions) => (await import('./run-registries.ts')).removeRegistries(options));
 }

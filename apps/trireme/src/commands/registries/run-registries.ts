@@ -3,20 +3,21 @@ import { createProgress, formatTable } from '@trireme/adapter-terminal';
 import { isStatus } from '@trireme/api-machinery';
 import { CodedError, escapeControls, messageOf } from '@trireme/base';
 import { type ApiClient, createApiClient } from '@trireme/client';
-import { type Cluster, type ClusterChoice, findCluster, findClusterToChange, transportTo } from '@trireme/dev-cluster';
 import { sleep } from '@trireme/ports';
 import { pullOrder, type Registries, registriesIn, registriesReportOf } from '@trireme/registries';
 import { isNodeReady, registriesSecret } from '@trireme/rules/nodes';
 import { nodes, secrets } from '@trireme/schema/resources';
 import type { Node, Secret } from '@trireme/schema/types/core/v1';
+import { type Target, withTransport } from '@trireme/target';
+import type { ClusterOptions } from '../options/index.ts';
 import { readRegistriesFile } from './registries-file.ts';
 
 const time = createSystemTime();
 const waitMs = 30_000;
 
-export async function setRegistries(path: string, choice: ClusterChoice): Promise<void> {
+export async function setRegistries(path: string, options: ClusterOptions): Promise<void> {
   const { data, warnings } = readRegistriesFile(path);
-  await withClient(findClusterToChange(choice), async (client) => {
+  await withClient(options.target(), async (client) => {
     const old = await readSecret(client);
     const resource = client.resource(secrets);
     const secret = old
@@ -27,8 +28,8 @@ export async function setRegistries(path: string, choice: ClusterChoice): Promis
   });
 }
 
-export function showRegistries(choice: ClusterChoice): Promise<void> {
-  return withClient(findCluster(choice), async (client) => {
+export function showRegistries(options: ClusterOptions): Promise<void> {
+  return withClient(options.target(), async (client) => {
     const secret = await readSecret(client);
     if (!secret)
       return createProgress().line('The cluster has no settings for registries. See: ./trireme registries set --help');
@@ -43,20 +44,15 @@ export function showRegistries(choice: ClusterChoice): Promise<void> {
   });
 }
 
-export function removeRegistries(choice: ClusterChoice): Promise<void> {
-  return withClient(findClusterToChange(choice), async (client) => {
+export function removeRegistries(options: ClusterOptions): Promise<void> {
+  return withClient(options.target(), async (client) => {
     if (await readSecret(client)) await client.resource(secrets).delete(registriesSecret);
     await waitForNodes(client, undefined);
   });
 }
 
-async function withClient(cluster: Cluster, work: (client: ApiClient) => Promise<void>): Promise<void> {
-  const transport = transportTo(cluster);
-  try {
-    await work(createApiClient(transport, { time }));
-  } finally {
-    await transport.close?.();
-  }
+function withClient(target: Target, work: (client: ApiClient) => Promise<void>): Promise<void> {
+  return withTransport(target, (transport) => work(createApiClient(transport, { time })));
 }
 
 function readSecret(client: ApiClient): Promise<Secret | undefined> {

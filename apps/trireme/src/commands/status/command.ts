@@ -1,6 +1,6 @@
 import { type Command, Option } from 'commander';
 import { examples, withCluster } from '../options/index.ts';
-import type { StatusOptions } from './command-options.ts';
+import type { StatusOptions } from './run-status.ts';
 
 export function registerStatus(program: Command): void {
   withCluster(
@@ -15,6 +15,7 @@ export function registerStatus(program: Command): void {
 
 Exits with 1 if the cluster has no majority, several leaders or no ready member. Warnings do not change the exit code.`,
       ),
+    'reads',
   ).action(async (options: StatusOptions) => {
     const { runStatus } = await import('./run-status.ts');
     await runStatus(options);

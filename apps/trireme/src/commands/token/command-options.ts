@@ -1,7 +1,7 @@
-import type { ClusterChoice } from '@trireme/dev-cluster';
 import type { JoinRole } from '@trireme/membership';
+import type { ClusterOptions } from '../options/index.ts';
 
-interface NewTokenOptions extends ClusterChoice {
+interface NewTokenOptions extends ClusterOptions {
   /** In milliseconds. */
   readonly ttl: number;
 }
@@ -15,6 +15,6 @@ export interface CreateTokenOptions extends NewTokenOptions {
   readonly description?: string;
 }
 
-export interface ListTokenOptions extends ClusterChoice {
+export interface ListTokenOptions extends ClusterOptions {
   readonly output: 'text' | 'json';
 }

@@ -1,6 +1,5 @@
-import type { ClusterChoice } from '@trireme/dev-cluster';
 import { type Command, Option } from 'commander';
-import { duration, examples, memberAddress, nonEmpty, withCluster } from '../options/index.ts';
+import { type ClusterOptions, duration, examples, memberAddress, nonEmpty, withCluster } from '../options/index.ts';
 import type { CreateTokenOptions, ListTokenOptions, TokenOptions } from './command-options.ts';
 
 const ttl = (): Option =>
@@ -16,6 +15,7 @@ export function registerToken(program: Command): void {
       .option('--address <host:port>', 'the address of a member that the joining machine can reach', memberAddress)
       .addOption(ttl())
       .addHelpText('after', examples('token', 'token --address 10.0.0.1:6443', 'token --data-dir /srv/trireme')),
+    'changes',
   ).action(async (options: TokenOptions) => {
     const { printToken } = await import('./print-token.ts');
     await printToken(options);
@@ -30,6 +30,7 @@ export function registerToken(program: Command): void {
       .addOption(ttl())
       .option('--description <text>', 'a note for `token list`', nonEmpty)
       .addHelpText('after', examples('token create > token', 'token create --role server --ttl 1h')),
+    'changes',
   ).action(async (options: CreateTokenOptions) => {
     const { runCreate } = await import('./manage-tokens.ts');
     await runCreate(options);
@@ -40,6 +41,7 @@ export function registerToken(program: Command): void {
       .description('list the join tokens, without their secrets')
       .addOption(new Option('-o, --output <format>', 'the output format').choices(['text', 'json']).default('text'))
       .addHelpText('after', examples('token list', 'token list -o json')),
+    'reads',
   ).action(async (options: ListTokenOptions) => {
     const { runList } = await import('./manage-tokens.ts');
     await runList(options);
@@ -50,7 +52,8 @@ export function registerToken(program: Command): void {
       .description('revoke join tokens; machines that have joined stay')
       .argument('<id...>', 'ids from `token list`')
       .addHelpText('after', examples('token revoke 3f9a0c12de')),
-  ).action(async (ids: readonly string[], options: ClusterChoice) => {
+    'changes',
+  ).action(async (ids: readonly string[], options: ClusterOptions) => {
     const { runRevoke } = await import('./manage-tokens.ts');
     await runRevoke(ids, options);
   });

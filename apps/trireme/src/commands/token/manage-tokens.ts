@@ -1,21 +1,21 @@
 import { formatDuration, formatTable } from '@trireme/adapter-terminal';
-import { type ClusterChoice, findCluster, findClusterToChange } from '@trireme/dev-cluster';
 import type { ListedToken } from '@trireme/membership';
+import type { ClusterOptions } from '../options/index.ts';
 import type { CreateTokenOptions, ListTokenOptions } from './command-options.ts';
 import { createToken, listTokens, revokeToken } from './token-client.ts';
 
-export async function runCreate({ role, ttl, description, ...choice }: CreateTokenOptions): Promise<void> {
+export async function runCreate({ role, ttl, description, ...options }: CreateTokenOptions): Promise<void> {
   const request = { role, ttlMs: ttl, ...(description && { description }) };
-  process.stdout.write(`${await createToken(findClusterToChange(choice), request)}\n`);
+  process.stdout.write(`${await createToken(options.target(), request)}\n`);
 }
 
-export async function runList({ output, ...choice }: ListTokenOptions): Promise<void> {
-  const tokens = await listTokens(findCluster(choice));
+export async function runList({ output, ...options }: ListTokenOptions): Promise<void> {
+  const tokens = await listTokens(options.target());
   process.stdout.write(output === 'json' ? `${JSON.stringify(tokens, null, 2)}\n` : renderTokens(tokens, Date.now()));
 }
 
-export async function runRevoke(ids: readonly string[], choice: ClusterChoice): Promise<void> {
-  const cluster = findClusterToChange(choice);
+export async function runRevoke(ids: readonly string[], options: ClusterOptions): Promise<void> {
+  const cluster = options.target();
   for (const id of ids) {
     await revokeToken(cluster, id);
     process.stdout.write(`revoked ${id}\n`);

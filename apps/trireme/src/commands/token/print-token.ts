@@ -3,18 +3,19 @@ import { currentRelease, setupLine } from '@trireme/adapter-installation';
 import { memberUrl } from '@trireme/adapter-system';
 import { withCommandName } from '@trireme/adapter-terminal';
 import { bareHost, CodedError } from '@trireme/base';
-import { type Cluster, findClusterToChange, serverOf } from '@trireme/dev-cluster';
+import { requireSpec } from '@trireme/dev-cluster';
 import type { JoinRole } from '@trireme/membership';
+import { serverOf, type Target } from '@trireme/target';
 import type { TokenOptions } from './command-options.ts';
 import { createToken, listTokens } from './token-client.ts';
 
 /** Creates a token for each role, and prints a command line with it that keeps it out of the arguments of processes. */
 export async function printToken(options: TokenOptions): Promise<void> {
   if (options.address !== undefined) await requireKnownHost(options.address, lookup);
-  const cluster = findClusterToChange(options);
+  const cluster = options.target();
   const address = options.address ?? addressOf(cluster);
   // The role is in the token, so `setup` needs no other word for it.
-  const usesSetup = cluster.by === 'hand' && currentRelease() !== undefined;
+  const usesSetup = !cluster.keeper && cluster.members.length > 0 && currentRelease() !== undefined;
   const line = async (role: JoinRole): Promise<string> => {
     const token = await createToken(cluster, { role, ttlMs: options.ttl });
     if (usesSetup) return `${setupLine(token, address)}\n`;
@@ -22,7 +23,7 @@ export async function printToken(options: TokenOptions): Promise<void> {
   };
   process.stdout.write((await line('server')) + (await line('agent')));
   const notes = [
-    options.address === undefined && (cluster.by === 'up' || address.startsWith('127.'))
+    options.address === undefined && (cluster.keeper || address.startsWith('127.'))
       ? `Only this machine can reach ${address}. For a cluster of several machines, start ./trireme server on one of them\nand print the commands there: docs/guides/three-machines.md`
       : '',
     (await listTokens(cluster)).some(({ expiresMs }) => expiresMs === undefined)
@@ -47,7 +48,8 @@ export async function requireKnownHost(address: string, find: (host: string) => 
   }
 }
 
-function addressOf(cluster: Cluster): string {
-  if (cluster.by === 'up') return `${cluster.spec.controlPlaneHost}:${cluster.spec.port}`;
-  return serverOf(cluster).replace('https://', '');
+function addressOf(cluster: Target): string {
+  if (!cluster.keeper) return serverOf(cluster).replace('https://', '');
+  const { controlPlaneHost, port } = requireSpec(cluster.name);
+  return `${controlPlaneHost}:${port}`;
 }

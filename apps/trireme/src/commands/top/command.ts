@@ -17,6 +17,7 @@ export function registerTop(program: Command): void {
       )
       .addOption(new Option('-o, --output <format>', 'the output format').choices(['text', 'json']).default('text'))
       .addHelpText('after', examples('top -A --sort-by memory', 'top deploy/web --since 1d', 'top nodes --since 7d')),
+    'reads',
   ).action(async (object: string, name: string | undefined, options: TopOptions) => {
     const { runTop } = await import('./run-top.ts');
     await runTop(name === undefined ? object : `${object}/${name}`, options);

@@ -1,6 +1,6 @@
 import type { UpgradeOptions } from '@trireme/upgrade/node';
 import { type Command, Option } from 'commander';
-import { examples, nonEmpty, timeout, withCluster } from '../options/index.ts';
+import { type ClusterOptions, examples, nonEmpty, timeout, unlessDryRun, withCluster } from '../options/index.ts';
 
 export function registerUpgrade(program: Command): void {
   withCluster(
@@ -27,7 +27,8 @@ export function registerUpgrade(program: Command): void {
         'after',
         examples('upgrade --dry-run', 'upgrade', 'upgrade --finalize', 'upgrade --context shop --to trireme-0.3.1.tgz'),
       ),
-  ).action(async (options: UpgradeOptions) => {
+    unlessDryRun,
+  ).action(async (options: UpgradeOptions & ClusterOptions) => {
     const { printUpgrade } = await import('./print-upgrade.ts');
     await printUpgrade(options);
   });
@@ -40,7 +41,7 @@ export function registerUpgradeWorker(program: Command): void {
     .description('do a part of an upgrade in the background')
     .argument('<task>', 'the task as JSON')
     .action(async (task: string) => {
-      const { runWorker } = await import('@trireme/upgrade/node');
-      await runWorker(JSON.parse(task));
+      const { runTask } = await import('./print-upgrade.ts');
+      await runTask(task);
     });
 }

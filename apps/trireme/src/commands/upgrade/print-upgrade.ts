@@ -1,8 +1,10 @@
 import { withCommandName } from '@trireme/adapter-terminal';
 import { CodedError, escapeControls } from '@trireme/base';
-import { runUpgrade, type UpgradeOptions } from '@trireme/upgrade/node';
+import { devClusters } from '@trireme/dev-cluster';
+import { runUpgrade, runWorker, type UpgradeOptions } from '@trireme/upgrade/node';
+import type { ClusterOptions } from '../options/index.ts';
 
-export async function printUpgrade(options: UpgradeOptions): Promise<void> {
+export async function printUpgrade(options: UpgradeOptions & ClusterOptions): Promise<void> {
   const say = (text: string): void => void process.stdout.write(`${escapeControls(withCommandName(text))}\n`);
   process.once('SIGINT', () => {
     say(
@@ -10,7 +12,9 @@ export async function printUpgrade(options: UpgradeOptions): Promise<void> {
     );
     process.exit(130);
   });
-  const { isSuccess, text } = await runUpgrade(options, say);
+  const { isSuccess, text } = await runUpgrade(options.target({ accepts: 'node' }), options, say);
   if (!isSuccess) throw new CodedError('upgrade', text);
   say(text);
 }
+
+export const runTask = (task: string): Promise<void> => runWorker(devClusters, JSON.parse(task));

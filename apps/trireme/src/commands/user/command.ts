@@ -1,7 +1,14 @@
-import type { ClusterChoice } from '@trireme/dev-cluster';
 import { type Command, InvalidArgumentError } from 'commander';
-import { examples, integerIn, memberAddress, newFile, nonEmpty, withLocalCluster } from '../options/index.ts';
-import type { CreateUserOptions } from './command-options.ts';
+import {
+  type ClusterOptions,
+  examples,
+  integerIn,
+  memberAddress,
+  newFile,
+  nonEmpty,
+  withCluster,
+} from '../options/index.ts';
+import type { CreateUserOptions } from './run-user.ts';
 
 /** The longest life of a certificate that the cluster signs. */
 const mostDays = 365;
@@ -14,7 +21,7 @@ export function registerUser(program: Command): void {
 }
 
 function registerCreate(user: Command): void {
-  withLocalCluster(
+  withCluster(
     user
       .command('create')
       .description('create a user and write a kubeconfig with a certificate of their own')
@@ -25,7 +32,7 @@ function registerCreate(user: Command): void {
       .option('--out <file>', 'the kubeconfig to write (default: USER.kubeconfig)', newFile)
       .option(
         '--address <host:port>',
-        "the address of the API for the user's machine (default: that of this machine's kubeconfig)",
+        "the address of the API for the user's machine (default: the one that this command uses)",
         memberAddress,
       )
       .addHelpText(
@@ -35,6 +42,7 @@ function registerCreate(user: Command): void {
           'user create bob --role edit --namespace shop --days 90 --out bob.yaml',
         ),
       ),
+    'changes',
   ).action(async (name: string, options: CreateUserOptions) => {
     const { runCreate } = await import('./run-user.ts');
     await runCreate(name, options);
@@ -42,21 +50,23 @@ function registerCreate(user: Command): void {
 }
 
 function registerList(user: Command): void {
-  withLocalCluster(
+  withCluster(
     user.command('list').description('print the users, their roles and the end of their certificates'),
-  ).action(async (options: ClusterChoice) => {
+    'reads',
+  ).action(async (options: ClusterOptions) => {
     const { runList } = await import('./run-user.ts');
     await runList(options);
   });
 }
 
 function registerRemove(user: Command): void {
-  withLocalCluster(
+  withCluster(
     user
       .command('remove')
       .description("end a user's role at once")
       .argument('<user>', 'a name that `user list` prints', userName),
-  ).action(async (name: string, options: ClusterChoice) => {
+    'changes',
+  ).action(async (name: string, options: ClusterOptions) => {
     const { runRemove } = await import('./run-user.ts');
     await runRemove(name, options);
   });

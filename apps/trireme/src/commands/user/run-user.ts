@@ -1,50 +1,52 @@
 import { existsSync, writeFileSync } from 'node:fs';
-import { type AdminAccess, readKubeconfig, withCluster } from '@trireme/adapter-credentials';
-import { createHttpsTransport } from '@trireme/adapter-http';
+import { withCluster } from '@trireme/adapter-credentials';
 import { createSystemWorld, memberUrl } from '@trireme/adapter-system';
 import { formatTable, withCommandName } from '@trireme/adapter-terminal';
 import { CodedError } from '@trireme/base';
 import { createApiClient } from '@trireme/client';
-import { type ClusterChoice, findLocalCluster, mergedNames } from '@trireme/dev-cluster';
-import type { CreateUserOptions } from './command-options.ts';
+import { mergedNames } from '@trireme/dev-cluster';
+import { accessOf, connect, type Target } from '@trireme/target';
+import type { ClusterOptions } from '../options/index.ts';
 import type { CertificateDeps } from './request-certificate.ts';
 import { createUser, listUsers, removeUser } from './users.ts';
 
-interface Connection extends CertificateDeps {
-  readonly clusterName: string;
-  readonly access: AdminAccess;
+export interface CreateUserOptions extends ClusterOptions {
+  /** A ClusterRole. */
+  readonly role: string;
+  /** Absent: the role applies to the whole cluster. */
+  readonly namespace?: string;
+  readonly days: number;
+  /** Absent: NAME.kubeconfig. */
+  readonly out?: string;
+  readonly address?: string;
 }
 
-/** Acts as the cluster's administrator. */
-function connect(choice: ClusterChoice): Connection {
-  const { adminKubeconfig, clusterName } = findLocalCluster(choice);
-  const access = readKubeconfig(adminKubeconfig, clusterName);
+function depsOf(target: Target): CertificateDeps {
   const world = createSystemWorld('error');
-  const transport = createHttpsTransport({ endpoints: [access.server], tls: access, connectTimeoutMs: 5000 });
-  return { ...world, client: createApiClient(transport, world), clusterName, access };
+  return { ...world, client: createApiClient(connect(target), world) };
 }
 
 export async function runCreate(name: string, options: CreateUserOptions): Promise<void> {
   const { role, namespace, days, out = `${name}.kubeconfig`, address } = options;
   if (existsSync(out))
     throw new CodedError('file-exists', `create user "${name}": the file ${out} exists. Give another with --out`);
-  const connection = connect(options);
-  const { access, clusterName } = connection;
+  const target = options.target();
+  const { url, tls } = accessOf(target);
   const {
     certificatePem: cert,
     privateKeyPem: key,
     expires,
-  } = await createUser(connection, {
+  } = await createUser(depsOf(target), {
     name,
     role,
     namespace,
     days,
   });
-  const server = address === undefined ? access.server : memberUrl(address);
-  const { cluster } = mergedNames(clusterName);
+  const server = address === undefined ? url : memberUrl(address);
+  const { cluster } = mergedNames(target.name);
   const context = `${name}@${cluster}`;
   const empty = { contexts: [{ name: context, context: namespace === undefined ? {} : { namespace } }] };
-  const config = withCluster(empty, { cluster, user: name, context }, { server, ca: access.ca, cert, key });
+  const config = withCluster(empty, { cluster, user: name, context }, { server, ca: tls.ca ?? '', cert, key });
   writeFileSync(out, `${JSON.stringify(config, null, 2)}\n`, { mode: 0o600, flag: 'wx' });
   const scope = namespace === undefined ? 'in the whole cluster' : `in the namespace ${namespace}`;
   say(
@@ -53,8 +55,8 @@ export async function runCreate(name: string, options: CreateUserOptions): Promi
   say(`Try it: ./trireme kubectl --kubeconfig ${out} auth whoami`);
 }
 
-export async function runList(choice: ClusterChoice): Promise<void> {
-  const { client, time } = connect(choice);
+export async function runList(options: ClusterOptions): Promise<void> {
+  const { client, time } = depsOf(options.target());
   const users = await listUsers(client);
   if (users.length === 0) {
     say('There are no users. Create one with: ./trireme user create NAME --role view');
@@ -67,8 +69,8 @@ export async function runList(choice: ClusterChoice): Promise<void> {
   process.stdout.write(`${formatTable(['USER', 'ROLE', 'NAMESPACE', 'EXPIRES'], rows)}\n`);
 }
 
-export async function runRemove(name: string, choice: ClusterChoice): Promise<void> {
-  const { user, otherBindings } = await removeUser(connect(choice).client, name);
+export async function runRemove(name: string, options: ClusterOptions): Promise<void> {
+  const { user, otherBindings } = await removeUser(depsOf(options.target()).client, name);
   const until = user.expires.slice(0, 10);
   say(`${name} no longer has the role ${user.role}.`);
   say(

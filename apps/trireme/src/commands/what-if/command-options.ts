@@ -1,6 +1,6 @@
-import type { ClusterChoice } from '@trireme/dev-cluster';
+import type { ClusterOptions } from '../options/index.ts';
 
-export interface WhatIfOptions extends ClusterChoice {
+export interface WhatIfOptions extends ClusterOptions {
   readonly filename: readonly string[];
   readonly recursive?: boolean;
   readonly namespace?: string;

@@ -27,6 +27,7 @@ export function registerWhatIf(program: Command): void {
           'what-if --kill node-1 --kubeconfig ~/.kube/config -o json',
         ),
       ),
+    ({ save }) => (save ? 'saves' : 'reads'),
   ).action(async (drain: string | undefined, nodes: readonly string[], options: WhatIfOptions) => {
     const { runWhatIf } = await import('./run-what-if.ts');
     await runWhatIf(drain === undefined ? undefined : nodes, options);

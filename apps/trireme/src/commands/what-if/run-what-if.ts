@@ -1,17 +1,18 @@
 import { writeFileSync } from 'node:fs';
 import { createSystemTime } from '@trireme/adapter-system';
 import { takeSnapshot, whatIf } from '@trireme/cluster/node';
-import { connectCluster, preferUserKubeconfig } from '@trireme/dev-cluster';
 import { formatJson } from '@trireme/schema';
+import { accessOf, withTransport } from '@trireme/target';
 import type { WhatIfOptions } from './command-options.ts';
 import { formatOutcome } from './format-outcome.ts';
 import { readChange } from './read-change.ts';
 
 export async function runWhatIf(drain: readonly string[] | undefined, options: WhatIfOptions): Promise<void> {
   const change = await readChange(drain, options);
-  const { transport, namespace } = connectCluster(preferUserKubeconfig(options));
+  const target = options.target();
+  const { namespace = 'default' } = accessOf(target);
   // The connection ends before the copy starts.
-  const snapshot = await takeSnapshot({ transport, time: createSystemTime() }).finally(() => transport.close?.());
+  const snapshot = await withTransport(target, (transport) => takeSnapshot({ transport, time: createSystemTime() }));
   if (options.save) writeFileSync(options.save, formatJson(snapshot), { mode: 0o600 });
   if (process.stderr.isTTY) console.error('Trying the change on a copy of the cluster...\n');
   const outcome = await whatIf(snapshot, { ...change, namespace: options.namespace ?? namespace });

@@ -9,9 +9,9 @@ it.each([
   [undefined, { filename: ['absent.yaml'] }, 'read absent.yaml: ENOENT'],
   [undefined, { filename: [import.meta.dirname] }, 'the directory has no .yaml'],
 ])('refuses the drain of %j with %j', async (drain, options, message) => {
-  await expect(readChange(drain, { name: 'a', filename: [], kill: [], output: 'text', ...options })).rejects.toThrow(
-    message,
-  );
+  await expect(
+    readChange(drain, { target: () => expect.unreachable(), filename: [], kill: [], output: 'text', ...options }),
+  ).rejects.toThrow(message);
 });
 
 it('prints pods with the same fate in one line, and only the nodes that change', () => {

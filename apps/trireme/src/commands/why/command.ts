@@ -1,6 +1,6 @@
 import { type Command, Option } from 'commander';
 import { examples, moment, nonEmpty, withUserCluster } from '../options/index.ts';
-import type { WhyOptions } from './command-options.ts';
+import type { WhyOptions } from './run-why.ts';
 
 export function registerWhy(program: Command): void {
   withUserCluster(
@@ -34,6 +34,7 @@ export function registerWhy(program: Command): void {
           'why ns/old --kubeconfig ~/.kube/config -o json',
         ),
       ),
+    'reads',
   ).action(async (object: string | undefined, name: string | undefined, options: WhyOptions) => {
     const { runWhy } = await import('./run-why.ts');
     await runWhy(name === undefined ? object : `${object}/${name}`, options);

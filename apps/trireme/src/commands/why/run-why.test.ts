@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { createCluster, type ServedCluster } from '@trireme/cluster/node';
 import { bundledProgram, start } from '@trireme/programs';
 import { serviceaccounts, services } from '@trireme/schema/resources';
+import { contextTarget } from '@trireme/target';
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import { runWhy } from './run-why.ts';
 
@@ -27,7 +28,7 @@ function kubeconfigFor(user?: object): string {
 }
 
 const why = (object: string, user?: object) =>
-  runWhy(object, { name: '', output: 'text', kubeconfig: kubeconfigFor(user) });
+  runWhy(object, { output: 'text', target: () => contextTarget([kubeconfigFor(user)]) });
 const printing = (text: string) => ({
   exec: { command: 'printenv', args: ['TEXT'], env: [{ name: 'TEXT', value: text }] },
 });

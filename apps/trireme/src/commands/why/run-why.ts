@@ -1,13 +1,23 @@
 import { createSystemTime } from '@trireme/adapter-system';
 import { StatusError } from '@trireme/api-machinery';
 import { CodedError, escapeControls, hasCode, messageOf } from '@trireme/base';
-import { connectCluster, preferUserKubeconfig } from '@trireme/dev-cluster';
 import { readAt, readHistoryStatus } from '@trireme/history-client/host';
+import { accessOf, connect } from '@trireme/target';
 import { type Explanation, formatExplanation, formatProblems } from '@trireme/why';
 import { askWhy, parseSubject, scanForProblems, watchWhy } from '@trireme/why/host';
 import type { ProblemReport } from '@trireme/why/problems';
+import type { ClusterOptions } from '../options/index.ts';
 import { printJson } from '../past/format-past.ts';
-import type { WhyOptions } from './command-options.ts';
+
+export interface WhyOptions extends ClusterOptions {
+  readonly namespace?: string;
+  readonly allNamespaces?: boolean;
+  readonly to?: string;
+  /** Milliseconds since the epoch. */
+  readonly at?: number;
+  readonly watch?: boolean;
+  readonly output: 'text' | 'json';
+}
 
 type Answer = Explanation | ProblemReport;
 
@@ -20,7 +30,9 @@ export async function runWhy(object: string | undefined, options: WhyOptions): P
     throw new CodedError('bad-subject', `explain the connection to ${to}: name its source as KIND/NAME, like pod/web`);
   if (allNamespaces && subject)
     throw new CodedError('bad-subject', `${action}: -A cannot find one object by its name. Give its namespace with -n`);
-  const { transport, namespace: own } = connectCluster(preferUserKubeconfig(options));
+  const target = options.target();
+  const transport = connect(target);
+  const { namespace: own = 'default' } = accessOf(target);
   const namespace = options.namespace ?? own;
   const present = { transport, time: createSystemTime() };
   const deps = at === undefined ? present : readAt(present, { at: new Date(at).toISOString() }, at);

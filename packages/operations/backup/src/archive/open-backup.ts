@@ -6,8 +6,10 @@ import type { BackupContents, Passphrase, SettingsFile } from '@trireme/server';
 import type { OpenedSnapshot } from '@trireme/store';
 import { Decrypter } from 'age-encryption';
 import { createTarDecoder } from 'modern-tar';
+import { secretsWithKey } from '../engine/plan-restore.ts';
+import { keyOfSnapshot } from '../engine/snapshot-records.ts';
+import { names } from '../machine-ports.ts';
 import { openSnapshotIn } from '../snapshot-disk-file.ts';
-import { keyOfSnapshot, secretsWithKey } from '../snapshot-key.ts';
 import { entryNames, formatVersion, type Manifest } from './format.ts';
 
 export interface OpenedBackup {
@@ -34,7 +36,7 @@ export async function withBackup<T>(source: BackupSource, use: (backup: OpenedBa
   try {
     const contents = await unpack(source, scratch);
     const snapshot = await openSnapshotIn(scratch, {});
-    secretsWithKey(contents.secrets, await keyOfSnapshot(snapshot), contents.secrets);
+    secretsWithKey(contents.secrets, await keyOfSnapshot(snapshot), contents, names);
     return await use({ contents, snapshot });
   } finally {
     await scratch.close();

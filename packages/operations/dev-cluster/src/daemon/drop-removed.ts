@@ -1,13 +1,11 @@
 import { removeNode } from '@trireme/adapter-containerd';
-import { removeDirectory } from '@trireme/adapter-node-os';
-import type { Supervisor } from '@trireme/adapter-supervisor';
-import { readProcessTable } from '@trireme/adapter-supervisor';
+import { removeDirectory, removePodLogs } from '@trireme/adapter-node-os';
+import { readProcessTable, type Supervisor } from '@trireme/adapter-supervisor';
 import { messageOf } from '@trireme/base';
 import { type Logger, sleep, type Time } from '@trireme/ports';
 import type { ClusterSpec } from '../cluster-spec.ts';
 import { podLimitsMs } from '../down/down-options.ts';
 import { end } from '../down/end-processes.ts';
-import { removePodLogs } from '../down/remove-pod-logs.ts';
 import { stopPods } from '../down/stop-pods.ts';
 import { type Home, readSpec } from '../home.ts';
 import { pathsOfNode } from '../node-plan.ts';

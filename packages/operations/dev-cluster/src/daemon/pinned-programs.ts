@@ -1,16 +1,8 @@
 import { mkdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { readJsonFile, writeFileDurably } from '@trireme/adapter-system';
+import type { PinnedProgram } from '@trireme/target';
 import type { Home } from '../home.ts';
-
-/** The program that the keeper starts for one process in place of its own. `upgrade` sets it, and it holds until `down`. */
-export interface PinnedProgram {
-  /** The words before `server` or `agent`. */
-  readonly command: readonly string[];
-  /** Absent: the keeper's flags. An older program may not know those. */
-  readonly flags?: readonly string[];
-  readonly env?: Readonly<Record<string, string>>;
-}
 
 /** `processName`: 'server-1'. */
 export function readPinnedProgram(home: Home, processName: string): PinnedProgram | undefined {

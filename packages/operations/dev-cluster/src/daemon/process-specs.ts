@@ -1,6 +1,5 @@
 import { join } from 'node:path';
-import type { ProcessSpec } from '@trireme/adapter-supervisor';
-import { type ProgramCommand, serverArgs } from '@trireme/adapter-supervisor';
+import { type ProcessSpec, type ProgramCommand, serverArgs } from '@trireme/adapter-supervisor';
 import { containerFlags, mountNamespaceVariable } from '@trireme/agent';
 import { hostPort } from '@trireme/base';
 import { dnsUpstreamVariable, egressVariable, machineLoopbackVariable, pullProxyVariable } from '@trireme/membership';

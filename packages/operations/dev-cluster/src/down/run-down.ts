@@ -1,21 +1,21 @@
 import { mkdirSync } from 'node:fs';
-import { removeDirectory } from '@trireme/adapter-node-os';
+import { removeDirectory, removePodLogs } from '@trireme/adapter-node-os';
 import { type FileLock, isLocked, signal } from '@trireme/adapter-supervisor';
 import { createSystemTime } from '@trireme/adapter-system';
 import { createProgress, type Progress } from '@trireme/adapter-terminal';
 import { CodedError, escapeControls, messageOf } from '@trireme/base';
 import { durationText } from '@trireme/kubelet';
 import { sleep, type Time } from '@trireme/ports';
+import { defaultClusterName } from '@trireme/target';
 import { withClusterLock } from '../cluster-lock.ts';
 import type { ClusterSpec } from '../cluster-spec.ts';
-import { defaultClusterName, type Home, homeOf, requireSpec } from '../home.ts';
+import { type Home, homeOf, requireSpec } from '../home.ts';
 import { listedKeepers, lockKeeper } from '../keeper-lock.ts';
 import { removeMerged } from '../merged-kubeconfigs.ts';
 import { processStatuses } from '../process-statuses.ts';
 import { type DownOptions, podLimitsMs } from './down-options.ts';
 import { endProcesses } from './end-processes.ts';
 import { removeNodes } from './remove-nodes.ts';
-import { removePodLogs } from './remove-pod-logs.ts';
 import { suspendCluster } from './suspend-cluster.ts';
 
 /**

@@ -1,10 +1,8 @@
 import { existsSync, readFileSync } from 'node:fs';
-import { basename, isAbsolute, join } from 'node:path';
-import { readContext } from '@trireme/adapter-credentials';
+import { basename, dirname, isAbsolute, join } from 'node:path';
 import type { World } from '@trireme/adapter-system';
 import { CodedError } from '@trireme/base';
 import { type ApiClient, createApiClient } from '@trireme/client';
-import { type Cluster, homeOf, type LocalCluster } from '@trireme/dev-cluster';
 import { createCa, issue } from '@trireme/pki';
 import type { HttpTransport } from '@trireme/ports';
 import {
@@ -17,6 +15,7 @@ import {
   roles,
   subjectaccessreviews,
 } from '@trireme/schema/resources';
+import type { Target } from '@trireme/target';
 import { type ClusterPlaces, type MemberPlace, placesOf } from './cluster-places.ts';
 import { readStoredSecrets } from './encryption-facts.ts';
 import { below, credentialFacts, factsOf, memberFiles, nodeFiles, serviceUnits } from './file-facts.ts';
@@ -27,20 +26,20 @@ import type { ClientCertificate } from './port-facts.ts';
 import type { ClusterObjects, FileFact, Rights, SecurityFacts } from './security-facts.ts';
 
 /** Observes a running cluster, and changes nothing in it. */
-export async function gatherFacts(world: World, cluster: Cluster): Promise<SecurityFacts> {
-  const places = await placesOf(cluster);
+export async function gatherFacts(world: World, target: Target): Promise<SecurityFacts> {
+  const places = await placesOf(target);
   const [first] = places.members;
-  if (!first) throw new CodedError('no-member', `check ${cluster.clusterName}: no member is on this machine`);
+  if (!first) throw new CodedError('no-member', `check ${target.name}: no member is on this machine`);
   const client = createApiClient(first.api, world);
   const nodeList = await client
     .resource(nodes)
     .listAll()
     .catch((cause: unknown) => {
-      throw new CodedError('no-answer', `check ${cluster.clusterName}: its API does not answer. See ./trireme status`, {
+      throw new CodedError('no-answer', `check ${target.name}: its API does not answer. See ./trireme status`, {
         cause,
       });
     });
-  const cas = first.directory ? trustedCasOf(first.directory) : { api: caOf(cluster), kubelet: undefined };
+  const cas = first.directory ? trustedCasOf(first.directory) : { api: target.login?.tls.ca ?? '', kubelet: undefined };
   const nowMs = world.time.now();
   const foreign = await foreignCertificate(nowMs);
   const probes = { api: first.api, nowMs, ca: cas.kubelet, foreign, withoutRights: schedulerCertificate(first) };
@@ -56,10 +55,7 @@ export async function gatherFacts(world: World, cluster: Cluster): Promise<Secur
   // An EncryptionConfiguration holds keys.
   const keyFiles = members.flatMap(({ flags }) => flags?.['encryption-provider-config'] ?? []).filter(isAbsolute);
   return {
-    files:
-      cluster.by === 'kubeconfig'
-        ? undefined
-        : [...filesOf(cluster, places), ...factsOf('key', [...new Set(keyFiles)])],
+    files: first.directory ? [...filesOf(target, places), ...factsOf('key', [...new Set(keyFiles)])] : undefined,
     owners: [0, process.getuid?.() ?? 0],
     members,
     nodes: nodeFacts,
@@ -70,14 +66,13 @@ export async function gatherFacts(world: World, cluster: Cluster): Promise<Secur
   };
 }
 
-function filesOf(cluster: LocalCluster, { members, nodeDirectories }: ClusterPlaces): readonly FileFact[] {
-  const own = cluster.by === 'up' ? homeOf(cluster.clusterName) : undefined;
+function filesOf({ keeper, kubeconfig }: Target, { members, nodeDirectories }: ClusterPlaces): readonly FileFact[] {
   return [
     ...members.flatMap(({ directory }) => (directory ? memberFiles(directory) : [])),
     ...nodeDirectories.flatMap(nodeFiles),
     ...serviceUnits(),
-    ...(own ? factsOf('administrator', [own.adminKubeconfig]) : []),
-    ...(own ? below(join(own.directory, 'etcd')).flatMap(credentialFacts) : []),
+    ...(keeper ? factsOf('administrator', [kubeconfig]) : []),
+    ...(keeper ? below(dirname(keeper.adminFiles.key)).flatMap(credentialFacts) : []),
   ];
 }
 
@@ -90,10 +85,6 @@ function trustedCasOf(directory: string): { readonly api: string; readonly kubel
   const kubelets = below(pki).filter((path) => /kubelet-ca.*\.crt$/.test(path));
   const api = secrets.ca.certificatePem;
   return { api, kubelet: [api, ...kubelets.map((path) => readFileSync(path, 'utf8'))] };
-}
-
-function caOf(cluster: Cluster): string {
-  return cluster.by === 'kubeconfig' ? (readContext(cluster.kubeconfig, cluster.clusterName).tls.ca ?? '') : '';
 }
 
 async function foreignCertificate(nowMs: number): Promise<ClientCertificate> {

@@ -1,5 +1,5 @@
 import { formatBytes } from '@trireme/adapter-terminal';
-import { diskWarning } from '@trireme/dev-cluster';
+import { diskWarning } from '@trireme/target';
 import { type Check, findingsOf, limits, namesOf } from './finding.ts';
 
 export const checkFreeSpace: Check = ({ members, nodes, freeDiskBytes }) => {

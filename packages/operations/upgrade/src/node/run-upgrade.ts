@@ -7,16 +7,8 @@ import { createSystemTime, isDirectory, readJsonFile } from '@trireme/adapter-sy
 import { isStatus } from '@trireme/api-machinery';
 import { CodedError } from '@trireme/base';
 import { requestJson } from '@trireme/client';
-import {
-  type Cluster,
-  type ClusterChoice,
-  findCluster,
-  findClusterToChange,
-  homeOf,
-  meansLocalCluster,
-} from '@trireme/dev-cluster';
-import { readMemberRecord } from '@trireme/membership/node';
 import { type HttpTransport, sleep, type Time } from '@trireme/ports';
+import type { Target } from '@trireme/target';
 import { type Goal, type PartPlace, upgradePaths, versionPath } from '@trireme/upgrade-api';
 import { startWorker, upgradeFiles } from '@trireme/upgrade-api/node';
 import { describePlan } from '../describe-plan.ts';
@@ -26,10 +18,9 @@ import { type ObservedCluster, observeCluster, observeFromNode } from './driver/
 import { readRecord, type UpgradeRecord } from './driver/upgrade-record.ts';
 import { finalize } from './finalize.ts';
 import { followRecord } from './follow-record.ts';
-import { localNodeDirectories } from './local-nodes.ts';
 import { findProgram, packProgram, refuseExecutable, unpackProgram, uploadProgram } from './program-archive.ts';
 
-export interface UpgradeOptions extends ClusterChoice {
+export interface UpgradeOptions {
   /** A tarball or a directory. Absent: this program. */
   readonly to?: string | undefined;
   readonly dryRun?: boolean;
@@ -41,8 +32,8 @@ export interface UpgradeOptions extends ClusterChoice {
   readonly allowNoRollback?: boolean;
 }
 
-/** The new program: a directory or an archive. */
-interface Target {
+/** A directory or an archive. */
+interface NewProgram {
   readonly version: string;
   readonly path: string;
 }
@@ -50,15 +41,16 @@ interface Target {
 type Say = (text: string) => void;
 
 /** Starts a driver beside the cluster, and follows it. The driver goes on if this process ends. */
-export async function runUpgrade(options: UpgradeOptions, say: Say): Promise<Outcome> {
+export async function runUpgrade(target: Target, options: UpgradeOptions, say: Say): Promise<Outcome> {
   const time = createSystemTime();
-  const { observed, place } = findDriverPlace(options);
+  const place = driverPlace(target);
+  const observed = place?.role === 'node' ? observeFromNode(place.directory) : observeCluster(target);
   try {
     if (options.finalize) return await finalize(time, observed, options);
-    const target = options.rollback ? undefined : await findTarget(options.to ?? programRoot());
+    const program = options.rollback ? undefined : await findNewProgram(options.to ?? programRoot());
     const goal: Goal = {
       id: randomUUID(),
-      version: target?.version,
+      version: program?.version,
       timeoutMs: options.timeout,
       allowsDowntime: options.allowDowntime ?? false,
       allowsNoRollback: options.allowNoRollback ?? false,
@@ -79,37 +71,22 @@ export async function runUpgrade(options: UpgradeOptions, say: Say): Promise<Out
     const earlier = await followEarlier(time, observed, goal, say);
     if (earlier.outcome) return earlier.outcome;
     const next = { ...goal, replaces: earlier.stoppedId };
-    return await (place ? driveHere(time, place, next, target, say) : driveAtMember(time, observed, next, target, say));
+    return await (place
+      ? driveHere(time, place, next, program, say)
+      : driveAtMember(time, observed, next, program, say));
   } finally {
     await observed.close();
   }
 }
 
-/** Without a `place`, a member has to start the driver. */
-function findDriverPlace(options: UpgradeOptions): {
-  readonly observed: ObservedCluster;
-  readonly place?: PartPlace | undefined;
-} {
-  const { dataDir, kubeconfig, context } = options;
-  const mayBeNode =
-    kubeconfig === undefined &&
-    context === undefined &&
-    (dataDir === undefined ? !meansLocalCluster(options) : !readMemberRecord(dataDir));
-  const [directory] = mayBeNode ? localNodeDirectories(dataDir) : [];
-  if (directory !== undefined)
-    return { observed: observeFromNode(directory), place: { role: 'node', directory: resolve(directory) } };
-  const cluster = options.dryRun ? findCluster(options) : findClusterToChange(options);
-  return { observed: observeCluster(cluster), place: placeOf(cluster) };
+/** Undefined for a cluster of a kubeconfig, where a member has to start the driver. */
+function driverPlace({ name: clusterName, directory, members, keeper }: Target): PartPlace | undefined {
+  if (directory === undefined) return undefined;
+  const role = members.length > 0 ? 'member' : 'node';
+  return { role, directory: resolve(directory), ...(keeper && { keeper: { clusterName, process: 'up' } }) };
 }
 
-function placeOf(cluster: Cluster): PartPlace | undefined {
-  const { clusterName } = cluster;
-  if (cluster.by === 'up')
-    return { role: 'member', directory: homeOf(clusterName).directory, keeper: { clusterName, process: 'up' } };
-  return cluster.by === 'hand' ? { role: 'member', directory: resolve(cluster.dataDir) } : undefined;
-}
-
-async function findTarget(path: string): Promise<Target> {
+async function findNewProgram(path: string): Promise<NewProgram> {
   if (!isDirectory(path)) {
     await refuseExecutable(path);
     return { path, version: (await withScratch((scratch) => unpackProgram(path, scratch))).version };
@@ -140,13 +117,13 @@ async function driveHere(
   time: Time,
   place: PartPlace,
   goal: Goal,
-  target: Target | undefined,
+  program: NewProgram | undefined,
   say: Say,
 ): Promise<Outcome> {
   const files = upgradeFiles(place.directory);
-  const source = target && isDirectory(target.path) ? target.path : undefined;
+  const source = program && isDirectory(program.path) ? program.path : undefined;
   mkdirSync(files.directory, { recursive: true, mode: 0o700 });
-  if (target && !source) copyFileSync(target.path, files.archive);
+  if (program && !source) copyFileSync(program.path, files.archive);
   const driver = startWorker(time, { type: 'drive', place: { ...place, source }, goal });
   for (let shown = 0; ; await sleep(time, 200)) {
     // Checked before the file is read: a driver writes its outcome and then ends.
@@ -168,7 +145,7 @@ async function driveAtMember(
   time: Time,
   observed: ObservedCluster,
   goal: Goal,
-  target: Target | undefined,
+  program: NewProgram | undefined,
   say: Say,
 ): Promise<Outcome> {
   const api = observed.api() as HttpTransport;
@@ -179,11 +156,11 @@ async function driveAtMember(
       'upgrade: members of 0.1 and 0.2 take no orders. Run ./trireme upgrade on each machine',
     );
   });
-  if (target) {
-    say(`Sending ${target.version} to the cluster`);
+  if (program) {
+    say(`Sending ${program.version} to the cluster`);
     await withScratch(async (scratch) => {
-      const archive = isDirectory(target.path) ? join(scratch, 'program.tgz') : target.path;
-      if (archive !== target.path) await packProgram(target.path, archive);
+      const archive = isDirectory(program.path) ? join(scratch, 'program.tgz') : program.path;
+      if (archive !== program.path) await packProgram(program.path, archive);
       await uploadProgram(api, upgradePaths.program, archive);
     });
   }

@@ -1,16 +1,17 @@
 import { createSystemTime } from '@trireme/adapter-system';
 import { messageOf } from '@trireme/base';
+import type { KeptClusters } from '@trireme/target';
 import { type WorkerTask, writeJobResult } from '@trireme/upgrade-api/node';
 import { runDriver } from './driver/run-driver.ts';
 import { runJob } from './job/run-job.ts';
 
 /** The process that `startWorker` starts. */
-export async function runWorker(task: WorkerTask): Promise<void> {
+export async function runWorker(clusters: KeptClusters, task: WorkerTask): Promise<void> {
   const time = createSystemTime();
-  if (task.type === 'drive') await runDriver(time, task.place, task.goal);
+  if (task.type === 'drive') await runDriver(time, clusters, task.place, task.goal);
   else {
     const { place, order } = task;
-    const result = await runJob(time, place, order).catch(
+    const result = await runJob(time, clusters, place, order).catch(
       (error) => ({ state: 'failed', problem: messageOf(error) }) as const,
     );
     writeJobResult(place.directory, { id: order.id, ...result });

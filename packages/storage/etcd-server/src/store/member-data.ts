@@ -3,7 +3,7 @@ import { createNodeDisk, openNodeLevel } from '@trireme/adapter-disk';
 import { createSystemTime } from '@trireme/adapter-system';
 import { CodedError, messageOf } from '@trireme/base';
 import { silentLogger } from '@trireme/ports';
-import type { RestoreDeps } from '@trireme/store';
+import { type RestoreDeps, storedRevision } from '@trireme/store';
 
 /** Opens the data of a member that does not run. LevelDB allows one process only, so this fails while the member runs. */
 export async function withMemberData<T>(
@@ -21,13 +21,15 @@ export async function withMemberData<T>(
   }
 }
 
-/** Throws if a running member has the state open. A state that is missing or damaged is not in use. */
-export async function requireUnused(state: string): Promise<void> {
-  if (!existsSync(state)) return;
+/** The revision of a stored state. Undefined if it is missing or damaged. Throws if a running member has it open. */
+export async function revisionIn(state: string): Promise<number | undefined> {
+  if (!existsSync(state)) return undefined;
   try {
-    await (await openNodeLevel(state)).close();
+    const level = await openNodeLevel(state);
+    return await storedRevision({ level, time: createSystemTime() }).finally(() => level.close());
   } catch (cause) {
     if (isLocked(cause)) throw openError(state, cause);
+    return undefined;
   }
 }
 

@@ -13,6 +13,8 @@ export function registerServe(store: Command): void {
     .passThroughOptions()
     .action(async (flags: readonly string[]) => {
       const { serve } = await import('@trireme/etcd-server/serve');
-      await serve(flags, process.env);
+      await serve(flags, process.env, async (...given) =>
+        (await import('../recover/run-recover.ts')).forceNewCluster(...given),
+      );
     });
 }

@@ -1,6 +1,14 @@
 import { defaultEndpoint, type RestoreOptions, type SaveOptions, type StatusOptions } from '@trireme/backup';
 import { type Command, InvalidArgumentError, Option } from 'commander';
-import { clusterName, directory, examples, file, newFile } from '../../options/index.ts';
+import {
+  type ClusterOptions,
+  clusterName,
+  directory,
+  examples,
+  file,
+  newFile,
+  withTarget,
+} from '../../options/index.ts';
 
 /** `store snapshot`: backups of a store, in etcd's format. */
 export function registerSnapshot(store: Command): void {
@@ -14,9 +22,15 @@ export function clusterOption(description: string): Option {
   return new Option('--cluster <name>', description).argParser(clusterName);
 }
 
+export function bumpOption(): Option {
+  return new Option(
+    '--bump-revision <n>',
+    'raise the revision by exactly this number; 0 keeps revision and history, as etcd does (default: above all revisions that clients have seen)',
+  ).argParser(wholeNumber);
+}
+
 function registerSave(snapshot: Command): void {
-  snapshot
-    .command('save')
+  withTarget(snapshot.command('save'), () => ({ as: 'machine', effect: 'saves' }))
     .description('save a consistent copy of a running store, from any member')
     .argument('<file>', 'the file to write; it appears only when it is complete', newFile)
     .addOption(
@@ -44,7 +58,7 @@ function registerSave(snapshot: Command): void {
         'store snapshot save backup.db --user root    # with the password in ETCDCTL_PASSWORD',
       ),
     )
-    .action(async (path: string, options: SaveOptions) => {
+    .action(async (path: string, options: SaveOptions & ClusterOptions) => {
       const { saveSnapshot } = await import('./run-save.ts');
       await saveSnapshot(path, options);
     });
@@ -66,8 +80,7 @@ function registerStatus(snapshot: Command): void {
 }
 
 function registerRestore(snapshot: Command): void {
-  snapshot
-    .command('restore')
+  withTarget(snapshot.command('restore'), () => ({ as: 'machine', effect: 'changes' }))
     .description(
       'create the data of a new cluster from a snapshot, for a server, a cluster of ./trireme up, or a store',
     )
@@ -96,13 +109,11 @@ function registerRestore(snapshot: Command): void {
         'restore the state at a revision, or at a time like 2026-01-31T15:00:00Z',
       ).argParser(pointInTime),
     )
-    .addOption(
-      new Option(
-        '--bump-revision <n>',
-        'raise the revision by this number, above all revisions that clients have seen (default: 0; for a cluster or a server: 1000000000)',
-      ).argParser(wholeNumber),
+    .addOption(bumpOption())
+    .option(
+      '--mark-compacted',
+      'compact all revisions before the raised one, so that clients restart their watches; every raise does',
     )
-    .option('--mark-compacted', 'compact all revisions before the raised one, so that clients restart their watches')
     .option('--skip-hash-check', "accept a file without a checksum, such as a copy of etcd's database file")
     .option('--without-users', 'leave out users and roles: every client can then read and write all keys')
     .addHelpText(
@@ -113,7 +124,7 @@ function registerRestore(snapshot: Command): void {
         'store snapshot restore backup.db --cluster trireme --at 2026-01-31T15:00:00Z',
       ),
     )
-    .action(async (path: string, options: RestoreOptions) => {
+    .action(async (path: string, options: RestoreOptions & ClusterOptions) => {
       const { runRestore } = await import('./run-restore.ts');
       await runRestore(path, options);
     });

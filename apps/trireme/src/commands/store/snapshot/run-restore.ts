@@ -1,61 +1,51 @@
-import { createSystemTime } from '@trireme/adapter-system';
-import { createProgress } from '@trireme/adapter-terminal';
-import type { PointRequest, RestoreDone, RestoreOptions } from '@trireme/backup';
-import {
-  findRestoreTarget,
-  type RestoreTarget,
-  restoreCluster,
-  restoreMember,
-  restoreServer,
-  withSnapshotFile,
-} from '@trireme/backup';
+import { existsSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { dataDirectoryOf } from '@trireme/adapter-installation';
+import { createProgress, withCommandName } from '@trireme/adapter-terminal';
+import { type RestoreOptions, restoreFromSnapshot, withSnapshotFile } from '@trireme/backup';
 import { CodedError } from '@trireme/base';
-import type { OpenedSnapshot, RestoreReport } from '@trireme/store';
+import { memberRecordFile } from '@trireme/membership/node';
+import type { RestoreReport } from '@trireme/store';
+import type { Target } from '@trireme/target';
+import type { ClusterOptions } from '../../options/index.ts';
 
-/**
- * Higher than any number of revisions that clients can have seen since the snapshot. etcd's documentation advises this value for
- * Kubernetes.
- */
-const clusterBump = 1_000_000_000;
-
-export async function runRestore(file: string, options: RestoreOptions): Promise<void> {
-  const target = findRestoreTarget(options);
-  const isCluster = target.type !== 'store';
-  const { at, bumpRevision = isCluster ? clusterBump : 0, markCompacted = isCluster } = options;
-  if (bumpRevision > 0 !== markCompacted)
-    throw new CodedError(
-      'bad-flag',
-      'restore a snapshot: --mark-compacted and --bump-revision belong together. Give both, or neither.',
+export async function runRestore(file: string, options: RestoreOptions & ClusterOptions): Promise<void> {
+  if (options.bumpRevision === 0 && options.markCompacted)
+    throw badFlag('--mark-compacted needs a raised revision. Leave out --bump-revision 0.');
+  const target = targetOf(options);
+  if (target && options.initialCluster !== undefined)
+    throw badFlag(
+      "--initial-cluster is for members of 'store serve', and this restores the servers of a cluster. Leave it out.",
     );
-  const progress = createProgress();
-  const request: PointRequest = {
-    at,
-    bumpRevision,
-    withoutUsers: options.withoutUsers,
-    clusterSecrets: options.clusterSecrets,
-  };
-  const check = { skipHashCheck: options.skipHashCheck };
-  const done = await progress.stage('check and restore the snapshot', (note) =>
-    withSnapshotFile(file, { ...check, onProgress: (share) => note(`${Math.round(share * 100)}%`) }, (snapshot) =>
-      restore(snapshot, target, options, request, note),
+  const { skipHashCheck } = options;
+  const { report, next, caution } = await createProgress().stage('check and restore the snapshot', (note) =>
+    withSnapshotFile(
+      file,
+      { skipHashCheck, onProgress: (share) => note(`${Math.round(share * 100)}%`) },
+      (snapshot) => {
+        note('');
+        return restoreFromSnapshot(target, snapshot, options);
+      },
     ),
   );
-  console.log(reportText(done.report));
-  console.log(done.next);
+  console.log(withCommandName(`${reportText(report)}\n${next}`));
+  if (caution) console.error(caution);
 }
 
-async function restore(
-  snapshot: OpenedSnapshot,
-  target: RestoreTarget,
-  options: RestoreOptions,
-  request: PointRequest,
-  note: (text: string) => void,
-): Promise<RestoreDone> {
-  note('');
-  if (target.type === 'up') return restoreCluster(createSystemTime(), snapshot, target.clusterName, request, note);
-  if (target.type === 'server') return restoreServer(createSystemTime(), snapshot, target.dataDir, request);
-  return restoreMember(snapshot, options, request);
+/** Undefined for a member of `store serve`. `--name` is the name of that member, not of a cluster. */
+function targetOf(options: RestoreOptions & ClusterOptions): Target | undefined {
+  const { cluster: name, dataDir: given, clusterSecrets } = options;
+  if (name !== undefined && given !== undefined)
+    throw badFlag('--cluster and --data-dir both name the target. Give one.');
+  if (name !== undefined) return options.target({ name, nameFlag: '--cluster' });
+  const dataDir = resolve(given ?? dataDirectoryOf('server'));
+  const isOfServer =
+    dataDir === dataDirectoryOf('server') || [memberRecordFile(dataDir), join(dataDir, 'pki')].some(existsSync);
+  if (clusterSecrets === undefined && (given === undefined || !isOfServer)) return undefined;
+  return options.target({ dataDir, accepts: 'empty-directory' });
 }
+
+const badFlag = (why: string): Error => new CodedError('bad-flag', `restore a snapshot: ${why}`);
 
 function reportText({ restoredRevision, revision, versions, leases, revivedLeases }: RestoreReport): string {
   const raised = revision === restoredRevision ? '' : `, raised to ${revision}`;

@@ -3,16 +3,17 @@ import { createProgress, formatBytes, readUserText } from '@trireme/adapter-term
 import {
   defaultEndpoint,
   type EndpointOptions,
-  memberEndpoints,
   requestSnapshot,
   type SaveOptions,
   withSnapshotFile,
   writeSnapshotFile,
 } from '@trireme/backup';
 import { type Bytes, CodedError, messageOf } from '@trireme/base';
-import { defaultClusterName, findLocalCluster, type LocalCluster, transportTo } from '@trireme/dev-cluster';
 import { type EtcdSnapshotPiece, type EtcdUser, readEtcdSnapshot } from '@trireme/etcd-api';
 import { defaultMemberDirectory, memberRecordFile } from '@trireme/membership/node';
+import type { HttpTransport } from '@trireme/ports';
+import { connect } from '@trireme/target';
+import type { ClusterOptions } from '../../options/index.ts';
 
 /** A member from which a snapshot can be copied. */
 interface SnapshotPlace {
@@ -21,7 +22,7 @@ interface SnapshotPlace {
 }
 
 /** Saves a snapshot from the first member that answers. */
-export async function saveSnapshot(file: string, options: SaveOptions): Promise<void> {
+export async function saveSnapshot(file: string, options: SaveOptions & ClusterOptions): Promise<void> {
   const places = placesOf(options);
   const progress = createProgress();
   const refusals: string[] = [];
@@ -41,24 +42,30 @@ export async function saveSnapshot(file: string, options: SaveOptions): Promise<
   throw new CodedError('no-snapshot', `save a snapshot: no member delivered one. ${refusals.join('; ')}`);
 }
 
-function placesOf(options: SaveOptions): readonly SnapshotPlace[] {
+function placesOf(options: SaveOptions & ClusterOptions): readonly SnapshotPlace[] {
   const { cluster: name, dataDir } = options;
   if (name !== undefined || dataDir !== undefined) {
-    const cluster = findLocalCluster({ name: name ?? defaultClusterName, dataDir });
-    return cluster.by === 'up' ? placesAt(memberEndpoints(cluster.clusterName)) : [serverPlace(cluster)];
+    const target = options.target({ name, nameFlag: '--cluster' });
+    const endpoints = target.members.flatMap(({ etcdUrl }) => etcdUrl ?? []).join();
+    if (!target.keeper || endpoints === '') return [memberPlace(`the server of ${target.name}`, () => connect(target))];
+    const { ca: cacert, cert, key } = target.keeper.adminFiles;
+    return placesAt({ endpoints, cacert, cert, key });
   }
   const places = placesAt(options, userOf(options));
   // Without a store at the default endpoint, the server of this machine is meant.
   if (options.endpoints !== defaultEndpoint || !existsSync(memberRecordFile(defaultMemberDirectory))) return places;
-  return [...places, serverPlace(findLocalCluster({ name: defaultClusterName, dataDir: defaultMemberDirectory }))];
+  return [
+    ...places,
+    memberPlace('the server of this machine', () => connect(options.target({ dataDir: defaultMemberDirectory }))),
+  ];
 }
 
-/** A member that was started by hand. It need not serve etcd's API. */
-function serverPlace(cluster: LocalCluster): SnapshotPlace {
+/** A member of a cluster. It need not serve etcd's API. */
+function memberPlace(name: string, open: () => HttpTransport): SnapshotPlace {
   return {
-    name: `the server of ${cluster.clusterName}`,
+    name,
     async *pieces() {
-      const transport = transportTo(cluster);
+      const transport = open();
       try {
         const { sizeBytes, pieces } = await requestSnapshot(transport);
         let remainingBytes = sizeBytes;

@@ -1,15 +1,16 @@
 import { readNodeIdentity } from '@trireme/agent';
 import { messageOf } from '@trireme/base';
 import { requestJson } from '@trireme/client';
-import { type Cluster, createMemberSurvey, homeOf, type SurveyedMember, transportTo } from '@trireme/dev-cluster';
-import { probe, readMemberRecord } from '@trireme/membership/node';
+import { probe } from '@trireme/membership/node';
 import type { HttpTransport } from '@trireme/ports';
 import { isNodeReady } from '@trireme/rules/nodes';
 import type { Node } from '@trireme/schema/types/core/v1';
+import { connect, createMemberSurvey, type SurveyedMember, type Target } from '@trireme/target';
 import {
   nodeUpgradePath,
   type PartPlace,
   type PartState,
+  type Role,
   upgradePath,
   versionOfKubelet,
   versionPath,
@@ -17,7 +18,6 @@ import {
 import { readPartState } from '@trireme/upgrade-api/node';
 import type { ClusterView, Part } from '../../cluster-view.ts';
 import { connectAsNode, timed } from '../api-requests.ts';
-import { localNodeDirectories } from '../local-nodes.ts';
 
 /** A cluster as an upgrade sees and reaches it. */
 export interface ObservedCluster {
@@ -33,12 +33,11 @@ export interface ObservedCluster {
 
 const answerMs = 5000;
 
-export function observeCluster(cluster: Cluster): ObservedCluster {
-  const survey = createMemberSurvey(cluster, answerMs);
-  const first = transportTo(cluster);
+export function observeCluster(target: Target): ObservedCluster {
+  const survey = createMemberSurvey(target, answerMs);
+  const first = connect(target);
   let members: readonly SurveyedMember[] = [];
   let nodes: readonly Part[] = [];
-  const localNodes = localNodePlaces(cluster);
   const api = (): HttpTransport => {
     const ready = members.filter(({ report }) => report?.ready);
     const chosen = ready.find(({ report }) => report?.version) ?? ready[0];
@@ -47,7 +46,15 @@ export function observeCluster(cluster: Cluster): ObservedCluster {
   const memberOf = ({ id }: Pick<Part, 'id'>) => members.find((member) => `member ${member.id}` === id);
   const placeOf = (part: Pick<Part, 'id' | 'role' | 'name'>): PartPlace | undefined => {
     const member = memberOf(part);
-    return member ? memberPlace(cluster, member) : localNodes.get(part.name);
+    if (!member)
+      return placeOfPart(
+        target,
+        'node',
+        target.nodes.find(({ name }) => name === part.name),
+      );
+    const own = target.members.find(({ id, name }) => (id === undefined ? name === member.name : id === member.id));
+    const place = placeOfPart(target, 'member', own);
+    return place && { ...place, url: member.url };
   };
   const routeTo = (part: Pick<Part, 'id' | 'name'>) => {
     const member = memberOf(part);
@@ -92,7 +99,7 @@ export function observeFromNode(directory: string): ObservedCluster {
   const asProxy = connectAsNode(directory, 'proxyClient');
   const members = endpoints.map((url) => ({ url, transport: connectAsNode(directory, 'kubeletClient', [url]) }));
   let nodes: readonly Part[] = [];
-  const askMember = async ({ url, transport }: (typeof members)[number]): Promise<Part> => {
+  const partAt = async ({ url, transport }: (typeof members)[number]): Promise<Part> => {
     const { hostname: name } = new URL(url);
     const known = { id: url, role: 'member', name, address: name, isLocal: false } as const;
     const problem = await requestJson(transport, timed('GET', '/version')).then(
@@ -113,7 +120,7 @@ export function observeFromNode(directory: string): ObservedCluster {
       const own = (part: Part): Part =>
         part.name === nodeName ? { ...part, isLocal: true, state: readPartState(directory) } : part;
       return {
-        parts: [...(await Promise.all(members.map(askMember))), ...nodes.map(own)],
+        parts: [...(await Promise.all(members.map(partAt))), ...nodes.map(own)],
         isFinalized: false,
         isLocalOnly: true,
       };
@@ -169,35 +176,7 @@ async function listNodes(transport: HttpTransport, before: readonly Part[]): Pro
   }
 }
 
-function memberPlace(cluster: Cluster, { id, name, url }: SurveyedMember): PartPlace | undefined {
-  if (cluster.by === 'hand')
-    return readMemberRecord(cluster.dataDir)?.id === id
-      ? { role: 'member', directory: cluster.dataDir, url }
-      : undefined;
-  const ordinal =
-    cluster.by === 'up' ? cluster.spec.members.find((member) => member.name === name)?.ordinal : undefined;
-  if (ordinal === undefined) return undefined;
-  const { clusterName } = cluster;
-  return {
-    role: 'member',
-    directory: homeOf(clusterName).memberDirectory(ordinal),
-    url,
-    keeper: { clusterName, process: `server-${ordinal}` },
-  };
-}
-
-/** By the names of the nodes. */
-function localNodePlaces(cluster: Cluster): ReadonlyMap<string, PartPlace> {
-  const { clusterName } = cluster;
-  if (cluster.by === 'kubeconfig') return new Map();
-  if (cluster.by === 'up') {
-    const placeOf = (name: string, index: number): PartPlace => ({
-      role: 'node',
-      directory: homeOf(clusterName).nodeDirectory(name),
-      keeper: { clusterName, process: `agent-${index + 1}` },
-    });
-    return new Map(cluster.spec.nodes.map(({ name }, index) => [name, placeOf(name, index)]));
-  }
-  const own = localNodeDirectories().filter((directory) => readNodeIdentity(directory)?.clusterName === clusterName);
-  return new Map(own.map((directory) => [readNodeIdentity(directory)?.nodeName ?? '', { role: 'node', directory }]));
+function placeOfPart(target: Target, role: Role, part: Target['nodes'][number] | undefined): PartPlace | undefined {
+  const keeper = part?.process === undefined ? {} : { keeper: { clusterName: target.name, process: part.process } };
+  return part && { role, directory: part.directory, ...keeper };
 }

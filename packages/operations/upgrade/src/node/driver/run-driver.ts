@@ -6,8 +6,8 @@ import { Semaphore, TaskGroup } from '@trireme/async';
 import { backUpCluster } from '@trireme/backup';
 import { CodedError, messageOf } from '@trireme/base';
 import { requestJson } from '@trireme/client';
-import { type Cluster, defaultClusterName, findLocalCluster, homeOf } from '@trireme/dev-cluster';
 import { sleep, type Time } from '@trireme/ports';
+import { type Keeper, type KeptClusters, serverTarget, type Target } from '@trireme/target';
 import { type Goal, type Order, type PartPlace, upgradePaths } from '@trireme/upgrade-api';
 import { startJob, upgradeFiles } from '@trireme/upgrade-api/node';
 import type { Part } from '../../cluster-view.ts';
@@ -19,14 +19,10 @@ import { type ObservedCluster, observeCluster, observeFromNode } from './observe
 import { beatMs, type UpgradeRecord, writeRecord } from './upgrade-record.ts';
 
 /** Drives an upgrade from the machine of `place`, and reports in a file there and in the cluster. */
-export async function runDriver(time: Time, place: PartPlace, goal: Goal): Promise<void> {
+export async function runDriver(time: Time, clusters: KeptClusters, place: PartPlace, goal: Goal): Promise<void> {
   const files = upgradeFiles(place.directory);
-  const cluster =
-    place.role === 'node'
-      ? undefined
-      : findLocalCluster(
-          place.keeper ? { name: place.keeper.clusterName } : { name: defaultClusterName, dataDir: place.directory },
-        );
+  const kept = place.keeper && clusters.read(place.keeper.clusterName);
+  const cluster = kept ?? (place.role === 'node' ? undefined : serverTarget(place.directory));
   const observed = cluster ? observeCluster(cluster) : observeFromNode(place.directory);
   const reporter = createReporter(files.progress, goal, observed);
   const tasks = new TaskGroup((name, error) => console.error(`cannot ${name}: ${messageOf(error)}`));
@@ -46,7 +42,7 @@ export async function runDriver(time: Time, place: PartPlace, goal: Goal): Promi
       say: reporter.say,
       backUp: () => backUp(cluster, files.directory, reporter.say),
       handOver: () => requestJson<void>(observed.api() ?? noAdministrator(), timed('POST', upgradePaths.handOver, {})),
-      give: createOrderGiver(time, observed, { source: place.source, archive }),
+      give: createOrderGiver(time, observed, kept?.keeper, { source: place.source, archive }),
     };
     return driveUpgrade(ports, goal);
   };
@@ -60,7 +56,7 @@ function noAdministrator(): never {
   throw new CodedError('no-member', 'this machine has no server');
 }
 
-async function backUp(cluster: Cluster | undefined, directory: string, say: (text: string) => void): Promise<void> {
+async function backUp(cluster: Target | undefined, directory: string, say: (text: string) => void): Promise<void> {
   const file = join(directory, 'before-upgrade.tar.age');
   const unfinished = `${file}.new`;
   rmSync(unfinished, { force: true });
@@ -73,6 +69,7 @@ async function backUp(cluster: Cluster | undefined, directory: string, say: (tex
 function createOrderGiver(
   time: Time,
   observed: ObservedCluster,
+  keeper: Keeper | undefined,
   { source, archive }: { readonly source: string | undefined; readonly archive: string },
 ) {
   let isPacked = source === undefined;
@@ -83,8 +80,8 @@ function createOrderGiver(
       const files = upgradeFiles(place.directory);
       mkdirSync(files.directory, { recursive: true, mode: 0o700 });
       if (order.type === 'prepare' && source === undefined) copyFileSync(archive, files.archive);
-      if (order.type === 'switch' && place.keeper && !hasKeeper) {
-        await takeOverKeeper(homeOf(place.keeper.clusterName), place.keeper.clusterName);
+      if (order.type === 'switch' && keeper && !hasKeeper) {
+        await takeOverKeeper(keeper);
         hasKeeper = true;
       }
       return startJob(time, { ...place, source }, order);

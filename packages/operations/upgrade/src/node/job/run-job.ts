@@ -6,8 +6,8 @@ import { namesIn, pathsIn, readJsonFile, runCommand, writeFileDurably } from '@t
 import { formatBytes } from '@trireme/adapter-terminal';
 import { nodeFileName, readNodeIdentity } from '@trireme/agent';
 import { CodedError } from '@trireme/base';
-import { freeDiskBytes } from '@trireme/dev-cluster';
 import type { Time } from '@trireme/ports';
+import { freeDiskBytes, type KeptClusters } from '@trireme/target';
 import { type Change, type Job, type Order, type PartPlace, versionText } from '@trireme/upgrade-api';
 import { upgradeFiles } from '@trireme/upgrade-api/node';
 import { type Candidate, restartWithChecks } from '../../host/restart-with-checks.ts';
@@ -35,10 +35,13 @@ const keptChanges = 3;
 const memberData = ['log', 'state', 'pki', 'member.json'];
 
 /** Carries out an order on this machine. Throws only before it has stopped the part. */
-export async function runJob(time: Time, place: PartPlace, order: Order): Promise<Result> {
+export async function runJob(time: Time, clusters: KeptClusters, place: PartPlace, order: Order): Promise<Result> {
   const run = <Launch>(launcher: Launcher<Launch>): Promise<Result> =>
     order.type === 'prepare' ? prepare(time, launcher, place, order) : restart(time, launcher, place, order);
-  if (place.keeper) return run(createKeeperLauncher(time, place.keeper));
+  if (place.keeper) {
+    const { keeper, directory = '' } = clusters.read(place.keeper.clusterName);
+    return run(createKeeperLauncher(time, keeper, directory, place.keeper.process));
+  }
   if (existsSync(join(place.directory, '../../cluster.json')))
     throw new CodedError(
       'wrong-flag',

@@ -6,10 +6,11 @@ import {
   membersPath,
   statusPath,
 } from '@trireme/membership';
-import { probe, readMemberRecord } from '@trireme/membership/node';
+import { probe } from '@trireme/membership/node';
 import type { HttpTransport } from '@trireme/ports';
-import { serverOf, transportToMembers } from './ask-member.ts';
-import type { Cluster } from './find-cluster.ts';
+import { connect, serverOf } from './connect.ts';
+import { likelyUrl } from './read-sources.ts';
+import type { Target } from './target.ts';
 
 export interface SurveyedMember extends Pick<ListedMember, 'id' | 'name' | 'isLearner'> {
   /** The URL of its own API. For a member that has never answered, the most likely one. */
@@ -28,31 +29,30 @@ export interface MemberSurvey {
 
 type KnownMember = Omit<SurveyedMember, 'report'>;
 
-export function createMemberSurvey(cluster: Cluster, timeoutMs = 2000): MemberSurvey {
-  const server = new URL(serverOf(cluster));
-  // Only live members publish the address of their API. The others most likely have the same port as this one.
-  const likelyUrl = (peerUrl: string): string => `https://${new URL(peerUrl).hostname}:${server.port || 443}`;
+export function createMemberSurvey(target: Target, timeoutMs = 2000): MemberSurvey {
+  const server = serverOf(target);
+  const isKept = target.keeper !== undefined;
   const transports = new Map<string, HttpTransport>();
-  const connect = (url: string): HttpTransport => {
-    const transport = transports.get(url) ?? transportToMembers(cluster, [url]);
+  const connectTo = (url: string): HttpTransport => {
+    const transport = transports.get(url) ?? connect(target, [url]);
     transports.set(url, transport);
     return transport;
   };
   const askAll = <T>(urls: readonly string[], path: string) =>
-    Promise.all(urls.map((url) => probe<T>(connect(url), path, timeoutMs)));
-  let known = firstKnown(cluster, likelyUrl);
+    Promise.all(urls.map((url) => probe<T>(connectTo(url), path, timeoutMs)));
+  let known: readonly KnownMember[] = target.knownMembers.map((member) => ({ ...member, isLearner: false }));
   return {
-    connect,
+    connect: connectTo,
     async ask() {
-      // The members of `up` share the address of the kubeconfig and the one that they publish.
-      const seeds = [...new Set([...known.map(({ url }) => url), ...(cluster.by === 'up' ? [] : [server.origin])])];
+      // The members of a keeper share the address of the kubeconfig and the one that they publish.
+      const seeds = [...new Set([...known.map(({ url }) => url), ...(isKept ? [] : [new URL(server).origin])])];
       const [lists, lives] = await Promise.all([
         askAll<readonly ListedMember[]>(seeds, membersPath),
-        askAll<EndpointsAnswer>(cluster.by === 'up' ? [] : seeds, endpointsPath),
+        askAll<EndpointsAnswer>(isKept ? [] : seeds, endpointsPath),
       ]);
       const listed = lists.find(Boolean)?.map(({ peerUrl, ...member }): KnownMember => {
-        const before = known.find(({ id, name }) => id === member.id || (cluster.by === 'up' && name === member.name));
-        return { ...member, url: before?.url ?? likelyUrl(peerUrl) };
+        const before = known.find(({ id, name }) => id === member.id || (isKept && name === member.name));
+        return { ...member, url: before?.url ?? likelyUrl(server, peerUrl) };
       });
       // The shared address of a load balancer comes last, so that it names a member only if nothing else does.
       const own = [...known, ...(listed ?? [])].map(({ url }) => url);
@@ -74,24 +74,6 @@ export function createMemberSurvey(cluster: Cluster, timeoutMs = 2000): MemberSu
       for (const transport of transports.values()) await transport.close?.();
     },
   };
-}
-
-/** The members that this machine knows without asking. A member's record has those at the time when it joined, without their names. */
-function firstKnown(cluster: Cluster, likelyUrl: (peerUrl: string) => string): readonly KnownMember[] {
-  if (cluster.by === 'up')
-    return cluster.spec.members.map(({ name, apiPort }) => ({
-      id: name,
-      name,
-      url: `https://127.0.0.1:${apiPort}`,
-      isLearner: false,
-    }));
-  const record = cluster.by === 'hand' ? readMemberRecord(cluster.dataDir) : undefined;
-  return (record?.peers ?? []).map(({ id, url }) => ({
-    id,
-    name: id === record?.id ? record.name : new URL(url).hostname,
-    url: likelyUrl(url),
-    isLearner: false,
-  }));
 }
 
 /** Without a majority, and in 0.1, no member lists the others. A member that answers at a known URL replaces the one that was there. */

@@ -11,7 +11,7 @@ import { parseScrape } from './scrape.ts';
 const confirmedReadPath = '/api/v1/namespaces/kube-system';
 
 /** Closes the transport. */
-export async function askMember(transport: HttpTransport): Promise<MemberState> {
+export async function memberState(transport: HttpTransport): Promise<MemberState> {
   try {
     const answer = await measure(transport, statusPath, patientTimeoutMs);
     const report = jsonOf<MemberReport>(answer);

@@ -1,6 +1,0 @@
-export interface RecoverOptions {
-  readonly dataDir?: string;
-  readonly cluster?: string;
-  readonly member?: number;
-  readonly forceNewCluster?: boolean;
-}

@@ -1,0 +1,47 @@
+import { membersPath } from '@trireme/membership';
+import { connect, createMemberSurvey, likelyUrl, serverOf, type Target } from '@trireme/target';
+import type { ClusterFacts } from './cluster-status.ts';
+import { answerTimeoutMs, measure, patientTimeoutMs } from './measure.ts';
+import { memberState } from './member-state.ts';
+
+/** Finds all members and asks each one. Needs no majority. */
+export async function findMembers(target: Target): Promise<Pick<ClusterFacts, 'members' | 'isMemberListPartial'>> {
+  const askAt = async <Known>({ url, ...known }: Known & { readonly url: string }) => {
+    const state = await memberState(connect(target, [url], patientTimeoutMs));
+    return { ...known, address: new URL(url).host, ...state };
+  };
+  if (target.keeper) {
+    const own = target.members.map(({ ordinal, name, url, etcdUrl }) =>
+      askAt({ ordinal, name, url, ...(etcdUrl && { etcd: etcdUrl }) }),
+    );
+    return { members: await Promise.all(own) };
+  }
+  const { origin, hostname } = new URL(serverOf(target));
+  const survey = createMemberSurvey(target, answerTimeoutMs);
+  const surveyed = await survey.ask();
+  const serving = surveyed.find(({ report }) => report)?.url;
+  // 0.1 has no list of members, and 0.2 needs a majority for it.
+  const isOld = serving !== undefined && !surveyed.some(({ report }) => report?.version);
+  const isMemberListPartial = isOld && (await measure(survey.connect(serving), membersPath)).problem !== undefined;
+  await survey.close();
+  const first = await Promise.all(
+    surveyed.length > 0
+      ? surveyed.map(({ report, ...known }) => askAt(known))
+      : [askAt({ name: hostname, url: origin })],
+  );
+  // Later releases also know the others without a majority.
+  const remembered = first.find(({ health }) => health)?.health?.members ?? [];
+  const rest = await Promise.all(
+    remembered.map(({ id, name, isLearner, url, peerUrl }) => {
+      const found = first.find((each) => each.id === id);
+      const likely = () => likelyUrl(origin, URL.canParse(peerUrl) ? peerUrl : `https://${name}`);
+      if (!found) return askAt({ id, name, isLearner, url: url ?? likely() });
+      return { ...found, name: name === id ? found.name : name };
+    }),
+  );
+  // A member that answers, and that the others do not know, may run a cluster of its own.
+  const others = first.filter(
+    ({ id, state }) => rest.length === 0 || (state !== 'silent' && !rest.some((each) => each.id === id)),
+  );
+  return { members: [...rest, ...others].map((member, at) => ({ ordinal: at + 1, ...member })), isMemberListPartial };
+}

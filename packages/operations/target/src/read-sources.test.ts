@@ -1,0 +1,34 @@
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, expect, it } from 'vitest';
+import { certificatesOf, contextTarget } from './read-sources.ts';
+
+const directory = mkdtempSync(join(tmpdir(), 'read-sources-'));
+afterAll(() => rmSync(directory, { recursive: true }));
+
+function write(file: string, current: string, name: string): string {
+  const clusters = [{ name, cluster: { server: `https://${file}` } }];
+  const config = { 'current-context': current, contexts: [{ name, context: { cluster: name } }], clusters };
+  writeFileSync(join(directory, file), JSON.stringify(config));
+  return join(directory, file);
+}
+
+const missing = join(directory, 'missing');
+const files = [missing, write('first', 'shop', 'lab'), write('second', 'lab', 'shop')];
+
+it('merges several kubeconfigs as kubectl does', () => {
+  expect(contextTarget(files)).toMatchObject({ name: 'shop', urls: ['https://second'] });
+  expect(contextTarget(files, 'lab')).toMatchObject({ name: 'lab', urls: ['https://first'] });
+});
+
+it('names what is missing', () => {
+  expect(() => contextTarget([missing])).toThrow('the file does not exist');
+  expect(() => contextTarget(files, 'typo')).toThrow('its context "typo" does not exist');
+  expect(() => contextTarget([write('third', '', 'a')])).toThrow('it has no current context');
+});
+
+it('compares certificates without their line breaks', () => {
+  const pem = (text: string): string => `-----BEGIN CERTIFICATE-----\n${text}\n-----END CERTIFICATE-----\n`;
+  expect(certificatesOf(pem('AB\r\nCD') + pem('EF'))).toEqual(['ABCD', 'EF']);
+});

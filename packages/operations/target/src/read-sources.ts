@@ -1,0 +1,134 @@
+import { existsSync, readFileSync } from 'node:fs';
+import { homedir } from 'node:os';
+import { basename, delimiter, join } from 'node:path';
+import { loadKubeconfig, readContext, readKubeconfig } from '@trireme/adapter-credentials';
+import { commandOfUnit, dataDirectoryOf, serviceFiles } from '@trireme/adapter-installation';
+import { pathsIn } from '@trireme/adapter-system';
+import { readNodeIdentity } from '@trireme/agent';
+import { CodedError } from '@trireme/base';
+import { memberKubeconfig, readMemberRecord } from '@trireme/membership/node';
+import type { Found, Sources, TargetRequest } from './choose-target.ts';
+import { defaultClusterName, type KeptClusters, type Target } from './target.ts';
+
+const noParts = { members: [], nodes: [], knownMembers: [] };
+
+/** Reads kubeconfigs and the directories of this machine. Runs no credential plugin, and connects to nothing. */
+export function readSources({ dataDir, kubeconfig, context }: TargetRequest, clusters: KeptClusters): Sources {
+  const inFiles = (files: readonly string[], name = context): Found => attempt(() => contextTarget(files, name));
+  const home = [join(homedir(), '.kube', 'config')];
+  const listed = (process.env.KUBECONFIG ?? '').split(delimiter).filter(Boolean);
+  const kept = new Map(clusters.names().map((name) => [name, attempt(() => clusters.read(name))]));
+  const server = serverTarget(dataDir ?? dataDirectoryOf('server'));
+  const own = [...kept.values(), server].flatMap((each) => (each instanceof Error ? [] : [each]));
+  return {
+    flag: kubeconfig === undefined ? undefined : inFiles([kubeconfig]),
+    variable: process.env.KUBECONFIG ? inFiles(listed.length > 0 ? listed : home) : undefined,
+    home: inFiles(home),
+    kept,
+    server,
+    node: nodeTarget(dataDir),
+    ownContexts: new Map(own.map((each) => [each.kubeconfig, inFiles([each.kubeconfig], context ?? each.name)])),
+  };
+}
+
+/** As in kubectl, the first file with a current context chooses it, and the first file that defines a context wins. */
+export function contextTarget(files: readonly string[], wanted?: string): Target {
+  const configs = files.map((file) => ({ file, config: loadKubeconfig(file) }));
+  const name = wanted ?? configs.map(({ config }) => config?.['current-context']).find(Boolean);
+  const found = configs.find(({ config }) => config?.contexts?.some((each) => String(each.name) === String(name)));
+  if (!found) {
+    const why = !configs.some(({ config }) => config)
+      ? 'the file does not exist'
+      : name === undefined
+        ? 'it has no current context. Choose one with --context'
+        : `its context "${name}" does not exist`;
+    throw new CodedError('no-context', `read ${files.join(', ')}: ${why}`);
+  }
+  const login = readContext(found.file, name, found.config);
+  const cas = certificatesOf(login.tls.ca);
+  return { ...noParts, name: login.name, cas, urls: [login.url], kubeconfig: found.file, login };
+}
+
+/** The cluster of the server in `directory`. It has no members if the directory has none. */
+export function serverTarget(directory: string): Target {
+  const kubeconfig = memberKubeconfig(directory);
+  const record = readMemberRecord(directory);
+  if (!record) return { ...noParts, name: defaultClusterName, cas: [], urls: [], kubeconfig, directory };
+  const { id, name, clusterName, network, peers = [] } = record;
+  const { server, ca } = unlessFailed(() => readKubeconfig(kubeconfig, clusterName)) ?? {};
+  // The kubeconfig may name the virtual address, which no machine has while there is no majority.
+  const loopback = server && network?.virtualAddress ? [likelyUrl(server, 'https://127.0.0.1')] : [];
+  const peerUrl = record.usesEtcd ? undefined : peers.find((peer) => peer.id === id)?.url;
+  return {
+    name: clusterName,
+    cas: certificatesOf(ca),
+    urls: server ? [server, ...loopback] : [],
+    kubeconfig,
+    directory,
+    members: [{ id, ordinal: 1, name, directory, url: server ?? '', peerUrl }],
+    nodes: nodesIn(undefined)
+      .filter(({ identity }) => identity?.clusterName === clusterName)
+      .map(({ node }) => node),
+    // The record has the members at the time of the join, without their names.
+    knownMembers: (server ? peers : []).map((peer) => ({
+      id: peer.id,
+      name: peer.id === id ? name : new URL(peer.url).hostname,
+      url: likelyUrl(server ?? '', peer.url),
+    })),
+    egress: network?.egress ?? 'on',
+  };
+}
+
+/** Only live members publish the address of their API. The others most likely have the port of `server`. */
+export function likelyUrl(server: string, peerUrl: string): string {
+  return `https://${new URL(peerUrl).hostname}:${new URL(server).port || 443}`;
+}
+
+/** The certificates in a PEM text, in a form that can be compared. */
+export function certificatesOf(pem = ''): readonly string[] {
+  return [...pem.matchAll(/-BEGIN CERTIFICATE-+([^-]+)/g)].map(([, base64 = '']) => base64.replaceAll(/\s/g, ''));
+}
+
+/** A machine with only a node has no administrator's credentials. A node that has not joined yet still has logs. */
+function nodeTarget(dataDir: string | undefined): Target | undefined {
+  const all = nodesIn(dataDir);
+  const { node, identity } = all.find((each) => each.identity) ?? all[0] ?? {};
+  if (!node) return undefined;
+  const { clusterName: name = defaultClusterName, endpoints: urls = [], caPem } = identity ?? {};
+  return {
+    ...noParts,
+    name,
+    cas: certificatesOf(caPem),
+    urls,
+    kubeconfig: '',
+    directory: node.directory,
+    nodes: [node],
+  };
+}
+
+function nodesIn(dataDir: string | undefined) {
+  return (unlessFailed(() => pathsIn(join(dataDir ?? agentDirectory(), 'nodes'))) ?? []).map((directory) => {
+    const identity = unlessFailed(() => readNodeIdentity(directory));
+    return { node: { name: identity?.nodeName ?? basename(directory), directory }, identity };
+  });
+}
+
+function agentDirectory(): string {
+  const { unit } = serviceFiles('agent');
+  const words = process.getuid?.() === 0 && existsSync(unit) ? commandOfUnit(readFileSync(unit, 'utf8')) : [];
+  const at = words.lastIndexOf('--data-dir');
+  return (at < 0 ? undefined : words[at + 1]) ?? dataDirectoryOf('agent');
+}
+
+function attempt<T>(read: () => T): T | Error {
+  try {
+    return read();
+  } catch (error) {
+    return error as Error;
+  }
+}
+
+function unlessFailed<T>(read: () => T): T | undefined {
+  const result = attempt(read);
+  return result instanceof Error ? undefined : result;
+}
