@@ -1,6 +1,6 @@
 import { withCommandName } from '@trireme/adapter-terminal';
 import { Command } from 'commander';
-import { commands } from './commands/registry.ts';
+import { commandGroups } from './commands/registry.ts';
 import { optionText } from './terminal/option-text.ts';
 
 /**
@@ -16,9 +16,15 @@ export function createProgram(): Command {
       writeOut: (text) => process.stdout.write(withCommandName(text)),
       writeErr: (text) => process.stderr.write(withCommandName(text)),
     })
+    .addHelpText('after', '\nIn an emergency: ./trireme help emergency')
     .enablePositionalOptions()
     .exitOverride();
-  for (const register of commands) register(program);
+  for (const [task, commands] of Object.entries(commandGroups)) {
+    program.commandsGroup(`${task}:`);
+    for (const register of commands) register(program);
+  }
+  // Without their arguments, the names leave room for the descriptions.
+  program.configureHelp({ ...program.configureHelp(), subcommandTerm: (command) => command.name() });
   for (const command of withSubcommands(program)) command.helpCommand(false);
   return program;
 }

@@ -93,7 +93,7 @@ describe('a backup file', () => {
     rmSync(lab.path('encryption.yaml'));
     mkdirSync(lab.path('new'));
     await lab.type('backup restore saved --data-dir new --passphrase-file passphrase --config restored.yaml');
-    expect(readFileSync(lab.path('restored.yaml'), 'utf8')).toContain('history-retention: 3600s');
+    expect(readFileSync(lab.path('restored.yaml'), 'utf8')).toContain('history-retention: 1h');
     const { port } = await lab.startServer('new', '--config restored.yaml');
     const kubectl = `kubectl --data-dir old --server https://127.0.0.1:${port}`;
     expect(await lab.type(`${kubectl} get secret db -o jsonpath={.data.password}`)).toBe('YWJj');

@@ -3,8 +3,11 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { createProgram } from '../program.ts';
 import { commandReference } from './command-reference.ts';
+import { settingsReference } from './settings-reference.ts';
 
-it('docs/reference/commands.md matches the commands. If not, run: npm run commands', () => {
-  const page = readFileSync(join(import.meta.dirname, '../../../../docs/reference/commands.md'), 'utf8');
-  expect(page).toBe(commandReference(createProgram()));
+it.each([
+  ['commands.md', () => commandReference(createProgram())],
+  ['settings.md', settingsReference],
+])('docs/reference/%s is up to date. If not, run: npm run commands', (name, generate) => {
+  expect(readFileSync(join(import.meta.dirname, '../../../../docs/reference', name), 'utf8')).toBe(generate());
 });

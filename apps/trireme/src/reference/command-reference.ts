@@ -46,6 +46,7 @@ function section(command: Command, all: readonly Command[]): string {
     command.registeredArguments.length > 0 ? `    ./${help.commandUsage(command).trim()}\n` : '',
     list([...values, ...options]),
     shared.length > 0 ? `Shared: ${shared.join(', ')}.\n` : '',
+    command.options.some(isSetting) ? 'It also takes its [settings](settings.md), which `--help-all` lists.\n' : '',
     isServe ? idleFlags() : textAfterHelp(command),
   ]
     .filter(Boolean)
@@ -60,12 +61,16 @@ function optionRow(option: Option): readonly string[] {
   return [`\`${option.flags}\``, optionText(option)];
 }
 
-/** Without --help, which every command has. */
+/** Without --help, which every command has, and without the settings, which have a page of their own. */
 function optionsOf(command: Command): readonly Option[] {
   return command
     .createHelp()
     .visibleOptions(command)
-    .filter(({ long }) => long !== '--help');
+    .filter((option) => !option.long?.startsWith('--help') && !isSetting(option));
+}
+
+function isSetting({ helpGroupHeading = 'Options:' }: Option): boolean {
+  return helpGroupHeading !== 'Options:';
 }
 
 function firstWith(option: Option, all: readonly Command[]): Command | undefined {

@@ -2,11 +2,11 @@ import { existsSync, mkdirSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { writeFileDurably } from '@trireme/adapter-system';
 import { readUserConfiguration, readUserText } from '@trireme/adapter-terminal';
+import { presetsOf, settingsWithKey } from '@trireme/settings';
 import { type Document, isMap, parseDocument } from 'yaml';
 import type { ServicePart } from './unit-file.ts';
 
 export const defaultConfigFile = '/etc/trireme/config.yaml';
-export const defaultManifestsDirectory = '/etc/trireme/manifests';
 
 /** A value as it was written: `1.10`, `010` and `off` stay text, and only the flag's parser gives them a meaning. */
 export type ConfigValue = string | readonly string[] | Readonly<Record<string, string>>;
@@ -58,7 +58,8 @@ export function withChanges(entries: readonly ConfigEntry[], changes: readonly C
 }
 
 function replaces(change: ConfigEntry, { section, key }: ConfigEntry): boolean {
-  return change.key === key && (change.section === section || entriesFor(section as ServicePart, [change]).length > 0);
+  const isSame = change.key === key || settingsWithKey(key).some((each) => settingsWithKey(change.key).includes(each));
+  return isSame && (change.section === section || entriesFor(section as ServicePart, [change]).length > 0);
 }
 
 /** Makes the file have these entries, and keeps its comments and its order. Only root may read it. */
@@ -106,7 +107,7 @@ function entriesOf(section: ConfigSection, content: unknown): readonly ConfigEnt
 
 /** The data directory of this machine's server or agent: that of the configuration file if it can be read, otherwise the default. */
 export function dataDirectoryOf(part: ServicePart): string {
-  return configuredPath(part, 'data-dir') ?? `/var/lib/trireme/${part}`;
+  return configuredPath(part, 'data-dir') ?? presetsOf(part).dataDir;
 }
 
 /** The path that the machine's configuration file gives to a flag. Undefined also if the file cannot be read. */

@@ -17,7 +17,6 @@ export {
   configuredPath,
   dataDirectoryOf,
   defaultConfigFile,
-  defaultManifestsDirectory,
   entriesFor,
   readConfig,
   withChanges,
@@ -33,7 +32,7 @@ export {
   switchRelease,
 } from './releases.ts';
 export { removeService, type ServiceFiles, serviceFiles, writeService } from './service-files.ts';
-export { recordFirstCommand, setupLine } from './setup-line.ts';
+export { joinFlags, recordFirstCommand, setupLine } from './setup-line.ts';
 export { hasSystemd, lastLogLines, systemctl, unitState } from './systemd.ts';
 export {
   commandOfUnit,

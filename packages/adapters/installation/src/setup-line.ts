@@ -1,6 +1,7 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { withCommandName } from '@trireme/adapter-terminal';
+import { flagsFor } from '@trireme/settings';
 import { installationPaths } from './releases.ts';
 
 const calledAs = (): string => withCommandName('./trireme');
@@ -14,9 +15,14 @@ export function recordFirstCommand(source: string, root = '/'): void {
   if (dirname(source) !== releases) writeFileSync(firstCommand, `${calledAs()}\n`, { flush: true });
 }
 
+/** The flags that join the cluster at this address, with a token on standard input. */
+export function joinFlags(address: string): string {
+  return flagsFor('server', { join: [address], tokenFile: '-' }).join(' ');
+}
+
 /** The line that joins a new machine. It calls the program as the user did on this machine, with sudo if the user needs it. */
 export function setupLine(token: string, address: string, root = '/'): string {
   const { firstCommand } = installationPaths(root);
   const command = existsSync(firstCommand) ? readFileSync(firstCommand, 'utf8').trim() : calledAs();
-  return `echo ${token} | ${process.env.SUDO_USER ? 'sudo ' : ''}${command} setup --join ${address} --token-file -`;
+  return `echo ${token} | ${process.env.SUDO_USER ? 'sudo ' : ''}${command} setup ${joinFlags(address)}`;
 }

@@ -1,14 +1,8 @@
 import type { FlowControlOptions } from '@trireme/apiserver';
 import { CodedError } from '@trireme/base';
+import type { SectionOptions } from '@trireme/settings';
 
-/** kube-apiserver's flags that limit requests. */
-export interface FlowControlFlags {
-  readonly maxRequestsInflight?: number;
-  readonly maxMutatingRequestsInflight?: number;
-  readonly enablePriorityAndFairness?: 'true' | 'false';
-}
-
-export function readFlowControl(flags: FlowControlFlags): Partial<FlowControlOptions> {
+export function readFlowControl(flags: SectionOptions<'flowControl'>): Partial<FlowControlOptions> {
   const { maxRequestsInflight: reading, maxMutatingRequestsInflight: mutating, enablePriorityAndFairness } = flags;
   const priorityAndFairness = enablePriorityAndFairness !== 'false';
   if (priorityAndFairness && reading === 0 && mutating === 0) {

@@ -23,13 +23,11 @@ import {
   writeNextStart,
 } from '@trireme/membership/node';
 import { randomSuffix } from '@trireme/ports';
+import { flagsFor, sectionOptions } from '@trireme/settings';
 import { followFormat } from '@trireme/upgrade-api/node';
-import { accessOf } from './access/access-options.ts';
-import { auditOptionsOf } from './audit/audit-options.ts';
-import { checkBackupOptions } from './backup/check-backup-options.ts';
+import { checkBackupOptions } from './backup/backup-options.ts';
 import { keepBackups, scheduleOf } from './backup/keep-backups.ts';
 import { checkVirtualAddress } from './check-virtual-address.ts';
-import { controlLoopFlags } from './controllers/control-loop-options.ts';
 import { loadCloud } from './controllers/load-cloud.ts';
 import { readSchedulerSetup } from './controllers/read-scheduler-setup.ts';
 import { serveEtcdApi } from './etcd-api.ts';
@@ -178,7 +176,7 @@ async function startFromDirectory(
   world: World,
   flags: ServerOptions,
 ): Promise<{ readonly identity: Identity; readonly member: DiskMember; readonly peerUrl: string }> {
-  const { dataDir: dataDirectory, historyRetention: retentionMs = 0 } = flags;
+  const { dataDir: dataDirectory, pointInTimeRetention: retentionMs = 0 } = flags;
   const { advertise } = memberAddresses(flags);
   const store = await chooseStore(world, flags);
   const name = flags.name ?? hostname().toLowerCase();
@@ -189,10 +187,11 @@ async function startFromDirectory(
   await keepKubeconfig(world, identity, memberKubeconfig(dataDirectory), server);
   const { runtimeConfig } = options;
   const admissionControl = readAdmissionControl(options);
-  const audit = auditOptionsOf(options);
+  const audit = sectionOptions('audit', options);
   const flowControl = readFlowControl(options);
   const encryptionFile = options.encryptionProviderConfig;
-  const api = { runtimeConfig, admissionControl, audit, flowControl, encryptionFile, access: accessOf(options) };
+  const access = sectionOptions('access', options);
+  const api = { runtimeConfig, admissionControl, audit, flowControl, encryptionFile, access };
   const directory = {
     dataDirectory,
     store,
@@ -209,15 +208,15 @@ async function startFromDirectory(
 
 /** Runs scheduler and controllers in a process of their own, since nothing may block the event loop that carries Raft. */
 function keepControlLoops(world: World, options: ServerOptions, { record }: Identity, localUrl: string) {
-  const { dataDir, cloudProvider } = options;
+  const { dataDir } = options;
   const supervisor = createSupervisor(world, { tableFile: memberProcessTable(dataDir) });
   const self = thisProgram();
-  const flags = ['--data-dir', dataDir, '--server', localUrl, '--identity', record.name, ...controlLoopFlags(options)];
+  const flags = ['--data-dir', dataDir, '--server', localUrl, '--identity', record.name];
   if (options.manifestsDir) flags.push('--manifests-dir', options.manifestsDir);
   supervisor.keep({
     name: 'controllers',
     command: self.node,
-    args: [...self.args, 'controllers', ...flags, ...(cloudProvider ? ['--cloud-provider', cloudProvider] : [])],
+    args: [...self.args, 'controllers', ...flags, ...flagsFor('controllers', options)],
     logFile: join(dataDir, 'logs', 'controllers.log'),
   });
   return supervisor;

@@ -18,16 +18,15 @@ import {
 import { certificateIssuer, createRsaTokenSigner, readNextStart } from '@trireme/membership/node';
 import type { Describe } from '@trireme/schema';
 import { addVersionMetric, type ClusterFormat, finalizeFormat, isFinalized } from '@trireme/upgrade-api/node';
-import type { AccessOptions } from './access/access-options.ts';
 import { memberAccess } from './access/member-access.ts';
-import type { AuditOptions } from './audit/audit-options.ts';
 import { openAudit } from './audit/open-audit.ts';
 import type { Identity } from './identify.ts';
 import { connectKeyService } from './member/connect-key-service.ts';
 import { readEncryptionFile } from './member/encryption-file.ts';
-import { type HistoryFlags, openHistoryFiles } from './member/history-files.ts';
+import { openHistoryFiles } from './member/history-files.ts';
 import { createNodeDialer } from './member/node-dialer.ts';
 import type { Address } from './member-addresses.ts';
+import type { AccessOptions, AuditOptions, HistoryFlags } from './server-options.ts';
 import { checkObjectsCommand } from './server-options.ts';
 import type { OpenStore, ServerStore } from './store/server-store.ts';
 

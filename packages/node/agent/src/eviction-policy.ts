@@ -1,11 +1,8 @@
 import { CodedError } from '@trireme/base';
-import type { EvictionSignal, ThresholdValue } from '@trireme/kubelet';
-import {
-  defaultEvictionPolicy,
-  defaultImageDiskLimits,
-  type EvictionPolicy,
-  type ImageDiskLimits,
-} from '@trireme/kubelet';
+import { defaultEvictionPolicy, type EvictionPolicy, type ImageDiskLimits } from '@trireme/kubelet';
+import { defaults, type SectionOptions } from '@trireme/settings';
+
+export type EvictionOptions = SectionOptions<'eviction'>;
 
 export function evictionPolicy(options: EvictionOptions): EvictionPolicy {
   const { evictionHard, evictionSoft, evictionSoftGracePeriod, evictionMinimumReclaim } = options;
@@ -22,37 +19,17 @@ export function evictionPolicy(options: EvictionOptions): EvictionPolicy {
   });
   return {
     thresholds: [...hard, ...soft].map((each) => ({ ...each, minReclaim: evictionMinimumReclaim?.get(each.signal) })),
-    transitionMs: options.evictionPressureTransitionPeriod ?? defaultEvictionPolicy.transitionMs,
-    maxPodGraceSeconds: options.evictionMaxPodGracePeriod ?? defaultEvictionPolicy.maxPodGraceSeconds,
+    transitionMs: options.evictionPressureTransitionPeriod ?? defaults.evictionPressureTransitionPeriod,
+    maxPodGraceSeconds: options.evictionMaxPodGracePeriod ?? defaults.evictionMaxPodGracePeriod,
   };
 }
 
 export function imageDiskLimits(options: EvictionOptions): ImageDiskLimits {
-  const { highUsage, lowUsage } = defaultImageDiskLimits;
-  const high = options.imageGcHighThreshold ?? highUsage * 100;
-  const low = options.imageGcLowThreshold ?? lowUsage * 100;
+  const high = options.imageGcHighThreshold ?? defaults.imageGcHighThreshold;
+  const low = options.imageGcLowThreshold ?? defaults.imageGcLowThreshold;
   if (low < high) return { highUsage: high / 100, lowUsage: low / 100 };
   throw new CodedError(
     'image-thresholds',
     `agent: --image-gc-high-threshold ${high} must be greater than --image-gc-low-threshold ${low}`,
   );
 }
-
-/** The kubelet's flags for eviction and image garbage collection. Absent ones have upstream's defaults. */
-export interface EvictionOptions {
-  readonly evictionHard?: BySignal<ThresholdValue>;
-  readonly evictionSoft?: BySignal<ThresholdValue>;
-  /** In milliseconds. */
-  readonly evictionSoftGracePeriod?: BySignal<number>;
-  readonly evictionMinimumReclaim?: BySignal<ThresholdValue>;
-  /** In milliseconds. */
-  readonly evictionPressureTransitionPeriod?: number;
-  /** In seconds. */
-  readonly evictionMaxPodGracePeriod?: number;
-  /** In percent. */
-  readonly imageGcHighThreshold?: number;
-  /** In percent. */
-  readonly imageGcLowThreshold?: number;
-}
-
-export type BySignal<T> = ReadonlyMap<EvictionSignal, T>;

@@ -3,15 +3,8 @@
  * with the data path of Ingresses, and `watchdog`.
  */
 
-export {
-  type AgentOptions,
-  type ContainerOptions,
-  containerFlags,
-  imagesRoot,
-  mountNamespaceVariable,
-  type ReservedResources,
-} from './agent-options.ts';
-export { type BySignal, type EvictionOptions, evictionPolicy, imageDiskLimits } from './eviction-policy.ts';
+export { type AgentOptions, imagesRoot, mountNamespaceVariable } from './agent-options.ts';
+export { type EvictionOptions, evictionPolicy, imageDiskLimits } from './eviction-policy.ts';
 export { checkPasswordsCommand, type HttpProxyOptions } from './http-proxy/http-proxy-options.ts';
 export { nodeFileName, readNodeIdentity } from './identity/node-identity.ts';
 export { nodeTransport } from './identity/renew-identity.ts';

@@ -3,7 +3,7 @@ import { ipFamilyOf, splitRanges } from '@trireme/base';
 import type { Logger } from '@trireme/ports';
 import { networkPoliciesAnnotation } from '@trireme/rules/nodes';
 import { type NodeLink, nftFamily, nodeLinkAnnotation, podMtu } from '@trireme/service-proxy';
-import type { NetworkOptions, NetworkParts } from './agent-options.ts';
+import { defaults, type SectionOptions } from '@trireme/settings';
 
 export interface NodeNetwork {
   /** Annotations for the Node. The proxies of all nodes, this one included, choose their routes by them. */
@@ -14,7 +14,12 @@ export interface NodeNetwork {
 
 export async function readNodeNetwork(
   logger: Logger,
-  { nodeRoutes = 'auto', networkMtu, podNetwork, networkPolicies = 'on' }: NetworkOptions & NetworkParts,
+  {
+    nodeRoutes = defaults.nodeRoutes,
+    networkMtu,
+    podNetwork,
+    networkPolicies = defaults.networkPolicies,
+  }: SectionOptions<'network'>,
   addresses: readonly string[],
   podCidr: string,
   publicKey: string | undefined,

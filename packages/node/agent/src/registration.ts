@@ -1,16 +1,10 @@
 import { CodedError, parseCidr, splitRanges } from '@trireme/base';
 import type { Taint } from '@trireme/schema/types/core/v1';
+import { defaults, type SectionOptions } from '@trireme/settings';
 
 /** The kubelet's flags for its Node. `nodeLabel` and `nodeTaint` are k3s's names. */
-export interface RegistrationOptions {
-  readonly nodeLabels?: Readonly<Record<string, string>>;
-  readonly nodeLabel?: Readonly<Record<string, string>>;
-  readonly registerWithTaints?: readonly Taint[];
-  readonly nodeTaint?: readonly Taint[];
-  readonly maxPods?: number;
-}
+type RegistrationOptions = Partial<SectionOptions<'node'>>;
 
-const defaultMaxPods = 110;
 /** The first address of a range and that of the bridge, and in IPv4 the last. */
 const reservedAddresses = { 32: 3, 128: 2 } as const;
 
@@ -27,7 +21,7 @@ export function taintsOf({ registerWithTaints = [], nodeTaint = [] }: Registrati
 
 /** Throws 'too-many-pods' if the option promises more pods than the node's ranges have addresses. */
 export function maxPodsOf({ maxPods }: RegistrationOptions, podCidr: string): number {
-  if (maxPods === undefined) return defaultMaxPods;
+  if (maxPods === undefined) return defaults.maxPods;
   for (const range of splitRanges(podCidr)) {
     const { bits, prefix } = parseCidr(range);
     const room = 2 ** (bits - prefix) - reservedAddresses[bits as 32 | 128];

@@ -28,9 +28,10 @@ import { connectToMembers, hideToken, nodeKeyOf, readOptionalToken, readToken } 
 import type { HttpHandler } from '@trireme/ports';
 import type { CloudNode } from '@trireme/rules/nodes';
 import type { Taint } from '@trireme/schema/types/core/v1';
+import { defaults, flagsFor } from '@trireme/settings';
 import { kubeletVersionOf } from '@trireme/upgrade-api';
 import { addVersionMetric, withUpgradeRoutes } from '@trireme/upgrade-api/node';
-import { type AgentOptions, cloudNodeOf, networkPartFlags, type ReservedResources } from './agent-options.ts';
+import { type AgentOptions, cloudNodeOf } from './agent-options.ts';
 import { evictionPolicy, imageDiskLimits } from './eviction-policy.ts';
 import { connectNode } from './identity/connect-node.ts';
 import { type HeldIdentity, holdIdentity } from './identity/held-identity.ts';
@@ -127,23 +128,12 @@ export async function runAgent(flags: AgentOptions): Promise<void> {
         pulls,
       )
     : startSimulatedRuntime(world, podCidr);
+  const { httpAccessLog = defaults.httpAccessLog, httpThreads = defaults.httpThreads } = options;
   const proxyFlags = [
-    '--node-ip',
-    addresses.join(),
-    '--pod-cidr',
-    podCidr,
-    '--egress',
-    egress,
-    ...networkPartFlags(options),
-    ...(encrypts ? ['--wireguard'] : []),
+    ...['--node-ip', addresses.join(), '--pod-cidr', podCidr, ...(encrypts ? ['--wireguard'] : [])],
+    ...flagsFor('proxy', { ...options, egress, httpAccessLog, httpThreads }),
   ];
-  const httpFlags = [
-    '--http-access-log',
-    options.httpAccessLog ?? 'off',
-    '--http-threads',
-    String(options.httpThreads ?? 1),
-  ];
-  if (host) keepProxy(supervisor, root, [...proxyFlags, ...httpFlags]);
+  if (host) keepProxy(supervisor, root, proxyFlags);
   // PersistentVolumes name this path, so it is the same with either choice of paths.
   const volumesDirectory = persistentVolumesDirectory({ rootDirectory: paths.kubelet });
   const backups = createVolumeBackups(
@@ -256,7 +246,7 @@ interface KubeletPlace {
   readonly volumesDirectory: string;
   readonly routes: ReturnType<typeof nodeRoutes>;
   readonly staticPodPath: string | undefined;
-  readonly reserved: ReservedResources | undefined;
+  readonly reserved: AgentOptions['systemReserved'];
   readonly seccompDefault: boolean | undefined;
   readonly podPidsLimit: number | undefined;
   readonly recordSizes: { readonly usageMaxBytes: number | undefined; readonly logsMaxBytes: number | undefined };

@@ -5,10 +5,7 @@ import { type Config, type ConfigEntry, readConfig, withChanges, writeConfig } f
 import { timeInName } from '@trireme/adapter-system';
 import { CodedError, messageOf } from '@trireme/base';
 import type { MemberSettings, SettingsFile } from '@trireme/server';
-
-/** Keys of the configuration file that describe one machine or one start. The record of the member has the virtual address. */
-const ofMachine =
-  /^(data-dir|name|node-name|node-ip|node-external-ip|advertise-address|(shared-|peer-|etcd-)?listen|join|token|token-file|pod-cidr|virtual-address|change-setting)$/;
+import { settingsWithKey } from '@trireme/settings';
 
 /** The changes that give a machine the saved settings: what the saved file had, and the flags that the server ran with. */
 export function restoredEntries(saved: readonly ConfigEntry[], flags: MemberSettings['flags']): readonly ConfigEntry[] {
@@ -21,7 +18,7 @@ export function restoredEntries(saved: readonly ConfigEntry[], flags: MemberSett
   );
   // The flags have absolute paths, and win over the file. So does the section of the server.
   const same = (a: ConfigEntry, b: ConfigEntry): boolean => a.key === b.key && String(a.value) === String(b.value);
-  const kept = saved.filter(({ key }) => !ofMachine.test(key));
+  const kept = saved.filter(({ key }) => !settingsWithKey(key).some(({ backup }) => backup === 'never'));
   return [...kept, ...ofFlags.filter((flag) => !kept.some((entry) => entry.section !== 'agent' && same(entry, flag)))];
 }
 

@@ -1,14 +1,17 @@
 import { join, parse } from 'node:path';
-import type { ContainerOptions } from '@trireme/agent';
 import { splitRanges } from '@trireme/base';
-import type { Egress } from '@trireme/membership';
-import type { AccessOptions, AdmissionOptions, AuditOptions, BackupOptions, ControlLoopOptions } from '@trireme/server';
+import { type OptionsOf, pickOptions, type SectionName, type SectionOptions, settingsOf } from '@trireme/settings';
+
+/** The sections of settings that cluster.json has in an object of their own. Earlier releases read them there after a rollback. */
+export const nestedSections = ['admission', 'access', 'audit', 'backup'] as const;
+type Nested = (typeof nestedSections)[number];
+type NestedSettings = { readonly [Section in Nested]?: SectionOptions<Section> };
 
 /**
  * The settings that `up` chose when it created a cluster on this machine. Kept in cluster.json, so that all later commands and
  * restarts use the same.
  */
-export interface ClusterSpec extends ControlLoopOptions, ContainerOptions {
+export interface ClusterSpec extends NestedSettings, Omit<OptionsOf<'up'>, keyof SectionOptions<'up' | Nested>> {
   readonly formatVersion: 1;
   readonly name: string;
   readonly runtime: 'containerd' | 'simulated';
@@ -29,31 +32,25 @@ export interface ClusterSpec extends ControlLoopOptions, ContainerOptions {
   readonly serviceCidr: string;
   readonly dnsAddress: string;
   readonly clusterDomain: string;
-  /** How far back backups can go past the last compaction. Absent: not past it. */
+  /** The setting `pointInTimeRetention`. */
   readonly historyRetentionMs?: number;
-  /** In milliseconds. */
-  readonly historyMaxAge?: number;
-  /** In bytes. */
-  readonly historyMaxSize?: number;
-  /** The versions of the built-in API. Absent: the stable ones. */
-  readonly runtimeConfig?: string;
-  /** Absent: the default admission plugins. */
-  readonly admission?: AdmissionOptions;
-  /** Absent: users authenticate with certificates and service account tokens, and the authorizers are Node and RBAC. */
-  readonly access?: AccessOptions;
-  /** The path of an EncryptionConfiguration. Absent: the cluster's own keys encrypt Secrets. */
-  readonly encryptionProviderConfig?: string;
-  /** Absent: the defaults of the audit log. */
-  readonly audit?: AuditOptions;
-  /** Absent: the default schedule of backups. */
-  readonly backup?: BackupOptions;
-  /** Absent in clusters of older versions, where it is 'on'. */
-  readonly egress?: Egress;
   /** The ranges of the node network, IPv4 first. Absent with the simulated runtime. */
   readonly nodeCidr?: string;
   /** The port of the proxy through which nodes pull images. Absent with the simulated runtime. */
   readonly pullProxyPort?: number;
 }
+
+export type GivenSettings = SectionOptions<Exclude<SectionName, 'up'>, 'up'>;
+
+/** The settings that `up` was given, for its servers and agents. */
+export function givenSettings(spec: ClusterSpec): GivenSettings {
+  const nested = nestedSections.map((section) => spec[section]);
+  const retention = spec.historyRetentionMs && { pointInTimeRetention: spec.historyRetentionMs };
+  return Object.assign(pickOptions(spec, changeableByUp), ...nested, retention);
+}
+
+/** All settings of `up` but those that shape a new cluster. */
+export const changeableByUp = settingsOf('up').filter(({ section }) => section !== 'up');
 
 /** The nodes that were not removed. */
 export function presentNodes({ nodes }: Pick<ClusterSpec, 'nodes'>): readonly NodeSpec[] {

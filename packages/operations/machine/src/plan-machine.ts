@@ -12,6 +12,7 @@ import {
 import { CodedError } from '@trireme/base';
 import { parseJoinToken } from '@trireme/membership';
 import { readOptionalToken } from '@trireme/membership/node';
+import { settingsWithKey } from '@trireme/settings';
 import { type EarlierStart, findEarlierStart, onlyNodeName, partIn } from './machine-parts.ts';
 import { placeByRole, placeDataDirectory, runsServer, sharedAddress } from './plan-setup.ts';
 import type { FlagReader, SetupRequest } from './setup-request.ts';
@@ -54,7 +55,8 @@ export function planMachine(flags: FlagReader, request: SetupRequest): MachinePl
   const tokenRole = token === undefined ? undefined : parseJoinToken(token).role;
   const joins = server.join.length + agent.join.length > 0;
   const withServer = runsServer({ isServer: has('server'), isNode: has('agent'), joins, tokenRole });
-  const unused = withServer ? undefined : given.find(({ key }) => !flags.has('agent', key));
+  const isOfAgent = (key: string): boolean => settingsWithKey(key).some(({ takers }) => takers.includes('agent'));
+  const unused = withServer ? undefined : given.find(({ key }) => !isOfAgent(key));
   if (unused && !request.isFromFile)
     throw new CodedError(
       'bad-flag',

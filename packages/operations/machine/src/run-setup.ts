@@ -6,7 +6,6 @@ import {
   type Config,
   currentRelease,
   defaultConfigFile,
-  defaultManifestsDirectory,
   hasSystemd,
   installRelease,
   readConfig,
@@ -29,6 +28,7 @@ import { type CreateTokenRequest, tokensPath } from '@trireme/membership';
 import { memberKubeconfig, readMemberRecord } from '@trireme/membership/node';
 import type { HttpTransport } from '@trireme/ports';
 import { memberAddresses, type ServerOptions } from '@trireme/server';
+import { defaults } from '@trireme/settings';
 import { type MachinePlan, planMachine } from './plan-machine.ts';
 import { prepareHost } from './prepare-host.ts';
 import { getNode, memberProblem, memberTransport, nodeProblem, using } from './readiness.ts';
@@ -102,7 +102,7 @@ async function setUpServer(setup: Setup): Promise<ServerOptions> {
     await takeOver(setup, { part: 'server', token: setup.tokens.server, inputs: options });
     await waitForService('server', setup.timeoutMs, () => memberProblem(options), note);
   });
-  mkdirSync(options.manifestsDir ?? defaultManifestsDirectory, { recursive: true, mode: 0o700 });
+  mkdirSync(options.manifestsDir ?? defaults.manifestsDir, { recursive: true, mode: 0o700 });
   return options;
 }
 

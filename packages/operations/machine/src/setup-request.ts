@@ -25,8 +25,6 @@ export interface FlagReader {
   optionsOf<Part extends ServicePart>(part: Part, config: Config): PartOptions[Part];
   /** The part's flags as entries of its section. `directory`: the one that relative paths start from. */
   entriesOf(part: ServicePart, flags: readonly string[], directory: string): readonly ConfigEntry[];
-  /** Whether the part has a flag of this name. */
-  has(part: ServicePart, key: string): boolean;
 }
 
 export interface UninstallOptions {

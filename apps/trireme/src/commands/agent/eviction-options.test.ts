@@ -3,10 +3,10 @@ import { evictionPolicy, imageDiskLimits } from '@trireme/agent';
 import { defaultEvictionPolicy, defaultImageDiskLimits } from '@trireme/kubelet';
 import { Command } from 'commander';
 import { expect, it } from 'vitest';
-import { withEviction } from './eviction-options.ts';
+import { withSettingsOf } from '../config/setting-option.ts';
 
 function optionsOf(...flags: readonly string[]): EvictionOptions {
-  const command = withEviction(new Command('agent'))
+  const command = withSettingsOf('agent', new Command('agent'))
     .exitOverride()
     .configureOutput({ writeErr: () => undefined });
   return command.parse(flags, { from: 'user' }).opts();

@@ -2,7 +2,7 @@ import { defaultConfigFile } from '@trireme/adapter-installation';
 import type { ClaimName } from '@trireme/backup';
 import { backupJobCommand } from '@trireme/server';
 import { type Command, InvalidArgumentError, Option } from 'commander';
-import { withRepository } from '../options/backup-options.ts';
+import { serverOption } from '../config/setting-option.ts';
 import { examples, file, newFile, nonEmpty, withCluster, withLocalCluster } from '../options/index.ts';
 import type { BackupCommandOptions as Options } from './command-options.ts';
 
@@ -95,4 +95,10 @@ function claimName(text: string): ClaimName {
   const [, namespace, name] = /^([a-z0-9-]+)\/([a-z0-9][a-z0-9.-]*)$/.exec(text) ?? [];
   if (namespace && name) return { namespace, name };
   throw new InvalidArgumentError('Give the namespace and the name, like default/data-db-0.');
+}
+
+function withRepository(command: Command, help: string): Command {
+  return command
+    .addOption(serverOption('backup-repository', { help }))
+    .addOption(serverOption('backup-credentials-file'));
 }

@@ -8,12 +8,10 @@ import {
   type ServicePart,
 } from '@trireme/adapter-installation';
 import { CodedError, messageOf, nearNames } from '@trireme/base';
-import type { Command, Option } from 'commander';
+import { settingsOf } from '@trireme/settings';
+import type { Command } from 'commander';
 import { file } from '../options/index.ts';
-import { keyOf, parseValue } from './flag-values.ts';
-
-/** commander's own fields, which its types leave out. */
-type LinkedOption = Option & { readonly conflictsWith: readonly string[]; readonly implied?: object };
+import { SettingOption } from './setting-option.ts';
 
 /** `--config`, for `server` and `agent`. Values of the file apply where neither a flag nor a variable gives one. */
 export function withConfig(command: Command): Command {
@@ -30,27 +28,21 @@ export function withConfig(command: Command): Command {
     });
 }
 
-/** The options of a part that the file can set. */
-export function optionsInFile(program: Command | null, part: ServicePart): readonly Option[] {
-  const options = program?.commands.find((each) => each.name() === part)?.options ?? [];
-  return options.filter((option) => option.attributeName() !== 'config');
-}
-
-/** `command`: `server` or `agent` of a program, after it has parsed its flags. */
+/** `command`: `server` or `agent` after it has parsed its flags. */
 export function applyConfig(command: Command, config: Config): void {
   const part = command.name() as ServicePart;
-  for (const entry of config.entries) checkKey(command.parent, config, entry);
-  const options = optionsInFile(command.parent, part) as readonly LinkedOption[];
+  for (const entry of config.entries) checkKey(config, entry);
+  const options = command.options.filter((option) => option instanceof SettingOption);
   const isGiven = (name: string): boolean => ['cli', 'env'].includes(command.getOptionValueSource(name) ?? '');
   // Both options name one token.
   const hasToken = isGiven('token') || isGiven('tokenFile');
   for (const { key, value } of entriesFor(part, config.entries)) {
-    const option = options.find((each) => keyOf(each) === key);
+    const option = options.find((each) => each.name() === key);
     if (!option || isGiven(option.attributeName()) || (hasToken && /^token(-file)?$/.test(key))) continue;
     try {
       command.setOptionValueWithSource(
         option.attributeName(),
-        parseValue(option, value, dirname(config.file)),
+        option.parseValue(value, dirname(config.file)),
         'config',
       );
     } catch (cause) {
@@ -66,22 +58,22 @@ export function applyConfig(command: Command, config: Config): void {
 }
 
 /** commander applies `conflicts` and `implies` only to flags. */
-function followLinks(command: Command, options: readonly LinkedOption[], { file }: Config): void {
+function followLinks(command: Command, options: readonly SettingOption[], { file }: Config): void {
   const set = options.filter(
     (option) => !['default', undefined].includes(command.getOptionValueSource(option.attributeName())),
   );
   for (const option of set) {
-    const other = set.find((each) => option.conflictsWith.includes(each.attributeName()));
+    const other = set.find((each) => option.setting.conflicts?.includes(each.attributeName()));
     if (other)
-      throw new CodedError('bad-config', `read ${file}: "${keyOf(option)}" cannot be used with "${keyOf(other)}"`);
-    for (const [name, value] of Object.entries(option.implied ?? {}))
+      throw new CodedError('bad-config', `read ${file}: "${option.name()}" cannot be used with "${other.name()}"`);
+    for (const [name, value] of Object.entries(option.setting.implies ?? {}))
       if (command.getOptionValue(name) === undefined) command.setOptionValueWithSource(name, value, 'implied');
   }
 }
 
-function checkKey(program: Command | null, { file }: Config, { section, key }: ConfigEntry): void {
+function checkKey({ file }: Config, { section, key }: ConfigEntry): void {
   const keysOf = (...parts: readonly ServicePart[]) => [
-    ...new Set(parts.flatMap((part) => optionsInFile(program, part).map(keyOf))),
+    ...new Set(parts.flatMap((part) => settingsOf(part).flatMap(({ key, formerly }) => [key, formerly ?? []].flat()))),
   ];
   const all = keysOf('server', 'agent');
   const known = section === 'shared' ? all : keysOf(section);

@@ -3,7 +3,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { readConfig, type ServicePart, withChanges, writeConfig } from '@trireme/adapter-installation';
 import { afterAll, expect, it, vi } from 'vitest';
-import { createParts, flagReader, importConfig } from './flag-reader.ts';
+import { createProgram } from '../../program.ts';
+import { flagReader, importConfig } from './flag-reader.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'trireme-config-'));
 const file = join(directory, 'config.yaml');
@@ -12,7 +13,7 @@ afterAll(() => rmSync(directory, { recursive: true }));
 /** The options with which the command would run. */
 function optionsOf(part: ServicePart, text: string | Uint8Array, ...flags: readonly string[]): object {
   writeFileSync(file, text);
-  const program = createParts();
+  const program = createProgram();
   const command = program.commands.find((each) => each.name() === part);
   command
     ?.action(() => undefined)

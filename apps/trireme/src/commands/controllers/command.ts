@@ -1,13 +1,11 @@
 import type { ControllersOptions } from '@trireme/server';
 import type { Command } from 'commander';
-import { cloudProviderOption } from '../options/cloud-provider.ts';
-import { withControlLoops } from '../options/index.ts';
+import { withSettingsOf } from '../config/setting-option.ts';
 
 /** Internal: `server` keeps this process running beside itself. */
 export function registerControllers(program: Command): void {
-  withControlLoops(program.command('controllers', { hidden: true }))
+  withSettingsOf('controllers', program.command('controllers', { hidden: true }))
     .description('run the scheduler and the controllers of a member')
-    .addOption(cloudProviderOption())
     .requiredOption('--data-dir <path>', "the member's data directory")
     .requiredOption('--server <url>', 'the URL of the API')
     .requiredOption('--identity <name>', 'the holder name in the leases')

@@ -1,7 +1,6 @@
 import type { Command } from 'commander';
-import { withAccess } from '../options/access-options.ts';
-import { withAdmission } from '../options/admission-options.ts';
-import { directory, examples, file, integerIn, repeated, runtimeConfig, serviceRange } from '../options/index.ts';
+import { serverOption, withSettingsOf } from '../config/setting-option.ts';
+import { directory, examples, file, integerIn, repeated, serviceRange } from '../options/index.ts';
 import { type ApiServerFlags, apiServerCommand, nodesVariable } from './command-options.ts';
 import { writeAssets } from './write-assets.ts';
 
@@ -20,7 +19,7 @@ ${nodesVariable}=2 adds the controllers, the scheduler and two simulated nodes.`
     .action(async (options: { readonly dir?: string }) => {
       process.stdout.write(`${await writeAssets(options.dir)}\n`);
     });
-  withAccess(withAdmission(envtest.command(apiServerCommand, { hidden: true })))
+  withSettingsOf('envtest', envtest.command(apiServerCommand, { hidden: true }))
     .description('serve a cluster in this process, with the flags that envtest gives kube-apiserver')
     .option('--bind-address <host>', 'the address to serve the API at', '127.0.0.1')
     .requiredOption('--secure-port <port>', 'the port to serve the API at', integerIn(1, 65_535))
@@ -32,7 +31,9 @@ ${nodesVariable}=2 adds the controllers, the scheduler and two simulated nodes.`
     .option('--service-account-issuer <url>', 'the issuer of service account tokens')
     .option('--api-audiences <names>', 'the audiences that tokens may have', repeated(String), [])
     .option('--service-cluster-ip-range <cidr>', 'the address range of services', serviceRange)
-    .addOption(runtimeConfig().argParser((text, before?: string) => (before ? `${before},${text}` : text)))
+    .addOption(
+      serverOption('runtime-config').argParser((text, before?: string) => (before ? `${before},${text}` : text)),
+    )
     .allowUnknownOption()
     .allowExcessArguments()
     .action(async (flags: ApiServerFlags, command: Command) => {

@@ -6,7 +6,8 @@ import { CodedError } from '@trireme/base';
 import { createMetrics } from '@trireme/base/metrics';
 import { type CreateClusterOptions, createCluster, type HttpsOptions } from '@trireme/cluster/node';
 import { rsaTokenSignerOf } from '@trireme/membership/node';
-import { accessOf, memberAccess, readAdmissionControl, readProxyCa } from '@trireme/server';
+import { memberAccess, readAdmissionControl, readProxyCa } from '@trireme/server';
+import { sectionOptions } from '@trireme/settings';
 import { type ApiServerFlags, nodesVariable } from './command-options.ts';
 
 /** envtest always gives these flags, and the cluster does what they ask without reading them. */
@@ -35,7 +36,7 @@ function readNodes(): number | undefined {
 
 function clusterOptions(world: World, flags: ApiServerFlags, nodes: number | undefined): CreateClusterOptions {
   const { serviceAccountSigningKeyFile: keyFile, serviceClusterIpRange: serviceCidr, runtimeConfig } = flags;
-  const access = accessOf(flags);
+  const access = sectionOptions('access', flags);
   const modes = access.authorizationMode?.split(',');
   // envtest asks for RBAC alone, which grants kubelets nothing.
   const withNodes = nodes && modes && !modes.includes('Node') && { authorizationMode: ['Node', ...modes].join() };

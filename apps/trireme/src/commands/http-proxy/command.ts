@@ -1,18 +1,16 @@
 import { answerQuestions } from '@trireme/adapter-system';
 import { checkPasswordsCommand, type HttpProxyOptions } from '@trireme/agent';
 import type { Command } from 'commander';
-import { httpThreadsOption } from '../options/http-threads.ts';
+import { withSettingsOf } from '../config/setting-option.ts';
 
 /** Internal: `proxy` keeps this process running while the cluster has an Ingress or a Gateway. */
 export function registerHttpProxy(program: Command): void {
-  program
-    .command('http-proxy', { hidden: true })
+  withSettingsOf('http-proxy', program.command('http-proxy', { hidden: true }))
     .description('answer the HTTP requests to Ingresses and Gateways on a node')
     .requiredOption('--directory <path>', "the node's directory")
     .requiredOption('--node-ip <address>', 'the address to listen on')
     .requiredOption('--socket <path>', 'the Unix socket for the connection of the proxy')
     .requiredOption('--revision <text>', 'end when a proxy with another revision connects')
-    .addOption(httpThreadsOption())
     .action(async (options: HttpProxyOptions) => {
       const { runHttpProxy } = await import('@trireme/agent/http-proxy');
       await runHttpProxy(options);

@@ -4,18 +4,12 @@ import { join } from 'node:path';
 import { createMetrics } from '@trireme/base/metrics';
 import { silentLogger } from '@trireme/ports';
 import type { AccessOptions } from '@trireme/server';
-import {
-  accessFlags,
-  accessOf,
-  followSettings,
-  memberAccess,
-  readAuthentication,
-  readAuthorization,
-} from '@trireme/server';
+import { followSettings, memberAccess, readAuthentication, readAuthorization } from '@trireme/server';
+import { flagsFor, sectionOptions } from '@trireme/settings';
 import { createSeededRandom, createVirtualTime } from '@trireme/testkit';
 import { Command } from 'commander';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { withAccess } from './access-options.ts';
+import { withSettingsOf } from '../config/setting-option.ts';
 
 let directory: string;
 const inDirectory = (name: string, text: string): string => {
@@ -29,8 +23,8 @@ beforeAll(() => {
 afterAll(() => rmSync(directory, { recursive: true }));
 
 function parsed(...args: readonly string[]): AccessOptions {
-  const command = withAccess(new Command().exitOverride());
-  return accessOf(command.parse(args, { from: 'user' }).opts());
+  const command = withSettingsOf('server', new Command().exitOverride());
+  return sectionOptions('access', command.parse(args, { from: 'user' }).opts());
 }
 
 const oidc = ['--oidc-issuer-url', 'https://login.test', '--oidc-client-id', 'me'];
@@ -38,7 +32,7 @@ const oidc = ['--oidc-issuer-url', 'https://login.test', '--oidc-client-id', 'me
 it('passes the options on to another process', () => {
   const args = [...oidc, '--oidc-required-claim', 'a=b', '--oidc-required-claim', 'c=d', '--anonymous-auth', 'false'];
   const options = parsed(...args);
-  expect(parsed(...accessFlags(options))).toEqual(options);
+  expect(parsed(...flagsFor('server', options))).toEqual(options);
   expect(options.oidcRequiredClaim).toEqual(['a=b', 'c=d']);
 });
 
@@ -130,6 +124,6 @@ it.each([
   [['--enable-bootstrap-token-auth=false'], false],
 ])('accepts bootstrap tokens with %j: %s', (args, expected) => {
   const world = { time: createVirtualTime(), random: createSeededRandom(1), logger: silentLogger };
-  const passedOn = parsed(...accessFlags(parsed(...args)));
+  const passedOn = parsed(...flagsFor('server', parsed(...args)));
   expect(memberAccess(world, 'm1', createMetrics(), passedOn).bootstrapTokens).toBe(expected);
 });

@@ -1,12 +1,13 @@
 import type { AuditOptions } from '@trireme/server';
-import { auditFlags, auditOptionsOf, deliveryLimits } from '@trireme/server';
+import { deliveryLimits } from '@trireme/server';
+import { flagsFor, sectionOptions } from '@trireme/settings';
 import { Command } from 'commander';
 import { expect, it } from 'vitest';
-import { withAudit } from './audit-options.ts';
+import { withSettingsOf } from '../config/setting-option.ts';
 
 function parsed(args: readonly string[]): AuditOptions {
-  const command = withAudit(new Command().exitOverride().configureOutput({ writeErr: () => undefined }));
-  return auditOptionsOf(command.parse(args, { from: 'user' }).opts());
+  const command = withSettingsOf('server', new Command().exitOverride().configureOutput({ writeErr: () => undefined }));
+  return sectionOptions('audit', command.parse(args, { from: 'user' }).opts());
 }
 
 it("has upstream's defaults for the webhook", () => {
@@ -33,7 +34,7 @@ it.each(['log', 'webhook'] as const)('reads the flags of the %s, also in the pro
     'truncate-max-batch-size=900',
     'truncate-max-event-size=800',
   ].map((flag) => `--audit-${backend}-${flag}`);
-  expect(deliveryLimits(backend, parsed(auditFlags(parsed(flags))))).toEqual({
+  expect(deliveryLimits(backend, parsed(flagsFor('server', parsed(flags))))).toEqual({
     mode: 'blocking',
     mostEvents: 5,
     waitMs: 2000,

@@ -26,20 +26,14 @@ export {
   withTarget,
   withUserCluster,
 } from './cluster-options.ts';
-export { withContainers } from './container-options.ts';
-export { withControlLoops, withControlPlane } from './control-loop-options.ts';
-export { enablePriorityAndFairness, maxMutatingRequestsInflight, maxRequestsInflight } from './flow-control-options.ts';
-export { historyMaxAge, historyMaxSize } from './history-options.ts';
 export { moment } from './moment.ts';
 export { clusterName, domain, machineName } from './names.ts';
 export { duration, integerIn, timeout } from './numbers.ts';
 export { directory, file, newFile } from './paths.ts';
 export { type PodChoiceOptions, withPodChoice } from './pod-choice-options.ts';
 export { nonEmpty, repeatable, repeated } from './repeated.ts';
-export {
-  examples,
-  historyRetention,
-  joinTimeout,
-  logLevel,
-  runtimeConfig,
-} from './shared-options.ts';
+
+/** Help text with examples. Each line is a command without its `./trireme`. */
+export function examples(...lines: readonly string[]): string {
+  return `\nExamples:\n${lines.map((line) => `  ./trireme ${line}`).join('\n')}`;
+}

@@ -1,22 +1,16 @@
 import type { ProxyOptions } from '@trireme/agent';
 import { dnsUpstreamVariable } from '@trireme/membership';
 import { type Command, Option } from 'commander';
-import { egressOption } from '../options/egress.ts';
-import { httpAccessLogOption } from '../options/http-access-log.ts';
-import { httpThreadsOption } from '../options/http-threads.ts';
-import { withNetworkParts } from '../options/node-part-options.ts';
+import { withSettingsOf } from '../config/setting-option.ts';
 
 /** Internal: `agent` keeps this process running beside the kubelet. */
 export function registerProxy(program: Command): void {
-  withNetworkParts(program.command('proxy', { hidden: true }))
+  withSettingsOf('proxy', program.command('proxy', { hidden: true }))
     .description('run the service proxy, the routes and the DNS of a node')
     .requiredOption('--directory <path>', "the node's directory")
     .requiredOption('--node-ip <addresses>', 'the addresses of the node', (text) => text.split(','))
     .requiredOption('--pod-cidr <cidr>', "the range of the node's pods")
     .option('--wireguard', 'encrypt the traffic of pods between nodes')
-    .addOption(egressOption())
-    .addOption(httpAccessLogOption())
-    .addOption(httpThreadsOption())
     .addOption(
       new Option('--node-ports-on <which>', 'the addresses of this machine that serve node ports')
         .choices(['primary', 'all'])

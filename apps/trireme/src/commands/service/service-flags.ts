@@ -1,7 +1,8 @@
+import { resolve } from 'node:path';
 import type { ServicePart } from '@trireme/adapter-installation';
 import { readToken, type TokenSource } from '@trireme/membership/node';
 import type { Command } from 'commander';
-import { absolute } from '../config/flag-values.ts';
+import { SettingOption } from '../config/setting-option.ts';
 
 export interface ServiceFlags {
   /** The flags for the unit, without the token. */
@@ -33,7 +34,7 @@ export async function serviceFlags(
     }
     const value = inline.length > 0 ? inline.join('=') : (given[++i] ?? '');
     if (name === '--token' || name === '--token-file') continue;
-    const path = absolute(option, value, '.');
+    const path = option instanceof SettingOption ? option.absolute(value, '.') : resolve(value);
     if (path !== value || path.startsWith('/')) flags.push(name, path);
     else flags.push(...(inline.length > 0 ? [`${name}=${value}`] : [name, value]));
   }

@@ -1,8 +1,9 @@
 import { defaultConfigFile } from '@trireme/adapter-installation';
 import { readToken, type TokenSource } from '@trireme/membership/node';
 import { type Command, Option } from 'commander';
-import { optionsInFile } from '../config/apply-config.ts';
+import { withShortHelp } from '../../terminal/short-help.ts';
 import { collectFlags, flagReader, importConfig } from '../config/flag-reader.ts';
+import { optionsOf, serverOption } from '../config/setting-option.ts';
 import { examples, file, timeout } from '../options/index.ts';
 
 interface SetupOptions extends TokenSource {
@@ -11,7 +12,6 @@ interface SetupOptions extends TokenSource {
   readonly timeout: number;
 }
 
-/** Must be registered after `server` and `agent`, whose flags it accepts. */
 export function registerSetup(program: Command): void {
   const command = program
     .command('setup')
@@ -31,12 +31,18 @@ export function registerSetup(program: Command): void {
     .option('--no-open-ports', "do not open the cluster's ports in ufw or firewalld")
     .addHelpText(
       'after',
-      `${examples('setup', 'setup --join 10.0.0.1:6443 --token-file token', 'setup --tls-san api.example.com --node-name shop-1')}
+      `${examples('setup', 'setup --join 10.0.0.1:6443 --token-file token')}
 
-The first line creates a cluster, and prints the line for the other machines. All flags of ./trireme server and ./trireme agent are
-accepted, and kept in ${defaultConfigFile}. Run setup again to change them, or after you have edited that file.`,
+The first line creates a cluster, and prints the line for the other machines.
+Flags are kept in ${defaultConfigFile}. Run setup again to change them,
+or after you have edited that file.`,
     );
-  const flags = collectFlags(command, [...optionsInFile(program, 'server'), ...optionsInFile(program, 'agent')], '.');
+  withShortHelp(command, ['--join', '--token-file', '--tls-san', '--config']);
+  const dataDir = serverOption('data-dir', {
+    help: 'the directory for server/ and agent/, or that of a part that has run before',
+    otherwise: '/var/lib/trireme',
+  });
+  const flags = collectFlags(command, [dataDir, ...optionsOf('server'), ...optionsOf('agent')], '.');
   command.action(async (options: SetupOptions) => {
     const given = [...(options.config ? importConfig(options.config) : []), ...flags('shared')];
     const { runSetup } = await import('@trireme/machine/setup');

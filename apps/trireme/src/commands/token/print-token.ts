@@ -1,5 +1,5 @@
 import { lookup } from 'node:dns/promises';
-import { currentRelease, setupLine } from '@trireme/adapter-installation';
+import { currentRelease, joinFlags, setupLine } from '@trireme/adapter-installation';
 import { memberUrl } from '@trireme/adapter-system';
 import { withCommandName } from '@trireme/adapter-terminal';
 import { bareHost, CodedError } from '@trireme/base';
@@ -19,7 +19,7 @@ export async function printToken(options: TokenOptions): Promise<void> {
   const line = async (role: JoinRole): Promise<string> => {
     const token = await createToken(cluster, { role, ttlMs: options.ttl });
     if (usesSetup) return `${setupLine(token, address)}\n`;
-    return withCommandName(`echo ${token} | ./trireme ${role} --join ${address} --token-file -\n`);
+    return withCommandName(`echo ${token} | ./trireme ${role} ${joinFlags(address)}\n`);
   };
   process.stdout.write((await line('server')) + (await line('agent')));
   const notes = [

@@ -3,7 +3,7 @@ import type { World } from '@trireme/adapter-system';
 import { parseDurationMs } from '@trireme/base';
 import type { Metrics } from '@trireme/base/metrics';
 import type { MemberAccess } from '@trireme/member';
-import type { AccessOptions } from './access-options.ts';
+import type { AccessOptions } from '../server-options.ts';
 import { followSettings } from './follow-settings.ts';
 import { readAuthentication } from './read-authentication.ts';
 import { readAuthorization } from './read-authorization.ts';

@@ -7,7 +7,8 @@ import {
   validateAuthentication,
 } from '@trireme/apiserver';
 import { CodedError } from '@trireme/base';
-import type { AccessOptions } from './access-options.ts';
+import { defaults } from '@trireme/settings';
+import type { AccessOptions } from '../server-options.ts';
 import { readConfiguration } from './read-configuration.ts';
 
 /** The issuer of service account tokens. No other issuer may have its URL. */
@@ -40,8 +41,9 @@ export function readAuthentication(options: AccessOptions): AuthenticationSettin
 }
 
 function oidcSettings(options: AccessOptions): AuthenticationSettings {
-  const { oidcIssuerUrl: url, oidcClientId: clientId, oidcCaFile: caFile, oidcUsernameClaim: claim = 'sub' } = options;
-  const { oidcGroupsClaim: groups, oidcGroupsPrefix = '', oidcRequiredClaim = [], oidcSigningAlgs = 'RS256' } = options;
+  const all = { ...defaults, ...options };
+  const { oidcIssuerUrl: url, oidcClientId: clientId, oidcCaFile: caFile, oidcUsernameClaim: claim } = all;
+  const { oidcGroupsClaim: groups, oidcGroupsPrefix = '', oidcRequiredClaim = [], oidcSigningAlgs } = all;
   if (!url || !clientId)
     throw refused('oidc-issuer-url and oidc-client-id must be specified together when any oidc-* flags are set');
   const jwt = [

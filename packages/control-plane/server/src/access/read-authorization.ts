@@ -7,7 +7,8 @@ import {
   validateAuthorization,
 } from '@trireme/apiserver';
 import { CodedError } from '@trireme/base';
-import type { AccessOptions } from './access-options.ts';
+import { defaults } from '@trireme/settings';
+import type { AccessOptions } from '../server-options.ts';
 import { readConfiguration } from './read-configuration.ts';
 import { readWebhookKubeconfig } from './webhook-kubeconfig.ts';
 
@@ -46,9 +47,10 @@ function authorizerOf(type: string, options: AccessOptions): AuthorizerConfigura
     name: 'default',
     webhook: {
       timeout: '30s',
-      authorizedTTL: options.authorizationWebhookCacheAuthorizedTtl ?? '5m',
-      unauthorizedTTL: options.authorizationWebhookCacheUnauthorizedTtl ?? '30s',
-      subjectAccessReviewVersion: options.authorizationWebhookVersion ?? 'v1beta1',
+      authorizedTTL: options.authorizationWebhookCacheAuthorizedTtl ?? defaults.authorizationWebhookCacheAuthorizedTtl,
+      unauthorizedTTL:
+        options.authorizationWebhookCacheUnauthorizedTtl ?? defaults.authorizationWebhookCacheUnauthorizedTtl,
+      subjectAccessReviewVersion: options.authorizationWebhookVersion ?? defaults.authorizationWebhookVersion,
       failurePolicy: 'NoOpinion',
       connectionInfo: { type: 'KubeConfigFile', kubeConfigFile: options.authorizationWebhookConfigFile ?? '' },
     },

@@ -1,7 +1,7 @@
 import { readUserText } from '@trireme/adapter-terminal';
 import type { RequestHeaderSettings } from '@trireme/apiserver';
 import { CodedError } from '@trireme/base';
-import type { AccessOptions } from './access-options.ts';
+import type { AccessOptions } from '../server-options.ts';
 
 /** The CA of the authenticating proxies, in PEM. Undefined without such proxies. */
 export function readProxyCa({ requestheaderClientCaFile: file }: AccessOptions): string | undefined {

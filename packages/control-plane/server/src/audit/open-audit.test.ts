@@ -6,7 +6,7 @@ import { createMetrics } from '@trireme/base/metrics';
 import { type HttpRequest, type RemoteServer, silentLogger } from '@trireme/ports';
 import { createSeededRandom, createVirtualTime } from '@trireme/testkit';
 import { expect, it, onTestFinished } from 'vitest';
-import type { AuditOptions } from './audit-options.ts';
+import type { AuditOptions } from '../server-options.ts';
 import { openAudit } from './open-audit.ts';
 
 async function open(options: AuditOptions, files: Readonly<Record<string, string>> = {}) {

@@ -1,4 +1,5 @@
 import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import type { World } from '@trireme/adapter-system';
 import {
   type Audit,
@@ -14,9 +15,10 @@ import {
 import { CodedError, messageOf } from '@trireme/base';
 import type { Metrics } from '@trireme/base/metrics';
 import type { ConnectRemoteServer } from '@trireme/ports';
+import { defaults } from '@trireme/settings';
 import { readWebhookKubeconfig } from '../access/webhook-kubeconfig.ts';
-import type { AuditBackend, AuditOptions } from './audit-options.ts';
-import { defaultAuditLog } from './audit-options.ts';
+import type { AuditOptions } from '../server-options.ts';
+import type { AuditBackend } from './delivery-limits.ts';
 import { deliveryLimits } from './delivery-limits.ts';
 import { openRotatingFile } from './rotating-file.ts';
 
@@ -39,9 +41,12 @@ export async function openAudit(
   { dataDirectory, metrics, connectRemote }: AuditSurroundings,
   options: AuditOptions,
 ): Promise<OpenAudit> {
-  const path = options.auditLogPath ?? defaultAuditLog(dataDirectory);
-  const limits = { days: options.auditLogMaxage ?? 30, files: options.auditLogMaxbackup ?? 10 };
-  const sizeMegabytes = options.auditLogMaxsize ?? 100;
+  const path = options.auditLogPath ?? join(dataDirectory, 'logs', 'audit.log');
+  const limits = {
+    days: options.auditLogMaxage ?? defaults.auditLogMaxage,
+    files: options.auditLogMaxbackup ?? defaults.auditLogMaxbackup,
+  };
+  const sizeMegabytes = options.auditLogMaxsize ?? defaults.auditLogMaxsize;
   const lost = lossReporter(world, metrics);
   const sinks = [
     await openLog(world, path, { ...limits, sizeMegabytes }, options, lost),
@@ -134,7 +139,7 @@ async function openLog(
   options: AuditOptions,
   lost: ReportLoss,
 ): Promise<BufferedSink> {
-  const { auditLogFormat, auditLogCompress: compress = true } = options;
+  const { auditLogFormat, auditLogCompress: compress = defaults.auditLogCompress } = options;
   const rotation = { mostBytes: sizeMegabytes * 1024 * 1024, kept: files, mostAgeMs: days * dayMs, compress };
   const file =
     path === '-'
@@ -160,7 +165,7 @@ function openWebhook(
   options: AuditOptions,
   lost: ReportLoss,
 ): BufferedSink {
-  const { auditWebhookInitialBackoff = 10_000 } = options;
+  const { auditWebhookInitialBackoff = defaults.auditWebhookInitialBackoff } = options;
   const deliver = createWebhookDelivery(
     { ...world, connectRemote },
     readWebhookKubeconfig(file),

@@ -1,8 +1,9 @@
 import { join } from 'node:path';
 import type { Repository } from '@trireme/adapter-restic';
+import { defaults } from '@trireme/settings';
 import type { Identity } from '../identify.ts';
 import type { ServerOptions } from '../server-options.ts';
-import { defaultBackupDirectory, defaultBackupIntervalMs, defaultBackupKeep } from './backup-options.ts';
+import { defaultBackupDirectory } from './backup-options.ts';
 import {
   clusterMark,
   generatedPassphrase,
@@ -35,8 +36,8 @@ export function backupSettingsOf(
   const host = `${record.clusterName}-${clusterMark(held.current())}`;
   return {
     directory: options.backupDir ?? defaultBackupDirectory(dataDir),
-    intervalMs: options.backupInterval ?? defaultBackupIntervalMs,
-    keep: options.backupKeep ?? defaultBackupKeep,
+    intervalMs: options.backupInterval ?? defaults.backupInterval,
+    keep: options.backupKeep ?? defaults.backupKeep,
     host,
     series: `${host}-${record.name}`.replaceAll(/[^\w.-]/g, '_'),
     cacheDirectory: join(dataDir, 'restic-cache'),

@@ -20,7 +20,7 @@ describe('readMemberSettings', () => {
       advertiseAddress: '10.0.0.1',
       tokenFile: write('token', 'x'),
       tlsSan: ['api'],
-      historyRetention: 90_000,
+      pointInTimeRetention: 90_000,
     };
     expect(readMemberSettings({ ...options, config: false })).toEqual({
       flags: { 'tls-san': ['api'], 'history-retention': '90s' },

@@ -1,17 +1,16 @@
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { dirname, isAbsolute, join, resolve } from 'node:path';
-import { defaultConfigFile, defaultManifestsDirectory } from '@trireme/adapter-installation';
+import { defaultConfigFile } from '@trireme/adapter-installation';
 import { isDirectory } from '@trireme/adapter-system';
 import { readUserConfiguration } from '@trireme/adapter-terminal';
 import { CodedError } from '@trireme/base';
+import { defaults, type WrittenValue, writeOptions } from '@trireme/settings';
 import type { ServerOptions } from '../server-options.ts';
-
-type FlagValue = string | number | boolean | readonly string[];
 
 /** What a member needs beside its store and the cluster's secrets to run as it does now. */
 export interface MemberSettings {
   /** By the name of the flag. Without those that describe the machine, and those that the cluster keeps itself. */
-  readonly flags: Readonly<Record<string, FlagValue>>;
+  readonly flags: Readonly<Record<string, WrittenValue>>;
   /** The files that the flags name, and those that these files name. */
   readonly files: readonly SettingsFile[];
   /** The path of the machine's configuration file, which is among `files`. */
@@ -26,15 +25,6 @@ export interface SettingsFile {
   readonly base64: string;
 }
 
-const ofMachine = ['dataDir', 'name', 'listen', 'sharedListen', 'peerListen', 'etcdListen', 'advertiseAddress'];
-const ofStart = ['join', 'joinTimeout', 'token', 'tokenFile', 'logLevel', 'config', 'defaulted', 'changeSetting'];
-const ofCluster = ['clusterName', 'podCidr', 'serviceCidr', 'clusterDomain', 'egress', 'virtualAddress'];
-/** Places that the member writes to. Another machine may not have them. */
-const outputs = ['auditLogPath', 'backupDir'];
-const leftOut: ReadonlySet<string> = new Set([...ofMachine, ...ofStart, ...ofCluster, ...outputs]);
-
-/** Options whose number is a time in milliseconds. */
-const durationName = /(Retention|historyMaxAge|Interval|MaxWait|Backoff)$/;
 /** The fields by which Kubernetes' configuration files and kubeconfigs name other files. */
 const fileField = /^(path|kubeconfig|certificate-authority|client-certificate|client-key|.+File)$/;
 
@@ -43,15 +33,11 @@ type GivenOptions = Partial<ServerOptions> & { readonly config?: string | false 
 
 export function readMemberSettings(options: GivenOptions): MemberSettings {
   const { config = defaultConfigFile, manifestsDir } = options;
-  const kept = Object.entries(options).filter(
-    ([name, value]) =>
-      !leftOut.has(name) &&
-      value !== defaultManifestsDirectory &&
-      value !== undefined &&
-      !(Array.isArray(value) && value.length === 0),
+  const kept = writeOptions('server', options).filter(
+    ({ setting, value }) => setting.backup === 'always' && value !== defaults.manifestsDir,
   );
   const found = new Map<string, string>();
-  for (const [, value] of kept) if (typeof value === 'string' && isAbsolute(value)) addFile(found, value);
+  for (const { setting, value } of kept) if (setting.isPath && isAbsolute(`${value}`)) addFile(found, `${value}`);
   const configFile = config && existsSync(config) ? resolve(config) : undefined;
   if (configFile) addFile(found, configFile);
   if (manifestsDir && isDirectory(manifestsDir))
@@ -64,19 +50,11 @@ export function readMemberSettings(options: GivenOptions): MemberSettings {
       `read ${encryptionFile}: the file is gone, and a backup without its keys cannot be read. Put it back`,
     );
   return {
-    flags: Object.fromEntries(kept.map(([name, value]) => [flagName(name), flagValue(name, value as FlagValue)])),
+    flags: Object.fromEntries(kept.map(({ key, value }) => [key, value])),
     files: [...found].map(([path, base64]) => ({ path, base64 })),
     configFile,
     keyServices: encryptionFile === undefined ? [] : textsIn(documentOf(encryptionFile), /^endpoint$/),
   };
-}
-
-function flagName(option: string): string {
-  return option.replaceAll(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`);
-}
-
-function flagValue(option: string, value: FlagValue): FlagValue {
-  return typeof value === 'number' && durationName.test(option) ? `${value / 1000}s` : value;
 }
 
 function addFile(found: Map<string, string>, path: string, namesFiles = true): void {

@@ -1,7 +1,7 @@
 import { createRestic, parseCredentials, type Repository, requireCredentials } from '@trireme/adapter-restic';
 import { readUserText } from '@trireme/adapter-terminal';
 import { CodedError, hasCode, messageOf } from '@trireme/base';
-import type { BackupOptions } from './backup-options.ts';
+import type { BackupOptions } from '../server-options.ts';
 
 /** The repository that the options name, without its password. Reads the credentials each time, so new ones need no restart. */
 export function readRepository(options: BackupOptions): Omit<Repository, 'password'> | undefined {

@@ -43,13 +43,3 @@ function textOf(file: string): string | undefined {
     return undefined;
   }
 }
-
-export interface EncryptionFlags {
-  /** The absolute path of an EncryptionConfiguration. Absent: the cluster's own keys encrypt Secrets. */
-  readonly encryptionProviderConfig?: string;
-}
-
-/** The same option as a flag of another process. */
-export function encryptionFlags({ encryptionProviderConfig }: EncryptionFlags): readonly string[] {
-  return encryptionProviderConfig ? ['--encryption-provider-config', encryptionProviderConfig] : [];
-}

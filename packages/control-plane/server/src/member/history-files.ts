@@ -4,23 +4,17 @@ import { createNodeDisk } from '@trireme/adapter-disk';
 import { type ClientTls, createHttpsTransport } from '@trireme/adapter-http';
 import { httpsUrl } from '@trireme/adapter-system';
 import type { HistoryOptions } from '@trireme/apiserver';
-import { defaultHistoryLimits } from '@trireme/history-recorder';
 import { zlibCodec } from '@trireme/history-recorder/node';
 import { readNextStart } from '@trireme/membership/node';
-
-export interface HistoryFlags {
-  /** In milliseconds. */
-  readonly historyMaxAge?: number | undefined;
-  /** In bytes. 0: the member keeps no history. */
-  readonly historyMaxSize?: number | undefined;
-}
+import { defaults } from '@trireme/settings';
+import type { HistoryFlags } from '../server-options.ts';
 
 /** Opens the directory of a member's history. `tls`: an administrator's, for the other members. Undefined if history is off. */
 export async function openHistoryFiles(
   dataDirectory: string,
   {
-    historyMaxAge: maxAgeMs = defaultHistoryLimits.maxAgeMs,
-    historyMaxSize: maxBytes = defaultHistoryLimits.maxBytes,
+    historyMaxAge: maxAgeMs = defaults.historyMaxAge,
+    historyMaxSize: maxBytes = defaults.historyMaxSize,
   }: HistoryFlags,
   tls: () => ClientTls,
 ): Promise<HistoryOptions | undefined> {

@@ -3,14 +3,7 @@ import { readUserConfiguration } from '@trireme/adapter-terminal';
 import { type AdmissionControl, parsePluginConfigurations, type WebhookUsers } from '@trireme/apiserver';
 import { CodedError, isJsonObject, type JsonValue, messageOf } from '@trireme/base';
 import { readWebhookUsers } from '../access/webhook-kubeconfig.ts';
-
-/** The choice and the configuration of admission plugins. Absent: the plugins that are on by default. */
-export interface AdmissionOptions {
-  readonly enableAdmissionPlugins?: readonly string[];
-  readonly disableAdmissionPlugins?: readonly string[];
-  /** An absolute path. */
-  readonly admissionControlConfigFile?: string;
-}
+import type { AdmissionOptions } from '../server-options.ts';
 
 interface PluginConfiguration {
   readonly name?: string;
@@ -78,14 +71,4 @@ function pluginsOf(value: JsonValue): readonly PluginConfiguration[] {
 
 function invalid(file: string, problem: string): Error {
   return new CodedError(code, `read ${file}: ${problem}`);
-}
-
-/** The same options as flags of another process. */
-export function admissionFlags(options: AdmissionOptions): readonly string[] {
-  const { enableAdmissionPlugins: enable, disableAdmissionPlugins: disable, admissionControlConfigFile } = options;
-  return [
-    ...(enable ? ['--enable-admission-plugins', enable.join()] : []),
-    ...(disable ? ['--disable-admission-plugins', disable.join()] : []),
-    ...(admissionControlConfigFile ? ['--admission-control-config-file', admissionControlConfigFile] : []),
-  ];
 }

@@ -5,16 +5,10 @@ import { CodedError, fromUtf8, utf8 } from '@trireme/base';
 import type { Metrics } from '@trireme/base/metrics';
 import { BadRequest, type MemberRecord, type SettingsOffer, type SettingValues } from '@trireme/membership';
 import { type Kv, sleep } from '@trireme/ports';
+import { keyOf } from '@trireme/settings';
 import type { ServerOptions } from '../server-options.ts';
 import { changeOf, givenFixed, joinRefusal, planSettings, type SettingsNote, withChange } from './plan-settings.ts';
-import {
-  changeableSettings,
-  describeDifferences,
-  differing,
-  fixedSettings,
-  flagOf,
-  settingsIn,
-} from './shared-settings.ts';
+import { changeableSettings, describeDifferences, differing, fixedSettings, settingsIn } from './shared-settings.ts';
 
 /** Its value is the changeable `SettingValues` as JSON. Members of 0.2 replace the whole value of `settingsKey`, so it is another key. */
 const sharedKey = utf8('/trireme/shared-settings');
@@ -34,7 +28,7 @@ export function settingsOffer(options: ServerOptions): SettingsOffer {
   const { changeSetting = [], defaulted = [] } = options;
   const names = [...fixedSettings, ...changeableSettings].filter((name) => !defaulted.includes(name));
   const changes = changeableSettings.filter(
-    (name) => changeSetting.includes('all') || changeSetting.includes(flagOf(name)),
+    (name) => changeSetting.includes('all') || changeSetting.includes(keyOf(name)),
   );
   return { given: settingsIn(options, names), changes };
 }
@@ -72,7 +66,7 @@ export function agreeOnSettings(options: ServerOptions, record: MemberRecord): S
       const help = 'Settings in which this member differs from its cluster.';
       metrics.reading('trireme_settings_differing', help, 'gauge', () => [[names.length, {}]]);
       if (Object.keys(inherited).length > 0)
-        logger.log('info', 'settings taken from the cluster', { flags: Object.keys(inherited).map(flagOf).join() });
+        logger.log('info', 'settings taken from the cluster', { flags: Object.keys(inherited).map(keyOf).join() });
       const publish = (stored = own): SettingValues =>
         changed === before?.changed ? stored : withChange(stored, offer);
       for (; !signal.aborted; await sleep(time, everyMs, signal)) {

@@ -1,11 +1,11 @@
 import type { SettingsOffer, SettingValues } from '@trireme/membership';
+import { keyOf } from '@trireme/settings';
 import {
   anyFile,
   changeableSettings,
   describeDifferences,
   differing,
   fixedSettings,
-  flagOf,
   settingsIn,
 } from './shared-settings.ts';
 
@@ -82,7 +82,7 @@ function refusal(own: SettingValues, cluster: SettingValues, checked: readonly s
   const fixed = names.filter((name) => !changeableSettings.includes(name));
   const remedy =
     fixed.length > 0
-      ? `A cluster keeps ${fixed.map((name) => `--${flagOf(name)}`).join(' and ')} for ever: leave that out`
-      : `Use the cluster's value, or change it for all servers by adding: --change-setting ${names.map(flagOf).join()}`;
+      ? `A cluster keeps ${fixed.map((name) => `--${keyOf(name)}`).join(' and ')} for ever: leave that out`
+      : `Use the cluster's value, or change it for all servers by adding: --change-setting ${names.map(keyOf).join()}`;
   return `${describeDifferences(own, cluster, names)}. ${remedy}`;
 }

@@ -13,13 +13,13 @@ import {
 } from '@trireme/etcd-api';
 import { readNextStart } from '@trireme/membership/node';
 import { sleep } from '@trireme/ports';
+import { defaults } from '@trireme/settings';
 import { clusterMark } from '../backup/passphrase.ts';
 import { probeTimeoutMs } from '../health/probe-members.ts';
 import { memberAddresses } from '../member-addresses.ts';
 import type { ServerOptions } from '../server-options.ts';
 import { claimPrefix, prefixProblem, readPrefix } from './claim-prefix.ts';
 import { startEtcdMember } from './etcd-member.ts';
-import { defaultEtcdPrefix } from './etcd-options.ts';
 import { compactionKey } from './server-status.ts';
 import type { AddGauge, ServerStore } from './server-store.ts';
 
@@ -34,7 +34,7 @@ export async function connectEtcd(
   options: ServerOptions & { readonly etcdServers: readonly string[] },
   isMember: boolean,
 ): Promise<ServerStore> {
-  const { etcdServers: endpoints, etcdPrefix: prefix = defaultEtcdPrefix } = options;
+  const { etcdServers: endpoints, etcdPrefix: prefix = defaults.etcdPrefix } = options;
   const tls = readTls(options);
   const admins = endpoints.map((endpoint) => [endpoint, createEtcdAdmin({ endpoint, tls })] as const);
   const askAll = (timeoutMs: number): Promise<Statuses> =>

@@ -1,17 +1,11 @@
-import type { Egress } from '@trireme/membership';
-import type { NetworkParts } from '../agent-options.ts';
+import type { OptionsOf } from '@trireme/settings';
 
-export interface ProxyOptions extends NetworkParts {
+export interface ProxyOptions extends OptionsOf<'proxy'> {
   readonly directory: string;
   /** One address, or one of each IP family. The kubelet listens on the first. */
   readonly nodeIp: readonly string[];
   /** The ranges of the node's pods: one, or one of each family with a comma between them. */
   readonly podCidr: string;
-  /** Absent: on. */
-  readonly egress?: Egress;
-  /** Absent: off. */
-  readonly httpAccessLog?: 'on' | 'off';
-  readonly httpThreads?: number;
   /** The traffic of pods leaves the node only through WireGuard. */
   readonly wireguard?: boolean;
   /** The addresses of the node that serve node ports. */

@@ -1,18 +1,18 @@
 import { join } from 'node:path';
 import { type ProcessSpec, type ProgramCommand, serverArgs } from '@trireme/adapter-supervisor';
-import { containerFlags, mountNamespaceVariable } from '@trireme/agent';
+import { mountNamespaceVariable } from '@trireme/agent';
 import { hostPort } from '@trireme/base';
 import { dnsUpstreamVariable, egressVariable, machineLoopbackVariable, pullProxyVariable } from '@trireme/membership';
 import { readNextStart } from '@trireme/membership/node';
+import { flagsFor } from '@trireme/settings';
 import {
-  accessFlags,
-  admissionFlags,
-  auditFlags,
-  backupFlags,
-  controlLoopFlags,
-  encryptionFlags,
-} from '@trireme/server';
-import { type ClusterSpec, clusterRanges, givenAuditLog, type MemberSpec, type NodeSpec } from '../cluster-spec.ts';
+  type ClusterSpec,
+  clusterRanges,
+  givenAuditLog,
+  givenSettings,
+  type MemberSpec,
+  type NodeSpec,
+} from '../cluster-spec.ts';
 import type { Home } from '../home.ts';
 import { dnsRelayOf } from './dns-relay.ts';
 import type { TokenFiles } from './machine-tokens.ts';
@@ -65,40 +65,35 @@ function serverSpec(
   const advertised = spec.advertisedHost ?? spec.controlPlaneHost;
   const hosts = [...new Set(['127.0.0.1', spec.controlPlaneHost, advertised])];
   const name = `server-${member.ordinal}`;
-  const auditLogPath = givenAuditLog(spec, member);
   const flags = [
-    ['--data-dir', home.memberDirectory(member.ordinal)],
-    ['--no-config'],
-    // All members get their settings from the spec, which changes only while they are stopped.
-    ['--change-setting', 'all'],
-    ['--name', member.name],
-    ['--cluster-name', spec.name],
-    ['--listen', `127.0.0.1:${member.apiPort}`],
-    ...hosts.map((host) => ['--shared-listen', hostPort(host, spec.port)]),
-    ['--peer-listen', `127.0.0.1:${member.peerPort}`],
-    member.etcdPort ? ['--etcd-listen', `127.0.0.1:${member.etcdPort}`] : [],
-    ['--advertise-address', advertised],
-    ['--pod-cidr', spec.podCidr],
-    ['--service-cidr', spec.serviceCidr],
-    ['--cluster-domain', spec.clusterDomain],
-    spec.historyRetentionMs ? ['--history-retention', `${spec.historyRetentionMs}ms`] : [],
-    spec.historyMaxAge === undefined ? [] : ['--history-max-age', `${spec.historyMaxAge}ms`],
-    spec.historyMaxSize === undefined ? [] : ['--history-max-size', String(spec.historyMaxSize)],
-    spec.runtimeConfig ? ['--runtime-config', spec.runtimeConfig] : [],
-    admissionFlags(spec.admission ?? {}),
-    accessFlags(spec.access ?? {}),
-    auditFlags({ ...spec.audit, ...(auditLogPath && { auditLogPath }) }),
-    backupFlags(spec.backup ?? {}),
-    controlLoopFlags(spec),
-    encryptionFlags(spec),
-    tokenFile === undefined ? [] : ['--join', `127.0.0.1:${spec.port}`, '--token-file', tokenFile],
+    ...flagsFor('server', {
+      dataDir: home.memberDirectory(member.ordinal),
+      // All members get their settings from the spec, which changes only while they are stopped.
+      changeSetting: ['all'],
+      name: member.name,
+      clusterName: spec.name,
+      listen: [`127.0.0.1:${member.apiPort}`],
+      sharedListen: hosts.map((host) => hostPort(host, spec.port)),
+      peerListen: `127.0.0.1:${member.peerPort}`,
+      etcdListen: member.etcdPort ? `127.0.0.1:${member.etcdPort}` : undefined,
+      advertiseAddress: advertised,
+      podCidr: spec.podCidr,
+      serviceCidr: spec.serviceCidr,
+      clusterDomain: spec.clusterDomain,
+      ...givenSettings(spec),
+      // The nodes get it, because `up` can change it and a cluster's record cannot.
+      egress: undefined,
+      auditLogPath: givenAuditLog(spec, member),
+      ...(tokenFile && { join: [`127.0.0.1:${spec.port}`], tokenFile }),
+    }),
+    '--no-config',
   ];
   const pinned = readPinnedProgram(home, name);
   const [command = '', ...args] = pinned ? [...pinned.command, 'server'] : [self.node, ...serverArgs(self)];
   return {
     name,
     command,
-    args: [...args, ...(pinned?.flags ?? flags.flat())],
+    args: [...args, ...(pinned?.flags ?? flags)],
     ...(pinned?.env && { env: pinned.env }),
     logFile: join(home.logs, `${name}.log`),
   };
@@ -114,24 +109,26 @@ function agentSpec(
 ): ProcessSpec {
   const name = `agent-${ordinal}`;
   const flags = [
-    ['--data-dir', home.directory],
-    // Nodes on one machine have separate logs. A single node writes to /var/log, where log collectors look.
-    spec.nodes.length > 1 ? ['--log-dir', join(home.directory, 'nodes', node.name, 'pod-logs')] : [],
-    ['--no-config'],
-    ['--node-name', node.name],
-    ['--node-ip', node.address],
-    // These nodes share a bridge, so their pods need no room for a tunnel.
-    ['--node-routes', 'direct'],
-    ['--kubelet-port', String(node.kubeletPort)],
-    ['--join', `${spec.controlPlaneHost}:${spec.port}`, '--token-file', tokenFiles.agent],
-    ['--runtime', spec.runtime],
-    node.podCidr ? ['--pod-cidr', node.podCidr] : [],
-    containerFlags(spec),
+    ...flagsFor('agent', {
+      dataDir: home.directory,
+      // Nodes on one machine have separate logs. A single node writes to /var/log, where log collectors look.
+      logDir: spec.nodes.length > 1 ? join(home.directory, 'nodes', node.name, 'pod-logs') : undefined,
+      nodeName: node.name,
+      nodeIp: node.address,
+      // These nodes share a bridge, so their pods need no room for a tunnel.
+      nodeRoutes: 'direct',
+      kubeletPort: node.kubeletPort,
+      join: [`${spec.controlPlaneHost}:${spec.port}`],
+      tokenFile: tokenFiles.agent,
+      runtime: spec.runtime,
+      podCidr: node.podCidr || undefined,
+      ...givenSettings(spec),
+    }),
     // The disk of a laptop is often nearly full without harm, and images that were loaded by hand cannot be pulled again.
-    ['--eviction-hard', 'memory.available<100Mi', '--image-gc-high-threshold', '100'],
+    ...['--eviction-hard', 'memory.available<100Mi', '--image-gc-high-threshold', '100', '--no-config'],
   ];
   const pinned = readPinnedProgram(home, name);
-  const words = [...(pinned?.command ?? [self.node, ...self.args]), 'agent', ...(pinned?.flags ?? flags.flat())];
+  const words = [...(pinned?.command ?? [self.node, ...self.args]), 'agent', ...(pinned?.flags ?? flags)];
   const inNamespace = ['nsenter', `--net=/var/run/netns/${node.namespace}`, ...withHostName(node.name), ...words];
   const [command = '', ...rest] = node.namespace ? inNamespace : words;
   return {

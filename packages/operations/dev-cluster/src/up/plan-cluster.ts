@@ -2,6 +2,7 @@ import { existsSync } from 'node:fs';
 import { chooseRanges, hostRouteDestinations } from '@trireme/adapter-host-network';
 import { checkRanges, dnsOrdinal, serviceAddress } from '@trireme/adapter-system';
 import { CodedError, ipFamilyOf, rangeOfFamily, splitRanges } from '@trireme/base';
+import { defaults, presetsOf } from '@trireme/settings';
 import { type ClusterSpec, clusterRanges } from '../cluster-spec.ts';
 import { clusterNames, homeOf, readSpec } from '../home.ts';
 import { networkPlanOf, pathsOfNode } from '../node-plan.ts';
@@ -14,7 +15,7 @@ export async function planCluster(
   runtime: ClusterSpec['runtime'],
   ports: ClusterPorts,
 ): Promise<ClusterSpec> {
-  const nodeNames = Array.from({ length: options.nodes ?? 2 }, (_, index) => `node-${index + 1}`);
+  const nodeNames = Array.from({ length: options.nodes ?? defaults.nodes }, (_, index) => `node-${index + 1}`);
   const common = {
     formatVersion: 1,
     name: options.name,
@@ -24,7 +25,7 @@ export async function planCluster(
     clusterDomain: 'cluster.local',
   } as const;
   if (runtime === 'simulated') {
-    const { podCidr = '10.244.0.0/16', serviceCidr = '10.96.0.0/16' } = options;
+    const { podCidr, serviceCidr } = { ...presetsOf('server'), ...options };
     checkRanges(podCidr, serviceCidr);
     return {
       ...common,

@@ -7,6 +7,7 @@ import { createProgress, type Progress } from '@trireme/adapter-terminal';
 import { CodedError } from '@trireme/base';
 import { checkContainerHost } from '@trireme/machine/host-check';
 import { readSchedulerSetup } from '@trireme/server';
+import { defaults } from '@trireme/settings';
 import { defaultClusterName, diskWarning, freeDiskBytes } from '@trireme/target';
 import { withClusterLock, withPlacementLock } from '../cluster-lock.ts';
 import { type ClusterSpec, presentNodes } from '../cluster-spec.ts';
@@ -58,7 +59,7 @@ export async function runUp(options: UpOptions): Promise<void> {
 async function settle(options: UpOptions, progress: Progress): Promise<ClusterSpec> {
   const known = readSpec(options.name);
   if (known) refuseChanges(known, options);
-  const choose = () => choosePorts(options.port, options.members ?? 3);
+  const choose = () => choosePorts(options.port, options.members ?? defaults.members);
   // Checked before anything is installed or written, because the user has to free the port.
   await (known ? keepPorts(known) : choose());
   const host = await checkContainerHost();

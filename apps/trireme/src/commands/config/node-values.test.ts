@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { reservedResources } from './reserved-resources.ts';
+import { reservedResources } from './node-values.ts';
 
 it('reads amounts of cpu, memory and processes', () => {
   expect(reservedResources('cpu=200m,memory=500Mi,pid=1k')).toEqual({
