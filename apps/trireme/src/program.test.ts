@@ -26,6 +26,8 @@ it.each([
   ['up --nodes 0x2', "option '--nodes <n>' argument '0x2' is invalid. Give a whole number from 0 to 50."],
   ['up --nodes ', "option '--nodes <n>' argument '' is invalid."],
   ['up --port 80', "option '--port <port>' argument '80' is invalid."],
+  ['up --oidc-isuer-url x', '(Did you mean --oidc-issuer-url?)'],
+  ['setup --max-pod 1', '(Did you mean --max-pods?)'],
   ['up --timeout soon', 'Give a duration like 90s, 5m or 1h.'],
   ['down --name Shop', "option '--name <name>' argument 'Shop' is invalid."],
   ['logs kitchen', 'Allowed choices are up, server'],
@@ -47,6 +49,23 @@ it.each([
 ])('"%s" prints the usage', async (line, usage) => {
   const { exitCode, said } = await typed(line);
   expect([exitCode, said.includes(usage)]).toEqual([0, true]);
+});
+
+it('groups the commands by task, and ends with the help for emergencies', async () => {
+  const { said } = await typed('--help');
+  expect(said).toMatch(/\nStart:\n {2}setup .*\nMaintain:\n {2}backup .*trireme help emergency\n$/s);
+  expect(said).not.toContain('Internal');
+});
+
+it.each(['up', 'setup', 'server', 'agent'])('"%s --help" fits a screen, and --help-all has the rest', async (name) => {
+  const { said } = await typed(`${name} --help`);
+  const lines = said.split('\n');
+  expect([lines.length <= 24, lines.filter((line) => line.length > 80)]).toEqual([true, []]);
+  expect(said).toContain('--help-all');
+  const all = await typed(`${name} --help-all`);
+  const options = createProgram().commands.find((each) => each.name() === name)?.options ?? [];
+  const missing = options.filter(({ flags }) => !all.said.includes(`\n  ${flags}`)).map(({ long }) => long);
+  expect(missing).toEqual({ agent: [], setup: ['--token', '--history-retention'] }[name] ?? ['--history-retention']);
 });
 
 it.each(['version', '--version', '-v'])('"%s" prints the versions of the program and of Kubernetes', async (line) => {

@@ -69,7 +69,7 @@ export function settingsOf(taker: Taker): readonly Setting[] {
 
 /** The rows of a key of the configuration file, which may be a former one. */
 export function settingsWithKey(key: string): readonly Setting[] {
-  return settings.filter((setting) => setting.key === key || setting.formerly === key);
+  return settings.filter((setting) => setting.section !== 'up' && [setting.key, setting.formerly].includes(key));
 }
 
 /** 'oidc-ca-file' for 'oidcCaFile'. */

@@ -27,6 +27,7 @@ function run(shell: string, script: string): readonly string[] {
 const cases: readonly (readonly [typed: string, offered: readonly string[]])[] = [
   ['st', ['status', 'store']],
   ['up --mem', ['--members']],
+  ['setup --max-p', ['--max-pods']],
   ['up --runtime ', ['containerd', 'simulated']],
   ['--version store sn', ['snapshot']],
   ['store snapshot r', ['restore']],

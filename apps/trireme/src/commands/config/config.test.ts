@@ -57,6 +57,8 @@ it.each<[ServicePart, string, object]>([
     { dataDir: join(directory, 'data'), schedulerConfig: file },
   ],
   ['server', '{"log-level": "warn", "max-requests-inflight": 5}', { logLevel: 'warn', maxRequestsInflight: 5 }],
+  ['server', 'history-retention: 1h', { pointInTimeRetention: 3_600_000 }],
+  ['server', 'point-in-time-retention: 1h', { pointInTimeRetention: 3_600_000 }],
   ['server', '# nothing\n', { logLevel: 'info' }],
   ['server', 'max-pods: 5\nlog-level: warn\nagent:\n  log-level: debug\nserver:\n', { logLevel: 'warn' }],
   ['agent', 'agent: {log-level: debug}\nlog-level: warn', { logLevel: 'debug' }],
@@ -132,5 +134,12 @@ it('lets a new flag replace the key in the sections', () => {
     { section: 'agent', key: 'pod-cidr', value: '10.1.0.0/24' },
     { section: 'shared', key: 'audit-log-path', value: join(directory, 'a.log') },
     ...changes,
+  ]);
+});
+
+it('lets the new name of a flag replace the former one', () => {
+  const entry = (key: string) => ({ section: 'shared' as const, key, value: '1h' });
+  expect(withChanges([entry('history-retention')], [entry('point-in-time-retention')])).toEqual([
+    entry('point-in-time-retention'),
   ]);
 });
