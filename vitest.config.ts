@@ -1,5 +1,6 @@
-import { basename, join } from 'node:path';
+import { basename, join, relative } from 'node:path';
 import { defineConfig } from 'vitest/config';
+import { hangMs } from './packages/testing/programs/src/eventually.ts';
 import { compileCacheOf } from './tools/ci/compile-cache.ts';
 import { createTestReporter } from './tools/ci/report-tests.ts';
 import { unitTests } from './tools/ci/unit-tests.ts';
@@ -11,6 +12,9 @@ const isWorkspace = process.cwd() === workspaceRoot;
 const reportFile =
   process.env.TRIREME_TEST_REPORT ??
   join(workspaceRoot, 'dist/test-results', `${isWorkspace ? 'unit' : basename(process.cwd())}.json`);
+
+// A test in test/ or tools/ may wait for a whole series of real processes.
+const testLimitMs = /^(test|tools)\b/.test(relative(workspaceRoot, process.cwd())) ? 6 * hangMs : 2 * hangMs;
 
 process.env.NODE_COMPILE_CACHE ??= compileCacheOf(workspaceRoot);
 
@@ -28,8 +32,8 @@ export default defineConfig({
     restoreMocks: true,
     setupFiles: [join(workspaceRoot, 'tools/ci/prepare-file.ts')],
     // Only a test that hangs reaches these limits, even on a busy machine.
-    testTimeout: 300_000,
-    hookTimeout: 300_000,
-    expect: { poll: { timeout: 60_000 } },
+    testTimeout: testLimitMs,
+    hookTimeout: testLimitMs,
+    expect: { poll: { timeout: hangMs } },
   },
 });

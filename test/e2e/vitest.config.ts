@@ -19,8 +19,6 @@ export default mergeConfig(
     test: {
       globalSetup: ['./src/global-setup.ts'],
       fileParallelism: false,
-      testTimeout: 600_000,
-      hookTimeout: 900_000,
       sequence: { sequencer: ByName, concurrent: false, shuffle: false },
     },
   }),

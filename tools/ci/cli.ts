@@ -1,18 +1,30 @@
-import { rmSync } from 'node:fs';
+import { rmSync, writeFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
+import { testAffected } from './affected.ts';
 import { compileCacheOf } from './compile-cache.ts';
 import { createProgress } from './progress.ts';
 import { runSteps, type Step } from './run-steps.ts';
 import { readProgress, readReport } from './test-report.ts';
-import { endToEndTasksOf, longFiles, quickTaskOf, type TestTask, unitTask } from './test-tasks.ts';
-import { closingLine, judge, type Repeat, type Reports, repeatsOf, unstableOf, withRepeat } from './verdict.ts';
+import { quickTaskOf, stagesOf, type TestTask } from './test-tasks.ts';
+import {
+  closingLine,
+  costsOf,
+  judge,
+  type Repeat,
+  type Reports,
+  repeatsOf,
+  unstableOf,
+  withRepeat,
+} from './verdict.ts';
 
 // ./trireme test runs the checks and tests, also on a new checkout. It continues after a failure, so that one run shows all
 // of them, and ends with a line that adds up all test runners.
 const { values } = parseArgs({
   options: {
+    affected: { type: 'boolean', default: false },
+    base: { type: 'string' },
     quick: { type: 'boolean', default: false },
     long: { type: 'boolean', default: false },
     'no-e2e': { type: 'boolean', default: false },
@@ -23,23 +35,27 @@ const { values } = parseArgs({
 if (values.help) {
   console.log(`Runs the checks and tests of this checkout.
 
-Usage: ./trireme test [--quick | --long] [--no-e2e] [--no-install]
+Usage: ./trireme test [--affected [--base COMMIT] | --quick | --long] [--no-e2e] [--no-install]
 
+  --affected    only the checks, and the tests of the packages that your change can affect
+  --base        the change starts at this commit (default: the upstream branch, else the last commit)
   --quick       only the tests that need neither root nor system packages, in about three minutes
-  --long        also the longer tests on machines and of simulate, and more seeds of the simulations
-  --no-e2e      leave out the end-to-end tests on a real cluster
+  --long        also the longer tests on real processes and machines, and more seeds of the simulations
+  --no-e2e      only the checks and the unit tests
   --no-install  do not install missing system packages; tests that need them are skipped
 
 A test file that fails runs once more, alone, at the end. If it passes then, its failures are listed as
-unstable. They fail the run only for tests of the store and of membership.
+unstable. That fails the run for tests of the store and of membership, and with --long for all tests.
 
 Examples:
   ./trireme test
-  ./trireme test --quick`);
+  ./trireme test --affected`);
   process.exit(0);
 }
 
 const root = join(import.meta.dirname, '../..');
+if (values.affected) process.exit(testAffected(root, values.base));
+
 const results = join(root, 'dist/test-results');
 const cores = availableParallelism();
 const progress = createProgress(process.stdout);
@@ -52,7 +68,6 @@ const options = {
 
 const step = (name: string, ...command: readonly string[]): Step => ({ name, command, cwd: root });
 const checks = [
-  step('bundle', process.execPath, 'tools/bundle/cli.ts'),
   step('types', 'tsc', '-p', 'tsconfig.json'),
   step('format and lint', 'biome', 'check', '.'),
   step('types of the pure layers', 'tsc', '-p', 'tsconfig.core.json'),
@@ -61,17 +76,16 @@ const checks = [
   step('layers', process.execPath, 'tools/layers/cli.ts'),
 ];
 progress.print(`Running ${values.quick ? 'the quick tests' : 'the checks and tests'} on ${cores} cores.\n`);
-const failedSteps = [...(await runSteps(checks, { ...options, parallel: cores }))];
-const install = step('system packages', process.execPath, 'dist/trireme.mjs', 'install', '--for-tests');
+const preparations = [step('bundle', process.execPath, 'tools/bundle/cli.ts')];
 if (!values['no-install'] && !values.quick)
-  failedSteps.push(...(await runSteps([install], { ...options, parallel: 1 })));
+  preparations.push(step('system packages', process.execPath, 'dist/trireme.mjs', 'install', '--for-tests'));
+const failedSteps = await runSteps([preparations, ...checks], { ...options, parallel: cores });
 
 rmSync(results, { recursive: true, force: true });
-const tasks = values.quick
-  ? [quickTaskOf(root)]
-  : [...(values['no-e2e'] ? [] : endToEndTasksOf(root, values)), unitTask];
-// The unit tests keep the processors busy while the end-to-end tests wait. They start second, because they take long too.
-if (tasks.length > 1) tasks.splice(1, 0, ...tasks.splice(-1));
+const stages = values.quick
+  ? [[quickTaskOf(root)]]
+  : stagesOf(root, { long: values.long, withProcesses: !values['no-e2e'] });
+const tasks = stages.flat();
 const stepOf = (task: TestTask, file?: string): Step => ({
   name: file === undefined ? `tests: ${task.project}` : `once more, alone: ${file}`,
   command: [...task.command, ...(file === undefined ? (task.files ?? []) : [file]).map((path) => join(root, path))],
@@ -79,10 +93,11 @@ const stepOf = (task: TestTask, file?: string): Step => ({
   env: { ...task.env, TRIREME_TEST_REPORT: join(results, `${task.project}.json`) },
   ...(file === undefined && { progress: () => readProgress(results, task.project) }),
 });
-await runSteps(
-  tasks.map((task) => stepOf(task)),
-  { ...options, parallel: cores + 1 },
-);
+for (const stage of stages)
+  await runSteps(
+    stage.map((task) => stepOf(task)),
+    { ...options, parallel: cores },
+  );
 const first: Reports = new Map(tasks.map(({ project }) => [project, readReport(results, project)]));
 
 /** Runs one file alone, or a whole task, and replaces the first result. */
@@ -97,11 +112,12 @@ let last = first;
 for (const repeat of repeatsOf(first)) last = await runAgain(last, repeat);
 
 const verdict = judge(last);
-const unstable = unstableOf(first, last);
-for (const { failure, failsRun } of unstable) {
-  const reason = failsRun ? '; tests of the store and of membership must be stable' : '';
-  console.error(`${failsRun ? 'failed: ' : ''}unstable (passed when run again${reason}): ${failure}`);
-}
+const costs = costsOf(first);
+writeFileSync(join(root, 'dist/test-costs.txt'), `${costs.join('\n')}\n`);
+console.log(`\nThe slowest files; dist/test-costs.txt has all:\n${costs.slice(0, 10).join('\n')}\n`);
+const unstable = unstableOf(first, last).map((each) => ({ ...each, failsRun: each.failsRun || values.long }));
+for (const { failure, failsRun } of unstable)
+  console.error(`${failsRun ? 'failed: ' : ''}unstable (it passed only when run again; find the cause): ${failure}`);
 for (const failure of verdict.failures) console.error(`failed: ${failure}`);
 if (failedSteps.length > 0) console.error(`failed steps: ${failedSteps.join(', ')}`);
 const failed = verdict.failed + failedSteps.length + unstable.filter(({ failsRun }) => failsRun).length;
@@ -110,6 +126,6 @@ if (values.quick) {
 --quick left out the tests of adapters, the command and the tools, those in each package's test/ directory,
 the simulations and the end-to-end tests. ./trireme test runs them.`);
 } else if (!values.long)
-  console.log(`\n./trireme test --long also runs ${longFiles.length} longer test files, and more seeds.`);
+  console.log('\n./trireme test --long also runs the longer tests on real processes and machines, and more seeds.');
 console.log(`\n${closingLine({ ...verdict, failed })}`);
 process.exit(failed === 0 ? 0 : 1);

@@ -9,7 +9,7 @@ const directory = mkdtempSync(join(tmpdir(), 'trireme-report-'));
 afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
 const files = {
-  'passes.test.js': `test('one', () => {}); test.skip('two', () => {});`,
+  'passes.test.js': `test('one', () => new Promise((end) => setTimeout(end, 50))); test.skip('two', () => {});`,
   'fails.test.js': `describe('a', () => test('breaks', () => { throw new Error('not so'); })); test('works', () => {});`,
   'hook.test.js': `describe('b', () => { beforeAll(() => { throw new Error('no hook'); }); test('waits', () => {}); });`,
   'load.test.js': `throw new Error('no such module');`,
@@ -37,7 +37,8 @@ export default { test: { ...${test}, reporters: [createTestReporter(${options})]
 it('reports failures of tests, hooks, files and global hooks', async () => {
   for (const [name, text] of Object.entries(files)) writeFileSync(join(directory, name), text);
   const { files: reports, errors } = await reportOf('all', '*.test.js');
-  const byName = Object.fromEntries(reports.map(({ file, ...rest }) => [file, rest]));
+  const byName = Object.fromEntries(reports.map(({ file, durationMs: _, ...rest }) => [file, rest]));
+  expect(reports.find(({ file }) => file === 'passes.test.js')?.durationMs).toBeGreaterThanOrEqual(40);
   const message = (text: string) => expect.stringContaining(text);
   expect(byName).toEqual({
     'passes.test.js': { passed: 1, skipped: 1, failures: [] },

@@ -71,7 +71,8 @@ function describeModule(module: TestModule, unhandled: readonly VitestError[]): 
       test: '',
       message: `the file ended as '${module.state()}', without an error: did its worker crash?`,
     });
-  return { passed, skipped, failures };
+  const { collectDuration, duration } = module.diagnostic();
+  return { passed, skipped, durationMs: Math.round(collectDuration + duration), failures };
 }
 
 function hasFailures({ files, errors }: TestReport): boolean {

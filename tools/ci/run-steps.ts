@@ -20,18 +20,26 @@ export interface RunStepsOptions {
   readonly show?: (running: readonly string[]) => void;
 }
 
-/** Starts the steps in their order, and continues after a failure. Resolves with the names of the failed steps. */
-export async function runSteps(steps: readonly Step[], options: RunStepsOptions): Promise<readonly string[]> {
+/**
+ * Starts the steps in their order, and continues after a failure. The steps of an inner list run one after another. Resolves with the
+ * names of the failed steps.
+ */
+export async function runSteps(
+  steps: readonly (Step | readonly Step[])[],
+  options: RunStepsOptions,
+): Promise<readonly string[]> {
   const waiting = [...steps];
   const failed: string[] = [];
   const running = new Set<Step>();
   const describe = ({ name, progress }: Step): string => `${name} ${progress?.() ?? ''}`.trim();
   const timer = setInterval(() => options.show?.([...running].map(describe)), 1000);
   const runNext = async (): Promise<void> => {
-    for (let step = waiting.shift(); step; step = waiting.shift()) {
-      running.add(step);
-      if (!(await runStep(step, options))) failed.push(step.name);
-      running.delete(step);
+    for (let next = waiting.shift(); next; next = waiting.shift()) {
+      for (const step of [next].flat()) {
+        running.add(step);
+        if (!(await runStep(step, options))) failed.push(step.name);
+        running.delete(step);
+      }
     }
   };
   await Promise.all(Array.from({ length: options.parallel }, runNext));

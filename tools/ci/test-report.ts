@@ -13,6 +13,8 @@ export interface FileReport {
   readonly file: string;
   readonly passed: number;
   readonly skipped: number;
+  /** On the real clock, with the loading of the file. */
+  readonly durationMs: number;
   /** Empty for a file that passed. */
   readonly failures: readonly Failure[];
 }

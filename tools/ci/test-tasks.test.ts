@@ -1,8 +1,9 @@
 import { globSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { dirname, join, relative } from 'node:path';
+import { dirname, join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { endToEndTasksOf, longFiles, quickTaskOf } from './test-tasks.ts';
+import { longFiles, quickTaskOf, stagesOf } from './test-tasks.ts';
+import { unitTests } from './unit-tests.ts';
 
 it('a quick run takes the tests beside code that cannot reach the machine, and the example', () => {
   const root = mkdtempSync(join(tmpdir(), 'trireme-quick-'));
@@ -22,18 +23,23 @@ it('a quick run takes the tests beside code that cannot reach the machine, and t
   ]);
 });
 
-it.each([true, false])(
-  'runs each test on machines at most once, and leaves out only the long ones (--long: %s)',
-  (long) => {
-    const root = join(import.meta.dirname, '../..');
-    const all = globSync('test/machines/src/*.test.ts', { cwd: root }).sort();
-    const run = endToEndTasksOf(root, { long })
-      .filter(({ directory }) => directory === 'test/machines')
-      .flatMap(({ directory, command, files = all }) =>
-        files.filter((file) => !command.includes(`--exclude=${relative(directory, file)}`)),
-      );
-    expect([...run, ...(long ? [] : longFiles.filter((file) => file.startsWith('test/machines/')))].sort()).toEqual(
-      all,
-    );
-  },
-);
+const root = join(import.meta.dirname, '../..');
+const find = (patterns: readonly string[]): string[] =>
+  globSync([...patterns], { cwd: root, exclude: ['**/node_modules'] });
+const filesOf = (long: boolean): readonly (readonly string[])[] =>
+  stagesOf(root, { long, withProcesses: true }).map((tasks) => tasks.flatMap(({ files = find(unitTests) }) => files));
+
+it('--long runs each test file once, except the examples in other languages', () => {
+  const all = find(['{apps,packages,test,tools}/**/*.test.ts']).filter((file) => !file.startsWith('test/languages/'));
+  expect(filesOf(true).flat().sort()).toEqual(all.sort());
+});
+
+it('a usual run leaves out only the long files, and has no real cluster beside a simulation', () => {
+  const [computing = [], real = []] = filesOf(false);
+  expect([...computing, ...real, ...find(longFiles)].sort()).toEqual(filesOf(true).flat().sort());
+  expect(computing).toContain('test/simulation/src/simulate.test.ts');
+  expect(real).toEqual(
+    expect.arrayContaining(['test/machines/src/guide.test.ts', 'test/machines/src/upgrade.test.ts']),
+  );
+  expect(real.filter((file) => file.startsWith('test/simulation/'))).toEqual([]);
+});

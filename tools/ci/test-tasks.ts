@@ -1,5 +1,6 @@
 import { globSync, readFileSync } from 'node:fs';
-import { basename, dirname, join, relative } from 'node:path';
+import { basename, dirname, join } from 'node:path';
+import { unitTests } from './unit-tests.ts';
 
 /** One run of vitest. */
 export interface TestTask {
@@ -28,46 +29,48 @@ export function quickTaskOf(root: string): TestTask {
   return { ...unitTask, files: [...files.sort(), 'packages/sdk/cluster/test/example.test.ts'] };
 }
 
-/** Only `--long` runs these files, to keep the usual run short. Each takes a minute or more. */
+/** Only `--long` runs these files. Each starts real processes of its own, for half a minute or more. */
 export const longFiles: readonly string[] = [
   'test/clients/src/simulate.test.ts',
-  'test/machines/src/backup.test.ts',
-  'test/machines/src/egress-by-hand.test.ts',
-  'test/machines/src/emergency.test.ts',
-  'test/machines/src/failover.test.ts',
-  'test/machines/src/firewalls.test.ts',
-  'test/machines/src/healing.test.ts',
-  'test/machines/src/setup.test.ts',
-  'test/machines/src/status.test.ts',
-  'test/machines/src/wireguard.test.ts',
+  'test/machines/src/{backup,egress-by-hand,emergency,failover,firewalls,healing,setup,status,upgrade-old-releases,wireguard}.test.ts',
 ];
 
-/** The files of a directory run one after another. This one takes as long as all others of its directory, so it runs beside them. */
-const upgradeFile = 'test/machines/src/upgrade.test.ts';
+export interface RunChoice {
+  readonly long: boolean;
+  readonly withProcesses: boolean;
+}
 
-/** Tests that start real processes or take minutes, the longest first. */
-export function endToEndTasksOf(root: string, { long }: { readonly long: boolean }): readonly TestTask[] {
-  const order = ['machines', 'e2e', 'upgrades', 'fault-injection', 'simulation', 'tools', 'dashboard', 'store-backup'];
-  const rank = (project: string): number => (order.includes(project) ? order.indexOf(project) : order.length);
-  const command = ['npm', 'run', 'e2e', '--'];
-  const leftOut = [upgradeFile, ...(long ? [] : longFiles)];
-  const taskOf = (directory: string): TestTask => ({
+/**
+ * The stages of a run, one after another; the tasks of a stage run side by side. The first only computes. The second waits for real
+ * processes, whose elections and probes have time limits, so it gets the processors for itself.
+ */
+export function stagesOf(root: string, { long, withProcesses }: RunChoice): readonly (readonly TestTask[])[] {
+  const tasks = globSync(['test/*/package.json', 'tools/package.json'], { cwd: root })
+    .filter((manifest) => readManifest(join(root, manifest)).scripts?.e2e !== undefined)
+    .map((manifest) => taskOf(root, dirname(manifest), long))
+    .filter(({ files }) => files?.length !== 0)
+    .sort((a, b) => rankOf(a) - rankOf(b) || a.project.localeCompare(b.project));
+  const isSimulation = ({ project }: TestTask): boolean => project === 'simulation';
+  if (!withProcesses) return [[unitTask]];
+  return [[unitTask, ...tasks.filter(isSimulation)], tasks.filter((task) => !isSimulation(task))];
+}
+
+/** The tests of a directory that the unit tests leave out. */
+function taskOf(root: string, directory: string, long: boolean): TestTask {
+  const exclude = ['**/node_modules', ...unitTests, ...(long ? [] : longFiles)];
+  return {
     project: basename(directory),
     directory,
-    command: [
-      ...command,
-      ...leftOut
-        .filter((file) => file.startsWith(`${directory}/`))
-        .map((file) => `--exclude=${relative(directory, file)}`),
-    ],
+    command: ['npm', 'run', 'e2e', '--'],
+    files: globSync(`${directory}/**/*.test.ts`, { cwd: root, exclude }).sort(),
     ...(directory === 'test/simulation' && !long && { env: { TRIREME_SEEDS: '80' } }),
-  });
-  return globSync('{apps,packages/*,test}/*/package.json', { cwd: root })
-    .concat('tools/package.json')
-    .filter((manifest) => readManifest(join(root, manifest)).scripts?.e2e !== undefined)
-    .map((manifest) => taskOf(dirname(manifest)))
-    .concat({ project: 'upgrades', directory: 'test/machines', command, files: [upgradeFile] })
-    .sort((a, b) => rank(a.project) - rank(b.project) || a.project.localeCompare(b.project));
+  };
+}
+
+/** The longest tasks start first. */
+function rankOf({ project }: TestTask): number {
+  const order = ['e2e', 'machines', 'fault-injection', 'tools', 'dashboard', 'store-backup'];
+  return order.includes(project) ? order.indexOf(project) : order.length;
 }
 
 interface Manifest {

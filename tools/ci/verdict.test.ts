@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import type { Failure, TestReport } from './test-report.ts';
-import { closingLine, judge, type Reports, repeatsOf, unstableOf, withRepeat } from './verdict.ts';
+import { closingLine, costsOf, judge, type Reports, repeatsOf, unstableOf, withRepeat } from './verdict.ts';
 
 const failure: Failure = { test: 'a breaks', message: 'Error: not so' };
 const file = (name: string, passed: number, ...failures: Failure[]): TestReport['files'][number] => ({
-  ...{ file: name, passed, skipped: 0, failures },
+  ...{ file: name, passed, skipped: 0, durationMs: passed * 1500, failures },
 });
 const report = (...files: TestReport['files']): TestReport => ({ files, errors: [] });
 
@@ -43,6 +43,11 @@ describe('judge', () => {
       ],
     });
   });
+});
+
+it('lists the files of all tasks by their time', () => {
+  const reports = { one: report(file('a.test.ts', 1)), crashed: undefined, two: report(file('b.test.ts', 7)) };
+  expect(costsOf(new Map(Object.entries(reports)))).toEqual(['  10.5 s  b.test.ts', '   1.5 s  a.test.ts']);
 });
 
 describe('a second run', () => {

@@ -73,6 +73,14 @@ export function judge(reports: Reports): Verdict {
   };
 }
 
+/** A line for each file, the slowest first. */
+export function costsOf(reports: Reports): readonly string[] {
+  return [...reports.values()]
+    .flatMap((report) => report?.files ?? [])
+    .sort((a, b) => b.durationMs - a.durationMs)
+    .map(({ file, durationMs }) => `${(durationMs / 1000).toFixed(1).padStart(6)} s  ${file}`);
+}
+
 export function closingLine({ passed, failed, skipped }: Counts): string {
   return `${passed} passed, ${failed} failed${skipped > 0 ? `, ${skipped} skipped` : ''}`;
 }

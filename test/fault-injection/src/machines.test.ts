@@ -5,8 +5,7 @@ import { canRunMachines, runMachines } from './machines/run-machines.ts';
 const faults = ['power-cut', 'power-cut-all', 'one-way-partition', 'lost-disk'] as const;
 
 describe.skipIf(!canRunMachines(faults))('whole machines', () => {
-  // Each wait has its own limit and message; this one only ends a test that hangs.
-  it(`lose no acknowledged write in ${faults.join(', ')}`, { timeout: 1_800_000 }, async () => {
+  it(`lose no acknowledged write in ${faults.join(', ')}`, async () => {
     const timeline: string[] = [];
     const report = await runMachines({ seed: 5, faults, durationMs: 0, print: (line) => timeline.push(line) });
     console.log(describeMachinesReport(report));

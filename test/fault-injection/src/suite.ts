@@ -5,8 +5,6 @@ import { describeReport } from './runner/report.ts';
 import { whyNot } from './testbed/open-testbed.ts';
 
 const reason = whyNot();
-/** Each wait has its own limit and message; this one only ends a test that hangs. */
-const faultMs = 900_000;
 
 /** Injects faults one after another into one cluster, and checks its whole history after each. */
 export function faultSuite(title: string, names: readonly FaultName[]): void {
@@ -22,7 +20,7 @@ export function faultSuite(title: string, names: readonly FaultName[]): void {
       if (kept) console.error(`logs, the timeline and the history of the run are in ${kept}`);
     });
     for (const name of names)
-      it(`${name}: ${faults[name].about}`, { timeout: faultMs }, async ({ skip }) => {
+      it(`${name}: ${faults[name].about}`, async ({ skip }) => {
         const report = await driver.run(name);
         console.log(describeReport(report));
         if (report.skipped) skip(report.skipped);

@@ -37,22 +37,25 @@ export function releasedProgram(commit: string): string {
       join(sources, 'sources.tar'),
       commit,
       'package.json',
+      'tsconfig.base.json',
       'packages',
       'apps',
       'tools',
     ]);
     execFileSync('tar', ['-xf', 'sources.tar'], { cwd: sources });
     mkdirSync(join(sources, 'node_modules/@trireme'), { recursive: true });
-    for (const manifest of globSync(join(sources, 'packages/*/package.json'))) {
+    for (const manifest of globSync(join(sources, 'packages/{*,*/*}/package.json'))) {
       const { name } = JSON.parse(readFileSync(manifest, 'utf8')) as { readonly name: string };
       symlinkSync(dirname(manifest), join(sources, 'node_modules', name));
     }
     // Only `kubectl explain` needs the descriptions.
     mkdirSync(join(sources, 'dist'));
     writeFileSync(join(sources, 'dist/descriptions.json'), '{}');
-    execFileSync(process.execPath, [join(sources, 'tools/bundle/cli.ts')], { stdio: 'inherit' });
-    for (const path of ['sources.tar', 'packages', 'apps', 'tools', 'node_modules'])
+    execFileSync(process.execPath, ['tools/bundle/cli.ts'], { cwd: sources, stdio: 'inherit' });
+    for (const path of ['sources.tar', 'packages', 'apps', 'node_modules'])
       rmSync(join(sources, path), { recursive: true });
+    // `setup` copies the native libraries from there.
+    symlinkSync(join(root, 'node_modules'), join(sources, 'node_modules'));
     renameSync(sources, program);
     return program;
   } finally {

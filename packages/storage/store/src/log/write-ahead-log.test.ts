@@ -269,7 +269,9 @@ describe('write-ahead log', () => {
   ])('starts with an empty log after damage, and keeps the vote: its file is %s', async (_, offsets) => {
     const disk = createMemoryDisk();
     const deps = { time: createVirtualTime(), logger: silentLogger };
-    const { log } = await openLog({ ...deps, disk: disk.attach() });
+    const reopen = (options: Parameters<typeof openLog>[1] = {}) =>
+      openLog({ ...deps, disk: disk.attach() }, { segmentBytes: 65_536, ...options });
+    const { log } = await reopen();
     for (let index = 1; index <= 3; index++)
       await log.append({ hardState: { term: index, vote: 7, commit: 0 }, entries: [entry(index, 1, 200)] });
     for (let index = 4; index <= 9; index++) await log.append({ entries: [entry(index, 3)] });
@@ -280,10 +282,10 @@ describe('write-ahead log', () => {
     disk.corrupt('log/000000000001.log', 600);
     for (const offset of offsets) disk.corrupt('log/hard-state', offset);
     // A state with all entries replaces the lost ones, but not the vote.
-    const covered = await openLog({ ...deps, disk: disk.attach() }, { applied: { index: 6, term: 4 } });
+    const covered = await reopen({ applied: { index: 6, term: 4 } });
     expect(covered.contents.hardState).toMatchObject({ term: 3, vote: 7 });
     await covered.log.close();
-    const opened = await openLog({ ...deps, disk: disk.attach() }, { repair: true, applied: { index: 1, term: 1 } });
+    const opened = await reopen({ repair: true, applied: { index: 1, term: 1 } });
     expect(opened.contents).toMatchObject({
       hardState: { term: 3, vote: 7, commit: 1 },
       mark: { index: 1, term: 1 },
@@ -293,12 +295,12 @@ describe('write-ahead log', () => {
     await opened.log.append({ entries: [entry(2, 3)] });
     await opened.log.close();
     // Every start reports the damage until the repair, and both copies of the vote are intact again.
-    const again = await openLog({ ...deps, disk: disk.attach() }, { repair: true, applied: { index: 1, term: 1 } });
+    const again = await reopen({ repair: true, applied: { index: 1, term: 1 } });
     expect(again.contents).toMatchObject({ hardState: { term: 3, vote: 7 }, entries: [{ index: 2 }] });
     expect(again.repair?.floor).toBe(6);
     await again.log.repaired();
     await again.log.close();
-    const whole = await openLog({ ...deps, disk: disk.attach() }, { applied: { index: 1, term: 1 } });
+    const whole = await reopen({ applied: { index: 1, term: 1 } });
     expect(whole.repair).toBeUndefined();
     expect(disk.paths().filter((path) => path.includes('damaged'))).toEqual([]);
   });
