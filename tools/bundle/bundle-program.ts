@@ -61,7 +61,8 @@ function onLateImport(app: string, resolveFile: (file: string, importer: string)
 /** Runs on the pinned Node, beside the installed packages. */
 const forCheckout: BuildOptions = {
   target: 'node26',
-  sourcemap: true, sourcesContent: false,
+  sourcemap: true,
+  sourcesContent: false,
   // Packages with native code stay in node_modules.
   external: ['classic-level', 'msgpackr-extract'],
 };

@@ -31,8 +31,16 @@ export function quickTaskOf(root: string): TestTask {
 
 /** Only `--long` runs these files. Each starts real processes of its own, for half a minute or more. */
 export const longFiles: readonly string[] = [
-  'test/clients/src/simulate.test.ts',
-  'test/machines/src/{backup,egress-by-hand,emergency,failover,firewalls,healing,setup,status,upgrade-old-releases,wireguard}.test.ts',
+  'test/bench/src/**/{bench-store,grpc-oracle,run,run-api}.test.ts',
+  'test/clients/src/*.test.ts',
+  'test/dashboard/src/*.test.ts',
+  'test/e2e/src/08-*.test.ts',
+  'test/ecosystem/src/{pod-traffic,programs/traefik}.test.ts',
+  'test/etcd-compatibility/src/*.test.ts',
+  'test/fault-injection/src/{disks,machines,members,network,processes}.test.ts',
+  'test/machines/src/!(guide|upgrade|disk-image).test.ts',
+  'test/store-backup/src/*.test.ts',
+  'tools/installed/*.test.ts',
 ];
 
 export interface RunChoice {

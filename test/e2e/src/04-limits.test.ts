@@ -45,7 +45,7 @@ function cpuWeight(uid: string): number {
   throw new Error(`read the CPU weight of ${group}: neither version of control groups has one`);
 }
 
-describe.skipIf(process.env.E2E_SKIP)('limits and isolation of real pods', () => {
+describe.skipIf(process.env.E2E_SKIP).concurrent('limits and isolation of real pods', () => {
   it('CPU is shared by what pods request, and containers are confined', async () => {
     const asking = (cpu: string) => ({ containers: [shell('exec sleep 3600', { resources: { requests: { cpu } } })] });
     await create('much', asking('800m'));

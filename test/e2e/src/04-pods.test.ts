@@ -19,7 +19,7 @@ const statusOf = async (name: string): Promise<ContainerStatus | undefined> =>
 const ready = (name: string): Promise<string> =>
   mustKubectl(['wait', `pod/${name}`, '--for=condition=Ready', waitLimit]);
 
-describe.skipIf(process.env.E2E_SKIP)('pods in real containers', () => {
+describe.skipIf(process.env.E2E_SKIP).concurrent('pods in real containers', () => {
   it('run init containers one after the other, and share a volume', async () => {
     const volumeMounts = [{ name: 'shared', mountPath: '/shared' }];
     await create('prepared', {

@@ -231,9 +231,11 @@ function formatDisk(disk: string, systemd: boolean): void {
   for (const each of [disk, ...directories.map((path) => join(system, path))]) mkdirSync(each, { recursive: true });
   if (!systemd) return;
   const client = join(import.meta.dirname, 'systemd/client.ts');
+  // Without it, each call would spend most of its time on removing types.
+  const cache = join(checkout, 'dist/compile-cache');
   writeFileSync(join(system, 'usr/local/bin/node'), '');
   for (const program of ['systemctl', 'journalctl']) {
-    const script = `#!/bin/sh\nexec /usr/local/bin/node '${client}' ${program} "$@"\n`;
+    const script = `#!/bin/sh\nNODE_COMPILE_CACHE='${cache}' exec /usr/local/bin/node '${client}' ${program} "$@"\n`;
     writeFileSync(join(system, 'usr/local/bin', program), script, { mode: 0o755 });
   }
 }

@@ -1,5 +1,5 @@
 import { appendFileSync, readFileSync } from 'node:fs';
-import { request } from 'node:https';
+import { Agent, request } from 'node:https';
 import { setTimeout as sleep } from 'node:timers/promises';
 
 // steady-writer.ts KUBECONFIG FILE ADDRESS...
@@ -12,6 +12,7 @@ const options = {
   ca: pem(clusters[0].cluster['certificate-authority-data']),
   cert: pem(users[0].user['client-certificate-data']),
   key: pem(users[0].user['client-key-data']),
+  agent: new Agent({ keepAlive: true }),
   method: 'POST',
   headers: { 'content-type': 'application/json' },
 };
@@ -25,5 +26,5 @@ for (let count = 0; ; count++) {
       .end(JSON.stringify({ apiVersion: 'v1', kind: 'ConfigMap', metadata: { name } }));
   });
   if (status === 201) appendFileSync(file, `${name}\n`);
-  await sleep(100);
+  await sleep(200);
 }

@@ -13,10 +13,10 @@ export interface Service {
   properties(): Readonly<Record<'MainPID' | 'NRestarts' | 'ActiveState', string | number>>;
 }
 
-/** Services get none of the caller's variables, except those that keep a test inside its machines, and those of a faked clock. */
+/** Services get none of the caller's variables, except those that keep a test inside its machines, fake a clock or save time. */
 const inherited = Object.fromEntries(
   Object.entries(process.env).filter(([name]) =>
-    /^(PATH|TRIREME_EGRESS|TRIREME_HOME|LD_PRELOAD|NO_FAKE_STAT|FAKETIME.*)$/.test(name),
+    /^(PATH|TRIREME_EGRESS|TRIREME_HOME|NODE_COMPILE_CACHE|LD_PRELOAD|NO_FAKE_STAT|FAKETIME.*)$/.test(name),
   ),
 );
 
