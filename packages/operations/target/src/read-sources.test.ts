@@ -1,8 +1,9 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { afterAll, expect, it } from 'vitest';
-import { certificatesOf, contextTarget } from './read-sources.ts';
+import { delimiter, join } from 'node:path';
+import { afterAll, expect, it, vi } from 'vitest';
+import { chooseTarget } from './choose-target.ts';
+import { certificatesOf, contextTarget, readSources } from './read-sources.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'read-sources-'));
 afterAll(() => rmSync(directory, { recursive: true }));
@@ -31,4 +32,17 @@ it('names what is missing', () => {
 it('compares certificates without their line breaks', () => {
   const pem = (text: string): string => `-----BEGIN CERTIFICATE-----\n${text}\n-----END CERTIFICATE-----\n`;
   expect(certificatesOf(pem('AB\r\nCD') + pem('EF'))).toEqual(['ABCD', 'EF']);
+});
+
+it('fails for a home that it cannot read only the commands that would take its cluster', () => {
+  vi.stubEnv('KUBECONFIG', files.join(delimiter));
+  const denied = (): never => {
+    throw new Error('permission denied');
+  };
+  const choose = (as: 'user' | 'administrator') => {
+    const request = { as, effect: 'reads' } as const;
+    return chooseTarget(request, readSources(request, { names: denied, read: denied })).target.name;
+  };
+  expect(choose('user')).toBe('shop');
+  expect(() => choose('administrator')).toThrow('permission denied');
 });

@@ -17,8 +17,13 @@ export function readSources({ dataDir, kubeconfig, context }: TargetRequest, clu
   const inFiles = (files: readonly string[], name = context): Found => attempt(() => contextTarget(files, name));
   const home = [join(homedir(), '.kube', 'config')];
   const listed = (process.env.KUBECONFIG ?? '').split(delimiter).filter(Boolean);
-  const kept = new Map(clusters.names().map((name) => [name, attempt(() => clusters.read(name))]));
-  const server = serverTarget(dataDir ?? dataDirectoryOf('server'));
+  const names = attempt(() => clusters.names());
+  const kept = new Map((names instanceof Error ? [] : names).map((name) => [name, attempt(() => clusters.read(name))]));
+  const found = dataDir === undefined ? attempt(() => serverTarget(dataDirectoryOf('server'))) : serverTarget(dataDir);
+  const server = found instanceof Error ? emptyTarget(dataDirectoryOf('server')) : found;
+  // A directory that this user cannot read may hold a cluster, so it must not count as empty.
+  const unreadable = [names, found].find((each) => each instanceof Error);
+  if (unreadable && !kept.has(defaultClusterName)) kept.set(defaultClusterName, unreadable);
   const own = [...kept.values(), server].flatMap((each) => (each instanceof Error ? [] : [each]));
   return {
     flag: kubeconfig === undefined ? undefined : inFiles([kubeconfig]),
@@ -53,7 +58,7 @@ export function contextTarget(files: readonly string[], wanted?: string): Target
 export function serverTarget(directory: string): Target {
   const kubeconfig = memberKubeconfig(directory);
   const record = readMemberRecord(directory);
-  if (!record) return { ...noParts, name: defaultClusterName, cas: [], urls: [], kubeconfig, directory };
+  if (!record) return emptyTarget(directory);
   const { id, name, clusterName, network, peers = [] } = record;
   const { server, ca } = unlessFailed(() => readKubeconfig(kubeconfig, clusterName)) ?? {};
   // The kubeconfig may name the virtual address, which no machine has while there is no majority.
@@ -76,6 +81,17 @@ export function serverTarget(directory: string): Target {
       url: likelyUrl(server ?? '', peer.url),
     })),
     egress: network?.egress ?? 'on',
+  };
+}
+
+function emptyTarget(directory: string): Target {
+  return {
+    ...noParts,
+    name: defaultClusterName,
+    cas: [],
+    urls: [],
+    kubeconfig: memberKubeconfig(directory),
+    directory,
   };
 }
 

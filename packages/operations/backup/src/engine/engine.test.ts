@@ -28,7 +28,9 @@ function createWorld(nowMs: number, checkpointEntries: number) {
   };
   const run = async <T>(work: Promise<T>): Promise<T> => {
     let isDone = false;
-    const end = () => void (isDone ||= true);
+    const end = (): void => {
+      isDone = true;
+    };
     work.then(end, end);
     await time.advanceUntil(() => isDone, 30_000);
     return work;
