@@ -16,7 +16,7 @@ export interface TestTask {
 }
 
 /** The unit tests of all packages in one run, so that it loads the product once. */
-export const unitTask: TestTask = { project: 'unit', directory: '.', command: ['vitest', 'run', '--maxWorkers=100%'] };
+const unitTask: TestTask = { project: 'unit', directory: '.', command: ['vitest', 'run', '--maxWorkers=100%'] };
 
 /**
  * The tests of `--quick`: those beside the code in the layers that cannot use the machine, so they need neither root nor
@@ -71,7 +71,7 @@ function taskOf(root: string, directory: string, long: boolean): TestTask {
     directory,
     command: ['npm', 'run', 'e2e', '--'],
     files: globSync(`${directory}/**/*.test.ts`, { cwd: root, exclude }).sort(),
-    ...(directory === 'test/simulation' && !long && { env: { TRIREME_SEEDS: '80' } }),
+    ...(directory === 'test/simulation' && long && { env: { TRIREME_SEEDS: '240' } }),
   };
 }
 

@@ -3,8 +3,8 @@ import { runSeeds } from './run/run-seeds.ts';
 import { describeSummary, summarize } from './run/summary.ts';
 import { faultNames, simulate } from './simulate.ts';
 
-/** These find 67 of the 72 planted bugs. `npm run simulate` runs more. */
-const seeds = Number(process.env.TRIREME_SEEDS ?? 240);
+/** docs/internals/simulation-calibration.md says how many seeds each planted bug needs. */
+const seeds = Number(process.env.TRIREME_SEEDS ?? 80);
 const hangsAfterMs = 3_600_000;
 
 describe('a simulated cluster under faults', () => {

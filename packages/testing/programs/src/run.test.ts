@@ -12,6 +12,13 @@ it('kills a program that exceeds its time limit', async () => {
   expect((await run('sleep', ['3600'], { timeoutMs: 1 })).code).toBe(null);
 });
 
+it('ends a killed program whose child keeps the output open', async ({ onTestFinished }) => {
+  const program = start('sh', ['-c', 'sleep 3600 & echo $!; wait']);
+  const [pid] = await program.printed(/\d+/);
+  onTestFinished(() => void process.kill(Number(pid)));
+  expect((await program.stop('SIGKILL')).code).toBe(null);
+});
+
 it('waits for output until the program ends', async () => {
   const program = start('sh', ['-c', 'echo one; echo two; exec sleep 60']);
   expect((await program.printed(/t(w)o/))[1]).toBe('w');

@@ -89,6 +89,8 @@ export function start(command: string, args: readonly string[], options: StartOp
       }),
     stop(signal = 'SIGTERM') {
       child.kill(signal);
+      // A child of the program, such as that of nsenter, could keep the output open for ever.
+      if (signal === 'SIGKILL') for (const stream of [child.stdout, child.stderr]) stream.destroy();
       return done;
     },
   };

@@ -7,8 +7,7 @@ import { parseYamlDocuments } from '@trireme/schema/yaml';
 import { type Cluster, startCluster } from '../cluster.ts';
 import { outputOf } from '../output-of.ts';
 import { condaPackages } from '../sources/conda.ts';
-import { goModule } from '../sources/go.ts';
-import { type Program, type Trial, Unavailable } from '../trial.ts';
+import type { Program, Trial } from '../trial.ts';
 import { untilServed, webServer } from '../web-server.ts';
 import { gatewayApiVersion } from './gateway-conformance.ts';
 
@@ -19,7 +18,7 @@ export const gatewayDefinitionsProgram: Program = {
   name: 'gateway-definitions',
   version: gatewayApiVersion,
   async run(trial) {
-    const current = await definitionsOf(trial, gatewayApiVersion, 'standard');
+    const current = definitionsOf(trial, gatewayApiVersion, 'standard');
     await trial.check(
       "the built-in definitions equal upstream's, except for descriptions and versions that are not served",
       async () => {
@@ -28,7 +27,7 @@ export const gatewayDefinitionsProgram: Program = {
         assert.deepEqual(comparable(gatewayDefinitions), comparable(current));
       },
     );
-    const old = await definitionsOf(trial, oldVersion, 'experimental');
+    const old = definitionsOf(trial, oldVersion, 'experimental');
     const helm4 = join(await condaPackages('kubernetes-helm=4.2'), 'bin/helm');
     const cluster = await startCluster(trial);
     const install = async (
@@ -89,20 +88,8 @@ const gatewayOfShop = [
   },
 ];
 
-/** From a checkout in the directory of charts, else from the Go module. */
-async function definitionsOf(
-  trial: Trial,
-  version: string,
-  channel: string,
-): Promise<readonly CustomResourceDefinition[]> {
-  let root: string;
-  try {
-    root = trial.given(`gateway-api-${version}`);
-  } catch (error) {
-    if (!(error instanceof Unavailable)) throw error;
-    root = await goModule(`sigs.k8s.io/gateway-api@v${version}`);
-  }
-  const directory = join(root, 'config/crd', channel);
+function definitionsOf(trial: Trial, version: string, channel: string): readonly CustomResourceDefinition[] {
+  const directory = trial.given(`gateway-api-${version}/config/crd/${channel}`);
   return readdirSync(directory)
     .flatMap((file) => parseYamlDocuments(readFileSync(join(directory, file), 'utf8')))
     .map(({ value }) => value as unknown as CustomResourceDefinition | null)

@@ -7,7 +7,7 @@ import { describeSummary, summarize } from '../run/summary.ts';
 import { controlPlaneBugs } from './planted-bugs.ts';
 import { faultNames, simulate } from './simulate.ts';
 
-const seeds = Number(process.env.TRIREME_SEEDS ?? 200);
+const seeds = Number(process.env.TRIREME_SEEDS ?? 80);
 
 async function command(signal: AbortSignal, ...args: readonly string[]): Promise<string> {
   const line = [...simulationFlags['control-plane'], join(import.meta.dirname, '../cli.ts'), 'control-plane', ...args];

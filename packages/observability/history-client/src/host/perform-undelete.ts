@@ -4,7 +4,7 @@ import { type ApiClient, createApiClient } from '@trireme/client';
 import { sleep } from '@trireme/ports';
 import type { ApiObject, ResourceRef } from '@trireme/schema';
 import { pods, serviceaccounts } from '@trireme/schema/resources';
-import { type Pod, type Service } from '@trireme/schema/types/core/v1';
+import type { Pod, Service } from '@trireme/schema/types/core/v1';
 import { kindOf, type UndeletePlan, type UndeleteStep } from '../undelete/plan.ts';
 import { isDefaultAccount } from '../undelete/plan-undelete.ts';
 import { withoutTaken } from '../undelete/revive.ts';
