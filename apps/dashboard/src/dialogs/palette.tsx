@@ -1,3 +1,4 @@
+import { getOwn } from '@trireme/base';
 import { parseMoment } from '@trireme/history-client/parse-moment';
 import { ChartNoAxesGantt, Folder, History, House, type IconNode, LayoutGrid, Search, SunMoon } from 'lucide';
 import { useLayoutEffect, useMemo, useState } from 'preact/hooks';
@@ -104,7 +105,7 @@ export function Palette() {
     entry.run();
   };
   const onKeyDown = (event: KeyboardEvent): void => {
-    const step = { ArrowDown: 1, ArrowUp: found.length - 1 }[event.key];
+    const step = getOwn({ ArrowDown: 1, ArrowUp: found.length - 1 }, event.key);
     if (step !== undefined) setWanted((current + step) % Math.max(1, found.length));
     else if (event.key === 'Enter') choose(found[current]);
     else return;

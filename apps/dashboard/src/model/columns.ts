@@ -1,4 +1,5 @@
 import type { Table } from '@trireme/api-machinery';
+import { getOwn } from '@trireme/base';
 import type { Kind } from './kinds.ts';
 import type { Row } from './rows.ts';
 
@@ -50,7 +51,7 @@ export function columnsOf({ key }: Pick<Kind, 'key'>, facts: ListFacts): readonl
   const served = facts.definitions.flatMap(({ name, priority }, cell) => {
     if (replaced.includes(name)) return [];
     const width = key === 'pods' && name === 'Restarts' ? 84 : widthOf(name, ({ cells }) => cellText(cells[cell]));
-    return { label: name, cell, width, isOptional: priority > 0 && !wanted[key]?.includes(name) };
+    return { label: name, cell, width, isOptional: priority > 0 && !getOwn(wanted, key)?.includes(name) };
   });
   return [
     ...(facts.showsNamespace

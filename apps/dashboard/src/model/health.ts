@@ -1,3 +1,4 @@
+import { getOwn } from '@trireme/base';
 import type { ApiObject } from '@trireme/schema';
 import type { DaemonSet, Deployment } from '@trireme/schema/types/apps/v1';
 import type { CronJob, Job } from '@trireme/schema/types/batch/v1';
@@ -88,7 +89,7 @@ function jobHealth(job: Job): Health {
 function phaseHealth(object: ApiObject): Health | undefined {
   const phase = (object as Pod).status?.phase as string | undefined;
   const levels: Readonly<Record<string, Level>> = { Pending: 'waiting', Lost: 'failing', Failed: 'failing' };
-  return phase ? health(levels[phase] ?? 'ok', phase) : undefined;
+  return phase ? health(getOwn(levels, phase) ?? 'ok', phase) : undefined;
 }
 
 const readyHealth = (object: Deployment): Health =>

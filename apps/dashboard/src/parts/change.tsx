@@ -1,3 +1,4 @@
+import { getOwn } from '@trireme/base';
 import type { Change } from '@trireme/history-client/wire';
 import { type IconNode, Minus, Pencil, Plus, Rocket, X } from 'lucide';
 import { summaryOf, toneOf } from '../model/changes.ts';
@@ -9,7 +10,7 @@ const icons: Readonly<Record<string, IconNode>> = { created: Plus, deleted: Minu
 export function ChangeIcon({ change }: { readonly change: Parameters<typeof toneOf>[0] }) {
   return (
     <span class={`change-icon ${toneOf(change)}`}>
-      <Icon of={icons[toneOf(change)] ?? Pencil} />
+      <Icon of={getOwn(icons, toneOf(change)) ?? Pencil} />
     </span>
   );
 }

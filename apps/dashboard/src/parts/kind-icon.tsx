@@ -1,3 +1,4 @@
+import { getOwn } from '@trireme/base';
 import {
   Bell,
   Box,
@@ -40,6 +41,6 @@ const icons: Readonly<Record<string, IconNode>> = {
   Event: Bell,
 };
 
-export const iconOfKind = (kind: string): IconNode => (Object.hasOwn(icons, kind) && icons[kind]) || Shapes;
+export const iconOfKind = (kind: string): IconNode => getOwn(icons, kind) ?? Shapes;
 
 export const KindIcon = ({ kind }: { readonly kind: string }) => <Icon of={iconOfKind(kind)} />;

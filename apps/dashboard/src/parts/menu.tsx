@@ -1,3 +1,4 @@
+import { getOwn } from '@trireme/base';
 import type { ComponentChildren } from 'preact';
 import { useId, useRef, useState } from 'preact/hooks';
 
@@ -21,7 +22,7 @@ export function Menu({ label, class: className = 'button quiet square', button, 
       `${bottom + 4}px ${isOnLeft ? 'auto' : `${innerWidth - right}px`} auto ${isOnLeft ? `${Math.min(left, innerWidth - 248)}px` : 'auto'}`;
   };
   const onKeyDown = (event: KeyboardEvent): void => {
-    const step = { ArrowDown: 1, ArrowUp: -1 }[event.key];
+    const step = getOwn({ ArrowDown: 1, ArrowUp: -1 }, event.key);
     if (!step || !isOpen) return;
     event.preventDefault();
     const items = [...(document.getElementById(id)?.querySelectorAll<HTMLElement>('a,button,input') ?? [])];

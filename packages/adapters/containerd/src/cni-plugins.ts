@@ -1,5 +1,6 @@
 import { copyFile, mkdir, open, readFile, rename, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
+import { getOwn, setOwn } from '@trireme/base';
 import type { NodePaths } from './node-paths.ts';
 import { changeNodeRecord, readNodeRecord } from './node-record.ts';
 
@@ -17,13 +18,16 @@ export async function copyCniPlugins(paths: NodePaths, source: string, directory
     const [from, to] = [join(source, name), join(directory, name)];
     const stamp = await stampOf(to);
     if ((await stampOf(from)) === undefined) continue;
-    if (stamp !== undefined && (stamp !== cniPlugins[name] || (await readFile(from)).equals(await readFile(to))))
+    if (
+      stamp !== undefined &&
+      (stamp !== getOwn(cniPlugins, name) || (await readFile(from)).equals(await readFile(to)))
+    )
       continue;
     await copyFile(from, `${to}.new`);
     await using copy = await open(`${to}.new`);
     await copy.sync();
     await rename(`${to}.new`, to);
-    cniPlugins[name] = (await stampOf(to)) ?? '';
+    setOwn(cniPlugins, name, (await stampOf(to)) ?? '');
   }
   changeNodeRecord(paths, { cniPlugins });
 }

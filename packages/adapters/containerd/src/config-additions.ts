@@ -1,6 +1,6 @@
 import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { CodedError, messageOf } from '@trireme/base';
+import { CodedError, getOwn, messageOf } from '@trireme/base';
 import { parse } from 'smol-toml';
 
 export type TomlTable = Readonly<Record<string, unknown>>;
@@ -66,7 +66,7 @@ function hasSystemdCgroup(value: unknown): boolean {
 
 function merge(base: TomlTable, addition: TomlTable): TomlTable {
   const changed = Object.entries(addition).map(([key, value]) => {
-    const old = base[key];
+    const old = getOwn(base, key);
     return [key, isTable(old) && isTable(value) ? merge(old, value) : value];
   });
   return { ...base, ...Object.fromEntries(changed) };

@@ -1,3 +1,4 @@
+import { getOwn } from '@trireme/base';
 import type { HostFacts } from './detect-host.ts';
 
 export interface HostVerdict {
@@ -70,7 +71,7 @@ function installAdvice(distribution: HostFacts['distribution'], names: readonly 
   if (distribution === undefined) return `Install what Debian calls ${names.join(', ')}`;
   if (distribution === 'debian') return `Run ./trireme install, or: apt-get install ${names.join(' ')}`;
   const install = `dnf install ${names.join(' ')}`;
-  const repositories = distribution === 'rhel' ? names.flatMap((name) => rhelRepositories[name] ?? []) : [];
+  const repositories = distribution === 'rhel' ? names.flatMap((name) => getOwn(rhelRepositories, name) ?? []) : [];
   return repositories.length > 0
     ? `Add the repositories and install: ${[...repositories, install].join(' && ')}`
     : `Run ./trireme install, or: ${install}`;

@@ -1,6 +1,6 @@
 import { request as httpRequest, type IncomingMessage, type OutgoingHttpHeaders } from 'node:http';
 import { byteStreamOf } from '@trireme/adapter-system';
-import { messageOf, utf8 } from '@trireme/base';
+import { messageOf, setOwn, utf8 } from '@trireme/base';
 import { type Headers, type HttpRequest, type HttpResponse, RuntimeError, readBody } from '@trireme/ports';
 import { joinStreams } from '@trireme/streaming';
 
@@ -14,7 +14,7 @@ function headersFor(headers: Headers): OutgoingHttpHeaders {
   for (const [name, value] of Object.entries(headers)) {
     // Some SPDY servers read only one version from each header line.
     if (name === 'x-stream-protocol-version') kept[name] = value.split(/,\s*/);
-    else if (forwarded.test(name)) kept[name] = value;
+    else if (forwarded.test(name)) setOwn(kept, name, value);
   }
   return kept;
 }
@@ -22,7 +22,7 @@ function headersFor(headers: Headers): OutgoingHttpHeaders {
 function plainHeaders(message: IncomingMessage): Headers {
   const headers: Record<string, string> = {};
   for (const [name, value] of Object.entries(message.headers)) {
-    if (value !== undefined) headers[name] = Array.isArray(value) ? value.join(', ') : value;
+    if (value !== undefined) setOwn(headers, name, Array.isArray(value) ? value.join(', ') : value);
   }
   return headers;
 }

@@ -1,3 +1,4 @@
+import { getOwn } from '@trireme/base';
 import {
   type ContainerState,
   type ContainerStats,
@@ -45,7 +46,7 @@ export function sandboxStatusOf(message: SandboxStatusMessage): PodSandboxStatus
     ready: message.state === 'SANDBOX_READY',
     createdAtMs: milliseconds(message.createdAt),
     ips,
-    networkMode: modes[message.linux?.namespaces?.options?.network ?? 'POD'] ?? 'pod',
+    networkMode: getOwn(modes, message.linux?.namespaces?.options?.network ?? 'POD') ?? 'pod',
   };
 }
 
@@ -69,7 +70,7 @@ export function containerSummaryOf(message: ContainerMessage): ContainerSummary 
     sandboxId: message.podSandboxId,
     name: message.metadata?.name ?? '',
     attempt: message.metadata?.attempt ?? 0,
-    state: states[message.state] ?? 'unknown',
+    state: getOwn(states, message.state) ?? 'unknown',
     createdAtMs: milliseconds(message.createdAt),
     labels: message.labels,
     annotations: message.annotations,

@@ -1,7 +1,7 @@
 import { constants, writeSync } from 'node:fs';
 import { type FileHandle, mkdir, open, readdir, readFile, rename, rm } from 'node:fs/promises';
 import { dirname, join, relative, sep } from 'node:path';
-import type { Bytes } from '@trireme/base';
+import { type Bytes, getOwn } from '@trireme/base';
 import { type Disk, DiskError, type DiskErrorCode, type DiskFile } from '@trireme/ports';
 import { createWritePace } from './write-pace.ts';
 
@@ -19,7 +19,7 @@ async function attempt<T>(what: string, action: () => Promise<T>, full?: string)
   } catch (cause) {
     if (cause instanceof DiskError) throw cause;
     const system = cause as NodeJS.ErrnoException;
-    const code = codes[system.code ?? ''] ?? 'io';
+    const code = getOwn(codes, system.code ?? '') ?? 'io';
     if (code === 'no-space' && full !== undefined)
       throw new DiskError(code, `cannot write ${full}: the disk is full; free space on it.`, { cause });
     throw new DiskError(code, `${what}: ${system.message}.`, { cause });

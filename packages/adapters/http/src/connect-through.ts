@@ -3,7 +3,7 @@ import { request as httpRequest, type IncomingMessage } from 'node:http';
 import { request as httpsRequest } from 'node:https';
 import type { Duplex } from 'node:stream';
 import type { SecureContext } from 'node:tls';
-import { CodedError, hostPort } from '@trireme/base';
+import { CodedError, getOwn, hostPort } from '@trireme/base';
 
 const connectTimeoutMs = 10_000;
 
@@ -14,7 +14,7 @@ export async function connectThrough(
   port: number,
   secureContext?: SecureContext,
 ): Promise<Duplex> {
-  const request = { 'http:': httpRequest, 'https:': httpsRequest }[proxy.protocol];
+  const request = getOwn({ 'http:': httpRequest, 'https:': httpsRequest }, proxy.protocol);
   if (!request)
     throw new CodedError(
       'unknown-proxy',

@@ -1,4 +1,4 @@
-import { messageOf } from '@trireme/base';
+import { messageOf, setOwn } from '@trireme/base';
 import type { Headers, HttpHandler, HttpRequest, HttpResponse, Logger, Peer } from '@trireme/ports';
 import { compressFor, mayCompress } from './compress.ts';
 
@@ -66,7 +66,7 @@ export function plainHeaders(headers: Readonly<Record<string, string | readonly 
   const plain: Record<string, string> = {};
   for (const name of Object.keys(headers)) {
     const value = headers[name];
-    if (value !== undefined) plain[name] = typeof value === 'string' ? value : joinHeader(name, value);
+    if (value !== undefined) setOwn(plain, name, typeof value === 'string' ? value : joinHeader(name, value));
   }
   return plain;
 }
@@ -76,7 +76,7 @@ export function nodeHeaders(headers: Headers): Record<string, string | string[]>
   const out: Record<string, string | string[]> = {};
   for (const name of Object.keys(headers)) {
     const values = splitHeader(headers[name] as string);
-    out[name] = values.length === 1 ? (values[0] as string) : [...values];
+    setOwn(out, name, values.length === 1 ? (values[0] as string) : [...values]);
   }
   return out;
 }

@@ -1,4 +1,4 @@
-import { CodedError } from '@trireme/base';
+import { CodedError, getOwn, setOwn } from '@trireme/base';
 import { encodeHeaders, errorCodes, type Http2Request, type RequestHead, type RequestListener } from '@trireme/http2';
 import type { Body, CancelSignal, HttpResponse, Peer } from '@trireme/ports';
 import { answer, type ExchangeDeps, joinHeader, logBrokenOff, splitHeader } from './exchange.ts';
@@ -177,8 +177,8 @@ function asBuffer(bytes: Uint8Array): Buffer {
 function headersOf(head: RequestHead): Record<string, string> {
   const headers: Record<string, string> = {};
   for (const { name, value } of head.fields) {
-    const before = headers[name];
-    headers[name] = before === undefined ? value : joinHeader(name, [before, value]);
+    const before = getOwn(headers, name);
+    setOwn(headers, name, before === undefined ? value : joinHeader(name, [before, value]));
   }
   if (headers.host === undefined && head.authority !== undefined) headers.host = head.authority;
   return headers;

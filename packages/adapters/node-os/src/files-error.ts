@@ -1,4 +1,4 @@
-import { messageOf } from '@trireme/base';
+import { getOwn, messageOf } from '@trireme/base';
 import { NodeFilesError, type NodeFilesErrorCode } from '@trireme/ports';
 
 const codes: Readonly<Record<string, NodeFilesErrorCode>> = {
@@ -29,7 +29,7 @@ export async function attempt<T>(what: string, path: string, operation: () => Pr
     return await operation();
   } catch (error) {
     if (error instanceof NodeFilesError) throw error;
-    throw new NodeFilesError(codes[errnoOf(error)] ?? 'failed', `${what} ${path}: ${messageOf(error)}`, {
+    throw new NodeFilesError(getOwn(codes, errnoOf(error)) ?? 'failed', `${what} ${path}: ${messageOf(error)}`, {
       cause: error,
     });
   }

@@ -1,7 +1,7 @@
 import { request as httpRequest, type IncomingMessage } from 'node:http';
 import { request as httpsRequest } from 'node:https';
 import { resolveReference, urlAt } from '@trireme/async';
-import { dialFailure, hostPort } from '@trireme/base';
+import { dialFailure, getOwn, hostPort, setOwn } from '@trireme/base';
 import { kubernetesMinor } from '@trireme/base/kubernetes-release';
 import type { HttpProbe, ProbeOutcome } from '@trireme/ports';
 
@@ -93,9 +93,9 @@ function headersOf({ headers }: HttpProbe): Record<string, string | string[]> {
   const given = new Set<string>();
   for (const { name, value } of headers) {
     const key = name.toLowerCase();
-    const before = given.has(key) ? result[key] : undefined;
+    const before = given.has(key) ? getOwn(result, key) : undefined;
     given.add(key);
-    result[key] = before === undefined ? value : [...(Array.isArray(before) ? before : [before]), value];
+    setOwn(result, key, before === undefined ? value : [before, value].flat());
   }
   return result;
 }

@@ -1,5 +1,5 @@
 import { type FieldPath, fieldPath } from '@trireme/api-machinery';
-import { rememberShared } from '@trireme/base';
+import { getOwn, rememberShared } from '@trireme/base';
 import { builtinTypes, type TypeExpr } from '@trireme/schema';
 
 /** Why a field has no effect, or a function that says so for some values or neighbours only. */
@@ -99,7 +99,7 @@ function walkOf(typeId: string): Walk | undefined {
   if (walks.has(typeId)) return walks.get(typeId);
   // The types that contain themselves, such as schemas, have none of these fields.
   walks.set(typeId, undefined);
-  const reasons = Object.entries(fieldsWithoutEffect[typeId] ?? {});
+  const reasons = Object.entries(getOwn(fieldsWithoutEffect, typeId) ?? {});
   const inner = [...(builtinTypes.type(typeId)?.fields.values() ?? [])].flatMap(({ name, type }) => {
     const walk = name === 'status' ? undefined : walkOfExpr(type);
     return walk ? [{ name, walk: name === 'spec' ? onceIfShared(walk) : walk }] : [];

@@ -1,4 +1,5 @@
 import { type FieldPath, fieldPath } from '@trireme/api-machinery';
+import { getOwn } from '@trireme/base';
 import type { JSONSchemaProps } from '@trireme/schema/types/apiextensions/v1';
 import { schemaAt } from './definition/subschemas.ts';
 
@@ -40,7 +41,7 @@ export function resolveFieldPath(text: string, root: JSONSchemaProps, { keys = t
     if ('error' in read) return read;
     const values = schemaAt(schema.additionalProperties);
     if (!schema.properties && !values) return { error: 'does not refer to a valid field' };
-    const next = schema.properties ? schema.properties[read.name] : values;
+    const next = schema.properties ? getOwn(schema.properties, read.name) : values;
     if (!next) return { error: 'does not refer to a valid field' };
     path = schema.properties ? path.child(read.name) : path.key(read.name);
     first ??= read.name;
@@ -58,5 +59,5 @@ function readKey(token: string): { readonly name: string } | { readonly error: s
   const inner = token.slice(1, -1);
   const strange = /\\([^abfnrtv'\\])/s.exec(inner);
   if (strange) return { error: `invalid string literal: invalid escape char ${strange[0]}` };
-  return { name: inner.replaceAll(/\\(.)/gs, (_, char: string) => escapes[char] ?? char) };
+  return { name: inner.replaceAll(/\\(.)/gs, (_, char: string) => getOwn(escapes, char) ?? char) };
 }

@@ -1,4 +1,4 @@
-import { isJsonObject, type JsonValue, setOwn } from '@trireme/base';
+import { getOwn, isJsonObject, type JsonValue, setOwn } from '@trireme/base';
 import type { SchemaNode } from './schema-node.ts';
 
 /**
@@ -17,7 +17,7 @@ function fillObject(value: Readonly<Record<string, JsonValue | undefined>>, node
     setOwn(copy, name, next);
   };
   for (const { name, node: field, fallback } of node.propertiesWithDefault) {
-    const present = Object.hasOwn(value, name) ? value[name] : undefined;
+    const present = getOwn(value, name);
     if (present === undefined || (present === null && !field.nullable)) set(name, fillDefaults(fallback, field));
   }
   for (const name in value) {

@@ -1,4 +1,4 @@
-import { equalJson, isJsonObject, type JsonValue } from '@trireme/base';
+import { equalJson, getOwn, isJsonObject, type JsonValue } from '@trireme/base';
 import { compilePattern, type Failure, type Pattern } from '@trireme/cel';
 import type { JSONSchemaProps } from '@trireme/schema/types/apiextensions/v1';
 import { intOrString } from './definition/int-or-string.ts';
@@ -55,7 +55,7 @@ export class SchemaNode {
   property(name: string): SchemaNode | undefined {
     if (this.properties.has(name)) return this.properties.get(name);
     const { properties } = this.schema;
-    const schema = properties && Object.hasOwn(properties, name) ? properties[name] : undefined;
+    const schema = getOwn(properties, name);
     const node = schema && new SchemaNode(schema);
     // Names come from objects too, so only declared ones are kept.
     if (node) this.properties.set(name, node);

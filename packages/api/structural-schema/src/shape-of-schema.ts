@@ -1,4 +1,5 @@
 import { createShapes, type Shape, untypedShape } from '@trireme/api-machinery';
+import { getOwn } from '@trireme/base';
 import { builtinTypes } from '@trireme/schema';
 import type { SchemaNode } from './schema-node.ts';
 
@@ -21,7 +22,7 @@ export function shapeOfSchema(node: SchemaNode | undefined): Shape {
   const { schema } = node;
   if (schema['x-kubernetes-int-or-string']) return anyScalar;
   if (schema.type === 'array') return listShape(node);
-  if (schema.type !== 'object') return scalars[schema.type ?? ''] ?? untypedShape;
+  if (schema.type !== 'object') return getOwn(scalars, schema.type ?? '') ?? untypedShape;
   const shape = node.isMap ? mapShape(node) : structShape(node);
   return schema['x-kubernetes-map-type'] === 'atomic'
     ? { kind: 'leaf', content: { kind: 'fields', of: shape } }
@@ -41,7 +42,7 @@ function structShape(node: SchemaNode): Shape {
     field(name) {
       const known = fields.get(name);
       if (known) return known;
-      const shape = node.isResource ? (resourceFields[name] ?? fieldShape(node, name)) : fieldShape(node, name);
+      const shape = node.isResource ? (getOwn(resourceFields, name) ?? fieldShape(node, name)) : fieldShape(node, name);
       if (shape) fields.set(name, shape);
       return shape;
     },

@@ -1,3 +1,4 @@
+import { getOwn } from '@trireme/base';
 import type { Controller } from './controller.ts';
 
 /** Undefined: the controller uses the credentials of the controller manager itself, as upstream's does. */
@@ -48,5 +49,5 @@ const accounts: Readonly<Record<string, string | undefined>> = {
  * 'system:controller:ACCOUNT', as with kube-controller-manager's `--use-service-account-credentials`.
  */
 export function accountOf({ name }: Pick<Controller, 'name'>): string | undefined {
-  return name in accounts ? accounts[name] : `${name}-controller`;
+  return Object.hasOwn(accounts, name) ? getOwn(accounts, name) : `${name}-controller`;
 }

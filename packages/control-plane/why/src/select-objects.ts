@@ -1,5 +1,5 @@
 import { parseFieldSelector, parseLabelSelector } from '@trireme/api-machinery';
-import { isJsonObject } from '@trireme/base';
+import { getOwn, isJsonObject } from '@trireme/base';
 import type { ApiObject } from '@trireme/schema';
 import type { Selection } from './reads.ts';
 
@@ -26,6 +26,6 @@ export function selectFrom(objects: readonly ApiObject[]): (selection: Selection
 
 function fieldOf(object: ApiObject, field: string): string {
   return String(
-    field.split('.').reduce<unknown>((part, key) => (isJsonObject(part) ? part[key] : undefined), object) ?? '',
+    field.split('.').reduce<unknown>((part, key) => (isJsonObject(part) ? getOwn(part, key) : undefined), object) ?? '',
   );
 }

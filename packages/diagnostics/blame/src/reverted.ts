@@ -1,4 +1,4 @@
-import { equalJson, isJsonObject, type JsonObject, type JsonValue } from '@trireme/base';
+import { equalJson, getOwn, isJsonObject, type JsonObject, type JsonValue } from '@trireme/base';
 
 type Value = JsonValue | undefined;
 
@@ -28,11 +28,10 @@ function revertValue(before: Value, after: Value, current: Value, key: string): 
 }
 
 function revertMap(before: JsonObject, after: JsonObject, current: JsonObject): JsonObject {
-  const own = (map: JsonObject, key: string): Value => (Object.hasOwn(map, key) ? map[key] : undefined);
   const keys = new Set([...Object.keys(current), ...Object.keys(before)]);
   return Object.fromEntries(
     [...keys].flatMap((key) => {
-      const value = revertValue(own(before, key), own(after, key), own(current, key), key);
+      const value = revertValue(getOwn(before, key), getOwn(after, key), getOwn(current, key), key);
       return value === undefined ? [] : [[key, value]];
     }),
   );

@@ -1,3 +1,4 @@
+import { getOwn } from '@trireme/base';
 import { changedFields } from '@trireme/history-client';
 import type { Change } from '@trireme/history-client/wire';
 import type { Explanation } from '@trireme/why';
@@ -27,7 +28,7 @@ export function distanceOf(write: Change, explanation: Explanation, wasRead: boo
       object.kind === write.kind && object.name === write.name && (object.namespace ?? '') === write.namespace,
   );
   if (isNamed || isWorkloadOf(write, explanation) || (wasRead && write.namespace !== '')) return 0;
-  if (chain.some(({ reason }) => atADistance[reason]?.includes(write.resource))) return 1;
+  if (chain.some(({ reason }) => getOwn(atADistance, reason)?.includes(write.resource))) return 1;
   if (write.namespace !== '' && !chain.some(({ object }) => object.namespace === write.namespace)) return undefined;
   return explanation.checked?.includes(write.resource) ? 1 : 2;
 }

@@ -1,4 +1,5 @@
 import { hostPort } from './ip-family.ts';
+import { getOwn } from './json.ts';
 
 const words: Readonly<Record<string, string>> = {
   ECONNREFUSED: 'connect: connection refused',
@@ -10,6 +11,6 @@ const words: Readonly<Record<string, string>> = {
 /** The message of a failed connection, as upstream's events show it. */
 export function dialFailure(error: Error, host: string, port: number): string {
   const code = 'code' in error ? String(error.code) : '';
-  const known = words[code];
+  const known = getOwn(words, code);
   return known ? `dial tcp ${hostPort(host, port)}: ${known}` : error.message;
 }

@@ -1,3 +1,5 @@
+import { getOwn } from './json.ts';
+
 const controls = /[\p{Cc}\p{Bidi_Control}\p{Zl}\p{Zp}]/gu;
 const shortForms: Readonly<Record<string, string>> = { '\n': '\\n', '\r': '\\r', '\t': '\\t' };
 
@@ -7,6 +9,8 @@ const shortForms: Readonly<Record<string, string>> = { '\n': '\\n', '\r': '\\r',
  */
 export function escapeControls(text: string, kept = ''): string {
   return text.replace(controls, (found) =>
-    kept.includes(found) ? found : (shortForms[found] ?? `\\u${found.charCodeAt(0).toString(16).padStart(4, '0')}`),
+    kept.includes(found)
+      ? found
+      : (getOwn(shortForms, found) ?? `\\u${found.charCodeAt(0).toString(16).padStart(4, '0')}`),
   );
 }

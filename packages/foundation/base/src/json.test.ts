@@ -19,6 +19,8 @@ describe('JSON values', () => {
     [{ a: 1 }, { a: 1, b: undefined }, true],
     [{ a: 1 }, { a: 1, b: null }, false],
     [[1, 2], [2, 1], false],
+    [{}, { constructor: 1 }, false],
+    [{ a: {} }, JSON.parse('{"__proto__":{}}'), false],
     [[], {}, false],
     ['1', 1, false],
   ])('%j and %j: %s', (a, b, equal) => {

@@ -16,9 +16,16 @@ export function equalJson(a: unknown, b: unknown): boolean {
     return Array.isArray(b) && a.length === b.length && a.every((item, i) => equalJson(item, b[i]));
   }
   if (!isJsonObject(a) || !isJsonObject(b)) return false;
-  for (const key of Object.keys(a)) if (!equalJson(a[key], b[key])) return false;
-  for (const key of Object.keys(b)) if (a[key] === undefined && b[key] !== undefined) return false;
-  return true;
+  // Counting is faster than asking for each key whether it is inherited. Only '__proto__' inherits a JSON value.
+  let unmatched = 0;
+  for (const key of Object.keys(a)) {
+    const item = a[key];
+    if (item === undefined) continue;
+    if (!equalJson(item, key === '__proto__' ? getOwn(b, key) : b[key])) return false;
+    unmatched++;
+  }
+  for (const key of Object.keys(b)) if (b[key] !== undefined) unmatched--;
+  return unmatched === 0;
 }
 
 /** A large double, such as 1e18, is written without an exponent, and is a bigint once it is read again. */
@@ -33,7 +40,7 @@ export function cloneJson<T>(value: T): T {
   const copy: Record<string, unknown> = {};
   for (const key of Object.keys(value)) {
     const item = value[key];
-    if (item !== undefined) copy[key] = cloneJson(item);
+    if (item !== undefined) setOwn(copy, key, cloneJson(item));
   }
   return copy as T;
 }
@@ -48,7 +55,7 @@ export function deepFreeze<T>(value: T): T {
 }
 
 /** Sets an own property. Plain assignment of the key '__proto__', which users may send, would set the prototype. */
-export function setOwn(target: Record<string, unknown>, key: string, value: unknown): void {
+export function setOwn<Value>(target: Record<string, Value>, key: string, value: NoInfer<Value>): void {
   if (key === '__proto__') {
     Object.defineProperty(target, key, { value, enumerable: true, configurable: true, writable: true });
   } else target[key] = value;

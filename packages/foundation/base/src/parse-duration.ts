@@ -1,3 +1,5 @@
+import { getOwn } from './json.ts';
+
 const unitNanos: Readonly<Record<string, bigint>> = {
   ns: 1n,
   us: 1000n,
@@ -19,7 +21,7 @@ export function parseDurationNanos(text: string): bigint | undefined {
   if (text.length > maxLength || !form.test(text)) return undefined;
   let nanos = 0n;
   for (const [, whole = '', fraction = '', unit = ''] of text.matchAll(part)) {
-    nanos += (BigInt(whole + fraction) * (unitNanos[unit] as bigint)) / 10n ** BigInt(fraction.length);
+    nanos += (BigInt(whole + fraction) * (getOwn(unitNanos, unit) as bigint)) / 10n ** BigInt(fraction.length);
   }
   return text.startsWith('-') ? -nanos : nanos;
 }

@@ -1,6 +1,6 @@
 import { type CriRuntime, createCriRuntime } from '@trireme/adapter-cri';
 import type { World } from '@trireme/adapter-system';
-import { CodedError, messageOf } from '@trireme/base';
+import { CodedError, getOwn, messageOf } from '@trireme/base';
 import { sleep } from '@trireme/ports';
 
 /** At boot, the runtime's service may start after the agent's. */
@@ -38,7 +38,9 @@ export async function connectToRuntime(
   };
   const { name, version } = await ask();
   if ((await runtime.cgroupDriver()) === 'systemd')
-    refuse(`it has the cgroup driver systemd, and the node needs cgroupfs. ${cgroupfsAdvice[name] ?? ''}`.trimEnd());
+    refuse(
+      `it has the cgroup driver systemd, and the node needs cgroupfs. ${getOwn(cgroupfsAdvice, name) ?? ''}`.trimEnd(),
+    );
   logger.log('info', 'using an existing container runtime; its own settings apply to pulls', { name, version });
   return { runtime, name };
 }

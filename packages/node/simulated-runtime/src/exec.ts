@@ -1,5 +1,5 @@
 import { withTimeout } from '@trireme/async';
-import { type Bytes, concatBytes, createDeferred, utf8 } from '@trireme/base';
+import { type Bytes, concatBytes, createDeferred, getOwn, utf8 } from '@trireme/base';
 import { type ExecResult, RuntimeError } from '@trireme/ports';
 import type { ContainerView, ExecHandler, ExecSession } from './behaviour.ts';
 import { behaviourOfContainer } from './images.ts';
@@ -73,7 +73,7 @@ export function execTable(
   answers: Readonly<Record<string, string | ((container: ContainerView) => string)>>,
 ): ExecHandler {
   return (session) => {
-    const answer = answers[session.command.join(' ')];
+    const answer = getOwn(answers, session.command.join(' '));
     if (answer === undefined) return undefined;
     void session.write('stdout', utf8(typeof answer === 'function' ? answer(session.container) : answer));
     return Promise.resolve(0);

@@ -2,7 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { readdirSync, readFileSync } from 'node:fs';
 import { extname, join, relative } from 'node:path';
 import { gzipSync } from 'node:zlib';
-import { CodedError, fromUtf8, utf8 } from '@trireme/base';
+import { CodedError, fromUtf8, getOwn, utf8 } from '@trireme/base';
 import type { Headers, HttpResponse } from '@trireme/ports';
 import { dataHeaders } from './answers.ts';
 
@@ -29,7 +29,7 @@ export function readStaticFiles(directory: string): StaticFiles {
     if (!body) return undefined;
     const headers = {
       ...dataHeaders,
-      'content-type': mediaTypes[extname(path)] ?? 'text/plain; charset=utf-8',
+      'content-type': getOwn(mediaTypes, extname(path)) ?? 'text/plain; charset=utf-8',
       // The names of files contain a hash of their content.
       'cache-control': 'private, max-age=31536000, immutable',
       vary: 'Accept-Encoding',

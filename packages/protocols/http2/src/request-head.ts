@@ -82,7 +82,7 @@ class Head implements RequestHead {
   }
 }
 
-function isRequestPseudo(name: string): boolean {
+function isRequestPseudo(name: string): name is ':method' | ':path' | ':scheme' | ':authority' {
   return name === ':method' || name === ':path' || name === ':scheme' || name === ':authority';
 }
 

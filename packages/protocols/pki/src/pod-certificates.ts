@@ -1,6 +1,6 @@
 import { createPublicKey, generateKeyPair, type KeyObject, X509Certificate } from 'node:crypto';
 import { promisify } from 'node:util';
-import { invariant, pemBlocks, pemText } from '@trireme/base';
+import { getOwn, invariant, pemBlocks, pemText } from '@trireme/base';
 import type { PodCertificates, PodKey } from '@trireme/ports';
 import { certify, clockSlackMs, createCa, hasCaBit } from './certificate.ts';
 import { createSigningRequest, inspectSigningRequest } from './request.ts';
@@ -13,7 +13,7 @@ const curves: Readonly<Record<string, string>> = {
 };
 
 function generatePair(keyType: string): Promise<{ readonly privateKey: KeyObject }> {
-  const namedCurve = curves[keyType];
+  const namedCurve = getOwn(curves, keyType);
   if (namedCurve) return generate('ec', { namedCurve });
   if (keyType === 'ED25519') return generate('ed25519', {});
   invariant(keyType === 'RSA3072' || keyType === 'RSA4096', `unknown key type ${keyType}`);
@@ -31,7 +31,9 @@ export async function createPodKey(keyType: string): Promise<PodKey> {
 function keyTypeOf({ asymmetricKeyType: type, asymmetricKeyDetails: details }: KeyObject): string {
   if (type === 'rsa') return `RSA${details?.modulusLength}`;
   if (type !== 'ec') return String(type).toUpperCase();
-  return Object.keys(curves).find((name) => curves[name] === details?.namedCurve) ?? `ECDSA ${details?.namedCurve}`;
+  return (
+    Object.keys(curves).find((name) => getOwn(curves, name) === details?.namedCurve) ?? `ECDSA ${details?.namedCurve}`
+  );
 }
 
 const textOf = (key: KeyObject): string => key.export({ type: 'spki', format: 'der' }).toString('base64');

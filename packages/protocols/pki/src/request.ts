@@ -10,7 +10,7 @@ import {
   SubjectAlternativeName,
   SubjectPublicKeyInfo,
 } from '@peculiar/asn1-x509';
-import { CodedError } from '@trireme/base';
+import { CodedError, getOwn } from '@trireme/base';
 import { publicKeyOf } from './keys.ts';
 import { fromPem, toPem } from './pem.ts';
 import { type AlternativeNames, alternativeNamesOf, generalNames, nameOf, type Subject, subjectOf } from './subject.ts';
@@ -54,7 +54,7 @@ export function createSigningRequest(privateKeyPem: string, subject: Subject, na
   });
   const key = createPrivateKey(privateKeyPem);
   const algorithm = algorithms[key.asymmetricKeyType ?? ''] ?? ecdsaWithSha256;
-  const signature = sign(hashes[algorithm], Buffer.from(AsnConvert.serialize(info)), key);
+  const signature = sign(getOwn(hashes, algorithm), Buffer.from(AsnConvert.serialize(info)), key);
   const request = new CertificationRequest({
     certificationRequestInfo: info,
     signatureAlgorithm: new AlgorithmIdentifier({
@@ -80,7 +80,7 @@ export function inspectSigningRequest(pem: string): SigningRequest & { readonly 
   const publicKeyPem = toPem(AsnConvert.serialize(info.subjectPKInfo), 'PUBLIC KEY');
   const signed = Buffer.from(request.certificationRequestInfoRaw ?? AsnConvert.serialize(info));
   const { algorithm } = request.signatureAlgorithm;
-  const hash = hashes[algorithm];
+  const hash = getOwn(hashes, algorithm);
   if (hash === undefined) {
     throw new CodedError(
       'invalid-request',

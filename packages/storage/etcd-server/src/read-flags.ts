@@ -1,4 +1,4 @@
-import { CodedError, nearNames } from '@trireme/base';
+import { CodedError, getOwn, nearNames } from '@trireme/base';
 import { type Flag, type FlagName, flagTable, idlePrefixes, refusedFlags } from './flag-table.ts';
 
 /** The given values as text, and remarks about flags without effect. */
@@ -77,7 +77,7 @@ function fromConfig(config: Readonly<Record<string, unknown>>): Said {
   const said: Said = new Map();
   for (const [written, value] of Object.entries(config)) {
     const name = presentName(written);
-    const prefix = securitySections[name];
+    const prefix = getOwn(securitySections, name);
     if (value === null || value === undefined || value === '') continue;
     if (prefix === undefined) {
       checked(name);
@@ -102,7 +102,7 @@ function presentName(name: string): string {
 /** Looks up a flag; undefined if it is unknown but may be ignored. */
 function checked(name: string): Flag | undefined {
   if (Object.hasOwn(known, name)) return known[name];
-  if (Object.hasOwn(refusedFlags, name)) throw wrong(`--${name} is not supported. ${refusedFlags[name]}`);
+  if (Object.hasOwn(refusedFlags, name)) throw wrong(`--${name} is not supported. ${getOwn(refusedFlags, name)}`);
   if (idlePrefixes.some((prefix) => name.startsWith(prefix))) return undefined;
   const near = nearNames(name, Object.keys(known));
   const hint = near.length > 0 ? `Is --${near.join(' or --')} meant?` : 'See --help.';

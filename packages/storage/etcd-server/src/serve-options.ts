@@ -1,4 +1,4 @@
-import { CodedError } from '@trireme/base';
+import { CodedError, getOwn } from '@trireme/base';
 import { type AutoCompaction, durationMs, parseAutoCompaction } from '@trireme/etcd-api';
 import type { LogLevel } from '@trireme/ports';
 import { type FlagName, flagTable } from './flag-table.ts';
@@ -157,7 +157,7 @@ export function serveOptions(given: ReadonlyMap<FlagName, string>): ServeOptions
     metrics: parseUrls('listen-metrics-urls', list('listen-metrics-urls')).map(bindAddress('listen-metrics-urls')),
     detailedMetrics: oneOf('metrics', 'basic', 'extensive') === 'extensive',
     progressIntervalMs,
-    logLevel: levels[text('log-level')] ?? 'info',
+    logLevel: getOwn(levels, text('log-level')) ?? 'info',
     logFormat: oneOf('log-format', 'console', 'json') === 'json' ? 'json' : 'text',
     logOutputs: list('log-outputs'),
   };

@@ -1,3 +1,4 @@
+import { getOwn } from '@trireme/base';
 import { Columns3, ListFilter, RotateCw, SearchX, Trash } from 'lucide';
 import { useCallback, useMemo, useRef, useState } from 'preact/hooks';
 import { showCreate, showSeveral } from '../../dialogs/show.tsx';
@@ -23,7 +24,7 @@ import { type Order, Table } from './table.tsx';
 const mostWithUsage = 1000;
 
 const isShown = (kind: Kind, { label, isOptional }: Column): boolean =>
-  chosenColumns.value[kind.key]?.[label] ?? !isOptional;
+  getOwn(chosenColumns.value[kind.key], label) ?? !isOptional;
 
 function ColumnMenu({ kind, columns }: { readonly kind: Kind; readonly columns: readonly Column[] }) {
   const toggle = (column: Column): void => {

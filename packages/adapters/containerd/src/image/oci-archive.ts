@@ -1,4 +1,5 @@
 import { createHash } from 'node:crypto';
+import { getOwn } from '@trireme/base';
 import { createTar, type TarEntry } from './tar.ts';
 
 /** An image with one layer and one or more full names. */
@@ -33,7 +34,7 @@ export async function imageLayout(images: readonly LocalImage[], arch: string): 
     blobs.set(digest, content);
     return { mediaType, digest: `sha256:${digest}`, size: content.length };
   };
-  const platform = { architecture: architectures[arch] ?? arch, os: 'linux' };
+  const platform = { architecture: getOwn(architectures, arch) ?? arch, os: 'linux' };
   const described = images.map(async (image) => {
     const manifest = await addImage(image, platform, add);
     return image.names.map((name) => ({

@@ -1,4 +1,4 @@
-import { hasCode, messageOf, utf8 } from '@trireme/base';
+import { getOwn, hasCode, messageOf, utf8 } from '@trireme/base';
 import type { HttpRequest, HttpResponse } from '@trireme/ports';
 import type { LogSource } from './log-source.ts';
 import { type LogRange, mostLines, openLog } from './open-log.ts';
@@ -24,7 +24,7 @@ export async function answerLogRequest(
 ): Promise<HttpResponse> {
   const refuse = (status: number, text: string): HttpResponse => ({ status, headers, body: utf8(`${text}\n`) });
   const [part = '', search] = path.slice(prefix.length).split('?');
-  const source = Object.hasOwn(sources, part) ? sources[part] : undefined;
+  const source = getOwn(sources, part);
   if (!source) return refuse(400, `there is no such part. Parts: ${Object.keys(sources).join(', ')}`);
   const query = new URLSearchParams(search);
   const tail = query.get('tail') ?? '200';

@@ -1,4 +1,4 @@
-import { equalJson, isJsonObject, type JsonValue, setOwn } from '@trireme/base';
+import { equalJson, getOwn, isJsonObject, type JsonValue, setOwn } from '@trireme/base';
 import type { FieldSet } from './field-set.ts';
 import { type Shape, shapeBelow } from './shape.ts';
 import { childrenOf, elementsOf, type View, viewOf, viewPair } from './typed-value.ts';
@@ -79,7 +79,7 @@ export function mergeValues(
   let merged: Record<string, JsonValue | undefined> | undefined;
   for (const [element, [child]] of childrenOf(pair.right, shape, pair.left)) {
     const name = element.slice(2);
-    const old = Object.hasOwn(before, name) ? before[name] : undefined;
+    const old = getOwn(before, name);
     const value = mergeValues(old, child, shapeBelow(shape, element));
     if (value === old) continue;
     merged ??= { ...before };

@@ -1,4 +1,4 @@
-import { isJsonObject, type JsonObject, type JsonValue } from '@trireme/base';
+import { getOwn, isJsonObject, type JsonObject, type JsonValue, setOwn } from '@trireme/base';
 import { keyElement, valueElement } from './fields-v1.ts';
 import type { Shape } from './shape.ts';
 
@@ -47,8 +47,8 @@ export function itemElement(item: JsonValue, shape: Shape): string | undefined {
   if (shape.kind !== 'list' || !isJsonObject(item)) return undefined;
   const key: Record<string, JsonValue> = {};
   for (const { name, default: missing } of shape.keys) {
-    const value = item[name] ?? missing;
-    if (value !== undefined && value !== null) key[name] = value;
+    const value = getOwn(item, name) ?? missing;
+    if (value !== undefined && value !== null) setOwn(key, name, value);
   }
   return Object.keys(key).length === 0 ? undefined : keyElement(key);
 }

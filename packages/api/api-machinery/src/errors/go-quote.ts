@@ -1,3 +1,5 @@
+import { getOwn } from '@trireme/base';
+
 const named: Readonly<Record<string, string>> = {
   '"': '\\"',
   '\\': '\\\\',
@@ -11,7 +13,7 @@ const named: Readonly<Record<string, string>> = {
 };
 
 function escapeChar(char: string): string {
-  const short = named[char];
+  const short = getOwn(named, char);
   if (short) return short;
   const code = char.codePointAt(0) ?? 0;
   if (code < 0x80) return `\\x${code.toString(16).padStart(2, '0')}`;

@@ -1,3 +1,5 @@
+import { getOwn } from '@trireme/base';
+
 /** The fields that all condition types of the API have. */
 export interface ConditionLike {
   readonly type: string;
@@ -21,7 +23,8 @@ export function isConditionTrue(conditions: readonly ConditionLike[] | undefined
 function sameFields(a: ConditionLike, b: ConditionLike): boolean {
   const left: Record<string, unknown> = { ...a };
   return (
-    Object.entries(b).every(([key, value]) => left[key] === value) && Object.keys(b).length === Object.keys(a).length
+    Object.entries(b).every(([key, value]) => getOwn(left, key) === value) &&
+    Object.keys(b).length === Object.keys(a).length
   );
 }
 

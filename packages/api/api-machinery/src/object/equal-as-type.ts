@@ -23,7 +23,9 @@ function equalIn(types: TypeTable, slot: Slot, a: unknown, b: unknown): boolean 
   if (!isJsonObject(a) || !isJsonObject(b)) return semanticEqual(a, b);
   const names = [...new Set([...Object.keys(a), ...Object.keys(b)])];
   if (type.kind === 'map') {
-    return names.every((key) => key in a && key in b && equalIn(types, within(type.of), a[key], b[key]));
+    return names.every(
+      (key) => Object.hasOwn(a, key) && Object.hasOwn(b, key) && equalIn(types, within(type.of), a[key], b[key]),
+    );
   }
   const fields = structOf(types, type)?.fields;
   return names.every((name) => {

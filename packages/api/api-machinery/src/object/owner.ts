@@ -1,3 +1,4 @@
+import { setOwn } from '@trireme/base';
 import { type ApiObject, apiVersionOf, type ResourceRef } from '@trireme/schema';
 import type { ObjectMeta, OwnerReference } from '@trireme/schema/types/meta/v1';
 
@@ -51,7 +52,7 @@ function withEntries<T extends ApiObject>(
   const next: Record<string, string> = { ...current };
   for (const [key, value] of Object.entries(changes)) {
     if (value === undefined) delete next[key];
-    else next[key] = value;
+    else setOwn(next, key, value);
   }
   return { ...object, metadata: { ...object.metadata, [field]: next } };
 }

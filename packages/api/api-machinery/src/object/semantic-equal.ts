@@ -1,4 +1,4 @@
-import { equalJson, isJsonObject } from '@trireme/base';
+import { equalJson, getOwn, isJsonObject } from '@trireme/base';
 
 function isEmpty(value: unknown): boolean {
   if (value === undefined || value === null) return true;
@@ -16,7 +16,7 @@ export function semanticEqual(a: unknown, b: unknown): boolean {
     return Array.isArray(b) && a.length === b.length && a.every((item, i) => semanticEqual(item, b[i]));
   }
   if (!isJsonObject(a) || !isJsonObject(b)) return equalJson(a, b);
-  for (const key of Object.keys(a)) if (!semanticEqual(a[key], b[key])) return false;
-  for (const key of Object.keys(b)) if (!(key in a) && !isEmpty(b[key])) return false;
+  for (const key of Object.keys(a)) if (!semanticEqual(a[key], getOwn(b, key))) return false;
+  for (const key of Object.keys(b)) if (!Object.hasOwn(a, key) && !isEmpty(b[key])) return false;
   return true;
 }

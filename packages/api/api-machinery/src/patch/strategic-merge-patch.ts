@@ -1,4 +1,4 @@
-import { equalJson, isJsonObject, type JsonObject, type JsonValue } from '@trireme/base';
+import { equalJson, getOwn, isJsonObject, type JsonObject, type JsonValue } from '@trireme/base';
 import { formatJson, jsonKind } from '@trireme/schema';
 import { goPrint } from '../errors/go-print.ts';
 import { statusErrors } from '../errors/status-errors.ts';
@@ -57,8 +57,9 @@ function serverOrder(existing: List, patched: List, mergeKey: string | undefined
 /** Handles `$setElementOrder/NAME`: merges the list NAME and sorts it in that order. Undefined if there is no list. */
 function mergeOrdered(original: JsonObject, patch: JsonObject, name: string, field: FieldSchema): List | undefined {
   const order = listIn(patch[orderPrefix + name], 'setElementOrder list');
-  const existing = original[name] === undefined ? undefined : listIn(original[name], 'setElementOrder list');
-  const patched = patch[name] === undefined ? undefined : listIn(patch[name], 'setElementOrder list');
+  const [existing, patched] = [getOwn(original, name), getOwn(patch, name)].map((list) =>
+    list === undefined ? undefined : listIn(list, 'setElementOrder list'),
+  );
   const key = field.mergeKey;
   if (key === undefined && order.some(isJsonObject)) {
     throw statusErrors.badRequest(`setElementOrder/${name}: the list has no merge key to order its elements by`);

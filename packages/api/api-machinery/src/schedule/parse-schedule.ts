@@ -1,4 +1,4 @@
-import { parseDurationMs } from '@trireme/base';
+import { getOwn, parseDurationMs } from '@trireme/base';
 import { goQuote } from '../errors/go-quote.ts';
 import { isTimeZone } from './time-zone.ts';
 
@@ -113,8 +113,8 @@ function parse(text: string): Schedule {
     return { type: 'interval', ms: Math.max(Math.trunc(ms / 1000), 1) * 1000 };
   }
   if (text === '') throw new ScheduleError('empty spec string');
-  if (text.startsWith('@') && !descriptors[text]) throw new ScheduleError(`unrecognized descriptor: ${text}`);
-  const parts = (descriptors[text] ?? text).split(/\s+/).filter((part) => part !== '');
+  if (text.startsWith('@') && !getOwn(descriptors, text)) throw new ScheduleError(`unrecognized descriptor: ${text}`);
+  const parts = (getOwn(descriptors, text) ?? text).split(/\s+/).filter((part) => part !== '');
   if (parts.length !== 5) {
     throw new ScheduleError(`expected exactly 5 fields, found ${parts.length}: [${parts.join(' ')}]`);
   }

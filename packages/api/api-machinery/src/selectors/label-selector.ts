@@ -1,3 +1,4 @@
+import { getOwn } from '@trireme/base';
 import type { LabelSelector as LabelSelectorObject, LabelSelectorRequirement } from '@trireme/schema/types/meta/v1';
 import { type FieldError, fieldErrors } from '../errors/field-error.ts';
 import type { FieldPath } from '../errors/field-path.ts';
@@ -60,7 +61,7 @@ const operatorOf: Readonly<Record<string, LabelOperator>> = {
 };
 
 function fromExpression({ key, operator, values = [] }: LabelSelectorRequirement): LabelRequirement {
-  const known = operatorOf[operator];
+  const known = getOwn(operatorOf, operator);
   if (!known) throw new SelectorError(`${goQuote(operator)} is not a valid label selector operator`);
   const made = createRequirement(key, known, values);
   if ('error' in made) throw new SelectorError(made.error);

@@ -1,3 +1,4 @@
+import { getOwn } from '@trireme/base';
 import type { Overload } from '../functions/signature.ts';
 import type { Call, Expr, Fold, Select } from '../parse/expr.ts';
 import type { Issue } from '../parse/issue.ts';
@@ -102,7 +103,7 @@ class Checker {
   #typeOf(expr: Expr): CelType {
     switch (expr.kind) {
       case 'literal':
-        return expr.value === null ? celTypes.null : celTypes[typeNameOf(expr.value) as 'int'];
+        return expr.value === null ? celTypes.null : (getOwn(celTypes, typeNameOf(expr.value)) as CelType);
       case 'ident':
         return this.#identType(expr, expr.name) ?? this.#undeclared(expr.at, expr.name);
       case 'select':

@@ -1,3 +1,4 @@
+import { getOwn } from '@trireme/base';
 import { clauses, eachClause, type FormatProblem } from '../functions/format-text.ts';
 import { compilePattern } from '../functions/pattern.ts';
 import { type Call, type Expr, partsOf } from '../parse/expr.ts';
@@ -45,7 +46,11 @@ export function invalidPattern(expr: Expr): string | undefined {
 
 function checkCall(call: Expr & Call, typeOf: Checked['typeOf'], issues: Issue[]): void {
   const [first] = call.args;
-  if (first?.kind === 'literal' && typeof first.value === 'string' && invalidLiterals[call.name]?.(first.value)) {
+  if (
+    first?.kind === 'literal' &&
+    typeof first.value === 'string' &&
+    getOwn(invalidLiterals, call.name)?.(first.value)
+  ) {
     issues.push({ at: first.at, message: `invalid ${call.name} argument` });
   }
   const seconds = first?.kind === 'literal' && typeof first.value === 'bigint' ? first.value : undefined;
@@ -67,7 +72,7 @@ function checkCall(call: Expr & Call, typeOf: Checked['typeOf'], issues: Issue[]
 }
 
 function checkClause(letter: string, argument: number, type: CelType): string | FormatProblem {
-  const { types = [], refusal = '' } = clauses[letter.toLowerCase()] ?? {};
+  const { types = [], refusal = '' } = getOwn(clauses, letter.toLowerCase()) ?? {};
   if (type.kind === 'dyn' || types.includes(type.kind)) return '';
   return { argument, message: `error during formatting: ${refusal}, was given ${formatType(type)}` };
 }

@@ -1,4 +1,4 @@
-import { utf8Length } from '@trireme/base';
+import { getOwn, utf8Length } from '@trireme/base';
 import { textLength } from '../functions/code-points.ts';
 import type { NameFormat } from '../functions/name-format-functions.ts';
 import type { Overload } from '../functions/signature.ts';
@@ -112,5 +112,5 @@ export function actualCost({ id, name }: Overload): ActualCost {
   if (/^(?:less|greater)(?:_equals)?_(?:string|bytes)$/.test(id)) return smallerScan;
   if (id.endsWith('_sort')) return ([list]) => compareItems(list);
   if (id.endsWith('_sortByAssociatedKeys')) return ([, keys]) => compareItems(keys);
-  return byId[id] ?? byName[name] ?? one;
+  return getOwn(byId, id) ?? getOwn(byName, name) ?? one;
 }

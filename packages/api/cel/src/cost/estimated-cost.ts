@@ -1,3 +1,4 @@
+import { getOwn } from '@trireme/base';
 import type { Overload } from '../functions/signature.ts';
 import type { Expr } from '../parse/expr.ts';
 import type { CelType } from '../types/cel-type.ts';
@@ -191,5 +192,5 @@ export function estimatedCost({ id, name }: Overload): EstimateCall {
     const factor = itemType === 'string' || itemType === 'bytes' ? 2.1 : 2;
     return (args) => compareItems(sizeAt(args, sort === 'sort' ? 0 : 1), factor);
   }
-  return byId[id] ?? byName[name] ?? (() => one);
+  return getOwn(byId, id) ?? getOwn(byName, name) ?? (() => one);
 }

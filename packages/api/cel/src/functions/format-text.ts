@@ -1,4 +1,4 @@
-import { fromUtf8Strict, utf8 } from '@trireme/base';
+import { fromUtf8Strict, getOwn, utf8 } from '@trireme/base';
 import { formatDuration, formatTimestamp } from '../values/time.ts';
 import {
   Duration,
@@ -56,7 +56,7 @@ export function eachClause(
     const result = ((): string | FormatProblem => {
       if (argument >= argumentCount) return { message: `index ${argument} out of range` };
       if (letter === undefined) return { message: 'unexpected end of string' };
-      if (!clauses[letter.toLowerCase()] || (letter !== 'X' && letter !== letter.toLowerCase())) {
+      if (!getOwn(clauses, letter.toLowerCase()) || (letter !== 'X' && letter !== letter.toLowerCase())) {
         return { message: `could not parse formatting clause: unrecognized formatting clause "${letter}"` };
       }
       if (precisionText === '') return { message: 'could not parse formatting clause: error while parsing precision' };
@@ -75,7 +75,7 @@ export function formatText(template: string, values: List): Value {
     const value = values.at(argument);
     const text = formatClause(letter, value, precision);
     if (text !== undefined) return text;
-    const { refusal = '' } = clauses[letter.toLowerCase()] ?? {};
+    const { refusal = '' } = getOwn(clauses, letter.toLowerCase()) ?? {};
     return { message: `error during formatting: ${refusal}, was given ${typeNameOf(value)}` };
   });
   return 'message' in result ? new Failure(result.message) : result.text;

@@ -1,5 +1,5 @@
 import { goQuote } from '@trireme/api-machinery';
-import { parseIp } from '@trireme/base';
+import { getOwn, parseIp } from '@trireme/base';
 
 /** Whether this is an IPv6 address with a zone, such as fe80::1%eth0. */
 export function hasZone(text: string): boolean {
@@ -74,7 +74,7 @@ export function ipProblem(text: string): string {
       address.endsWith('%') ? 'zone must be a non-empty string' : ipv6Problem(address.replace(/%.*/s, '')),
     '%': () => 'missing IPv6 address',
   };
-  const problem = problems[/[.:%]/.exec(text)?.[0] ?? '']?.(text) ?? 'unable to parse IP';
+  const problem = getOwn(problems, /[.:%]/.exec(text)?.[0] ?? '')?.(text) ?? 'unable to parse IP';
   return `ParseAddr(${goQuote(text)}): ${problem}`;
 }
 

@@ -1,3 +1,4 @@
+import { getOwn } from '@trireme/base';
 import { type CelType, celTypes } from '../types/cel-type.ts';
 import type { Value } from '../values/value.ts';
 
@@ -55,13 +56,13 @@ function parseTypes(text: string): readonly CelType[] {
     while (tokens.length > 0 && tokens[0] !== ')') {
       const name = tokens.shift() as string;
       if (tokens[0] !== '(') {
-        types.push(namedTypes[name] ?? (/^[A-Z]$/.test(name) ? celTypes.param(name) : celTypes[name as 'int']));
+        types.push(getOwn(namedTypes, name) ?? (getOwn(celTypes, name) as CelType | undefined) ?? celTypes.param(name));
         continue;
       }
       tokens.shift();
       const [first, second] = parse() as readonly [CelType, CelType];
       tokens.shift();
-      types.push(name === 'map' ? celTypes.map(first, second) : celTypes[name as 'list'](first));
+      types.push((getOwn(celTypes, name) as (first: CelType, second?: CelType) => CelType)(first, second));
     }
     return types;
   };

@@ -1,3 +1,4 @@
+import { getOwn } from '@trireme/base';
 import { Failure, type List, type Value, ValueList } from '../values/value.ts';
 import { countWork } from '../values/work-limit.ts';
 import { indexInText, lastIndexInText, sliceText, textLength } from './code-points.ts';
@@ -78,7 +79,7 @@ const escapes: Readonly<Record<string, string>> = {
 };
 
 function quote(text: string): string {
-  return `"${text.toWellFormed().replaceAll(/["\\]|\p{Cc}/gu, (character) => escapes[character] ?? character)}"`;
+  return `"${text.toWellFormed().replaceAll(/["\\]|\p{Cc}/gu, (character) => getOwn(escapes, character) ?? character)}"`;
 }
 
 /** Upstream trims Go's white space, which has U+0085 but not U+FEFF. */

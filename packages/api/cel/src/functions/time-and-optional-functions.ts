@@ -1,3 +1,4 @@
+import { getOwn } from '@trireme/base';
 import { type DateParts, datePartsOf } from '../values/time.ts';
 import { Duration, Failure, List, Mapping, Optional, Timestamp, Uint, type Value, ValueMap } from '../values/value.ts';
 import { fn, method, type Overload } from './signature.ts';
@@ -27,7 +28,7 @@ export const timeFunctions: readonly Overload[] = dateFunctions.flatMap(([name, 
     const parts = datePartsOf(timestamp, zone);
     return parts instanceof Failure ? parts : BigInt(read(parts));
   };
-  const unit = unitNanos[id];
+  const unit = getOwn(unitNanos, id);
   return [
     method(name, `timestamp_to_${id}`, '(timestamp): int', (timestamp: Timestamp) => part(timestamp)),
     method(name, `timestamp_to_${id}_with_tz`, '(timestamp, string): int', part),

@@ -1,4 +1,4 @@
-import { utf8 } from '@trireme/base';
+import { getOwn, utf8 } from '@trireme/base';
 import { maxInt, maxUint, minInt } from '../values/integers.ts';
 import { type Literal, Uint } from '../values/value.ts';
 import type { Token } from './tokens.ts';
@@ -58,7 +58,7 @@ function readString(text: string): ReadLiteral {
   let isValid = true;
   const value = content.replaceAll(escapeSequence, (_all, hex?: string, octal?: string, letter = '') => {
     const code = hex ? Number.parseInt(hex.slice(1), 16) : octal ? Number.parseInt(octal, 8) : undefined;
-    if (code === undefined) return letters[letter] ?? letter;
+    if (code === undefined) return getOwn(letters, letter) ?? letter;
     if (code > 0x10ffff || (code >= 0xd800 && code <= 0xdfff)) {
       isValid = false;
       return '';
@@ -80,7 +80,7 @@ function readBytes(text: string): ReadLiteral {
     for (const byte of utf8(content.slice(at, match.index))) bytes.push(byte);
     if (hex) bytes.push(Number.parseInt(hex.slice(1), 16));
     else if (octal) bytes.push(Number.parseInt(octal, 8));
-    else for (const byte of utf8(letters[letter] ?? letter)) bytes.push(byte);
+    else for (const byte of utf8(getOwn(letters, letter) ?? letter)) bytes.push(byte);
     at = match.index + all.length;
   }
   for (const byte of utf8(content.slice(at))) bytes.push(byte);

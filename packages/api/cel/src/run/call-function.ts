@@ -1,4 +1,4 @@
-import { invariant } from '@trireme/base';
+import { getOwn, invariant } from '@trireme/base';
 import { actualCost } from '../cost/actual-cost.ts';
 import { fitsType } from '../functions/fits-type.ts';
 import type { Overload } from '../functions/signature.ts';
@@ -10,7 +10,7 @@ import { optionalField, unwrapOptional } from './optional-field.ts';
 
 /** A call of a function or an operator. With more than one overload, the values decide. */
 export function callFunction(name: string, overloads: readonly Overload[], args: readonly Step[]): Step {
-  const lazy = lazyFunctions[name];
+  const lazy = getOwn(lazyFunctions, name);
   if (lazy) return lazy(...(args as [Step, Step, Step]));
   const search = name === '@in' ? searchConstant(args as [Step, Step]) : undefined;
   if (search) return search;

@@ -1,3 +1,4 @@
+import { getOwn } from '@trireme/base';
 import { Failure, Mapping, type Value } from '../values/value.ts';
 import type { Evaluation } from './evaluate.ts';
 
@@ -23,7 +24,7 @@ class LazyFields extends Mapping {
   }
 
   override find(key: Value): Value | undefined {
-    const evaluate = typeof key === 'string' && Object.hasOwn(this.#fields, key) ? this.#fields[key] : undefined;
+    const evaluate = typeof key === 'string' ? getOwn(this.#fields, key) : undefined;
     if (!evaluate) return undefined;
     const before = this.#values.get(String(key));
     if (before !== undefined) return before;

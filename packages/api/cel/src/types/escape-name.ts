@@ -1,3 +1,5 @@
+import { getOwn } from '@trireme/base';
+
 /** Words that cannot be variables. */
 export const reservedWords: ReadonlySet<string> = new Set([
   ...['true', 'false', 'null', 'in', 'as', 'break', 'const', 'continue', 'else', 'for', 'function', 'if', 'import'],
@@ -13,7 +15,7 @@ const characters = new Map(Object.entries(escapes).map(([character, name]) => [n
 export function escapeName(name: string): string | undefined {
   if (reservedWords.has(name)) return `__${name}__`;
   if (!/^[a-zA-Z_./-][a-zA-Z0-9_./-]*$/.test(name)) return undefined;
-  return name.replaceAll(/__|[./-]/g, (found) => `__${escapes[found]}__`);
+  return name.replaceAll(/__|[./-]/g, (found) => `__${getOwn(escapes, found)}__`);
 }
 
 /** The property that an escaped name refers to. Undefined for an invalid escape. */

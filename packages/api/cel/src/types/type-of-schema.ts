@@ -1,4 +1,4 @@
-import { isJsonObject } from '@trireme/base';
+import { isJsonObject, setOwn } from '@trireme/base';
 import type { JSONSchemaProps } from '@trireme/schema/types/apiextensions/v1';
 import { type CelType, celTypes } from './cel-type.ts';
 import { escapeName } from './escape-name.ts';
@@ -90,7 +90,7 @@ function objectType(schema: JSONSchemaProps, name: string, isResource: boolean):
     const escaped = escapeName(property);
     const field = innerType(propertySchema, `${name}.${escaped ?? property}`);
     if (!field) continue;
-    if (escaped !== undefined) fields[escaped] = field.type;
+    if (escaped !== undefined) setOwn(fields, escaped, field.type);
     const isSent = schema.required?.includes(property) && propertySchema.default === undefined;
     if (isSent) minBytes += property.length + field.minBytes + 4;
   }

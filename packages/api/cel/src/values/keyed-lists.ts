@@ -1,3 +1,4 @@
+import { getOwn } from '@trireme/base';
 import { formatJson } from '@trireme/schema';
 import { escapeName } from '../types/escape-name.ts';
 import { jsonOf } from './read-json.ts';
@@ -25,7 +26,9 @@ function itemKey(item: Value, keys: ListKeys): string {
   if (keys === 'set' || !(item instanceof Mapping)) return textOf(item);
   // Some names of keys cannot be written in expressions, but the data has them.
   const json = jsonOf(item) as Readonly<Record<string, unknown>> | undefined;
-  return keys.map((key) => (json ? formatJson(json[key]) : textOf(item.find(escapeName(key) ?? key) ?? null))).join();
+  return keys
+    .map((key) => (json ? formatJson(getOwn(json, key)) : textOf(item.find(escapeName(key) ?? key) ?? null)))
+    .join();
 }
 
 function textOf(value: Value): string {

@@ -5,6 +5,7 @@ import {
   qualifiedNameErrors,
   tryParseQuantity,
 } from '@trireme/api-machinery';
+import { getOwn } from '@trireme/base';
 import type { ResourceRequirements } from '@trireme/schema/types/core/v1';
 import { type Findings, mustFit } from '../field-rules.ts';
 import { mustBeAmount } from '../quantity-rules.ts';
@@ -53,7 +54,7 @@ function* validateAgainstLimit(
   { limits = {} }: ResourceRequirements,
   path: FieldPath,
 ): Findings {
-  const limit = limits[name];
+  const limit = getOwn(limits, name);
   if (limit === undefined) {
     if (!allowsOvercommit(name)) {
       yield fieldErrors.required(path.child('limits'), 'Limit must be set for non overcommitable resources');

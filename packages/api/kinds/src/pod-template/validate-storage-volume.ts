@@ -1,4 +1,5 @@
 import { dnsLabelErrors, dnsSubdomainErrors, type FieldPath, fieldErrors } from '@trireme/api-machinery';
+import { getOwn } from '@trireme/base';
 import type {
   AzureDiskVolumeSource,
   CSIVolumeSource,
@@ -46,7 +47,7 @@ const iscsiForms: Readonly<Record<string, RegExp>> = {
 };
 
 function* mustBeIscsiName(path: FieldPath, name: string, prefixMessage: string): Findings {
-  const form = iscsiForms[name.slice(0, 3)];
+  const form = getOwn(iscsiForms, name.slice(0, 3));
   if (!form) yield fieldErrors.invalid(path, name, prefixMessage);
   else if (!form.test(name)) yield fieldErrors.invalid(path, name, 'must be valid format');
 }

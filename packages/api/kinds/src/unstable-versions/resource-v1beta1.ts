@@ -1,3 +1,4 @@
+import { getOwn } from '@trireme/base';
 import type { ApiObject } from '@trireme/schema';
 import type * as stable from '@trireme/schema/types/resource/v1';
 import type * as beta from '@trireme/schema/types/resource/v1beta1';
@@ -42,7 +43,7 @@ function changeDevices<In, Out>(object: ApiObject, change: (device: In) => Out):
 }
 
 function changeRequests<In, Out>(object: ApiObject, change: (request: In) => Out): ApiObject {
-  const path = { ResourceClaim: ['spec'], ResourceClaimTemplate: ['spec', 'spec'] }[object.kind ?? ''];
+  const path = getOwn({ ResourceClaim: ['spec'], ResourceClaimTemplate: ['spec', 'spec'] }, object.kind ?? '');
   if (!path) return object;
   const list = [...path, 'devices', 'requests'];
   return changeItems(object as unknown as Fields, list, change) as unknown as ApiObject;

@@ -1,3 +1,4 @@
+import { getOwn } from '@trireme/base';
 import { apiVersionOf, builtinResources, type ServedResource } from '@trireme/schema';
 import type { Kind } from '../kind.ts';
 import { podGroupKind } from '../scheduling/pod-group/kind.ts';
@@ -45,11 +46,11 @@ export function unstableKinds(kinds: readonly Kind[]): readonly Kind[] {
 function unstableKind(stable: Kind, { version }: ServedResource, typeId: string): Kind {
   const ref = { ...stable.ref, version };
   const apiVersion = apiVersionOf(ref);
-  const [deprecated, removed] = deprecations[apiVersion] ?? [];
+  const [deprecated, removed] = getOwn(deprecations, apiVersion) ?? [];
   // Upstream names the replacement only for this one.
   const replacement = ref.kind === 'VolumeAttributesClass' ? `; use ${apiVersionOf(stable.ref)} ${ref.kind}` : '';
   const deprecation =
     deprecated &&
     `${apiVersion} ${ref.kind} is deprecated in v${deprecated}+, unavailable in v${removed}+${replacement}`;
-  return inVersion(stable, { ref, typeId, deprecation, removedRelease: removed }, conversions[apiVersion]);
+  return inVersion(stable, { ref, typeId, deprecation, removedRelease: removed }, getOwn(conversions, apiVersion));
 }

@@ -1,4 +1,5 @@
 import { formatQuantity, tryParseQuantity } from '@trireme/api-machinery';
+import { getOwn } from '@trireme/base';
 import type { Device, DeviceCapacity } from '@trireme/schema/types/resource/v1';
 import { nanosOf } from './inventory.ts';
 
@@ -13,7 +14,7 @@ export function consumedCapacity(
   if (Object.keys(requests).some((name) => !Object.hasOwn(capacity, name))) return undefined;
   const consumed: [string, string][] = [];
   for (const [name, own] of Object.entries(capacity)) {
-    const requested = Object.hasOwn(requests, name) ? requests[name] : undefined;
+    const requested = getOwn(requests, name);
     const amount = requested === undefined ? (own.requestPolicy?.default ?? own.value) : roundedUp(requested, own);
     if (amount === undefined || nanosOf(amount) < 0n || nanosOf(amount) > nanosOf(own.value)) return undefined;
     consumed.push([name, amount]);

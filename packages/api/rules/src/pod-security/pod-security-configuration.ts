@@ -6,6 +6,7 @@ import {
   fieldErrors,
   fieldPath,
 } from '@trireme/api-machinery';
+import { getOwn } from '@trireme/base';
 import {
   levelRule,
   parseLevel,
@@ -86,7 +87,7 @@ function unknownFields(parent: string, given: object, known: readonly string[]):
 function exemptionErrors(field: string, names: readonly string[]): readonly FieldError[] {
   return names.flatMap((name, index) => {
     const path = fieldPath('exemptions', field).index(index);
-    const problems = exemptionRules[field]?.(name) ?? [];
+    const problems = getOwn(exemptionRules, field)?.(name) ?? [];
     if (problems.length > 0) return [fieldErrors.invalid(path, name, problems.join(', '))];
     return names.indexOf(name) < index ? [fieldErrors.duplicate(path, name)] : [];
   });

@@ -1,3 +1,4 @@
+import { getOwn } from '@trireme/base';
 import type { JsonPath } from './json-path.ts';
 import { JsonSyntaxError } from './json-syntax-error.ts';
 import { quoteGoCharacter } from './quote.ts';
@@ -33,7 +34,7 @@ class Scanner {
     else if (character === '[') this.array(path);
     else if (character === '"') this.string();
     else if (/[-0-9]/.test(character)) this.number();
-    else if (literals[character] !== undefined) this.literal(literals[character]);
+    else if (Object.hasOwn(literals, character)) this.literal(getOwn(literals, character) as string);
     else this.refuse(expectation);
   }
 

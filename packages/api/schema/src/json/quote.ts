@@ -1,3 +1,5 @@
+import { getOwn } from '@trireme/base';
+
 const escapes: Readonly<Record<string, string>> = {
   '\x07': '\\a',
   '\b': '\\b',
@@ -12,7 +14,7 @@ const escapes: Readonly<Record<string, string>> = {
 
 function escapeCharacter(character: string): string {
   const code = character.codePointAt(0) as number;
-  const short = escapes[character];
+  const short = getOwn(escapes, character);
   if (short !== undefined) return short;
   if (code < 0x20 || code === 0x7f) return `\\x${code.toString(16).padStart(2, '0')}`;
   return code < 0x10000 ? `\\u${code.toString(16).padStart(4, '0')}` : `\\U${code.toString(16).padStart(8, '0')}`;

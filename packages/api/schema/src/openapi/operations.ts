@@ -1,4 +1,4 @@
-import type { JsonObject, JsonValue } from '@trireme/base';
+import { getOwn, type JsonObject, type JsonValue, setOwn } from '@trireme/base';
 import type { GroupVersionKind } from '../object.ts';
 import type { Dialect } from '../type-table.ts';
 import { schemaRef } from './schemas.ts';
@@ -161,10 +161,10 @@ function responses(typeId: string | undefined, input: OperationInput): JsonObjec
   const types = action === 'list' ? [...objects, ...watch] : objects;
   const found: Record<string, JsonValue> = {};
   for (const code of answerCodes[action] ?? ['200']) {
-    const description = answerNames[code] ?? '';
-    if (typeId === undefined) found[code] = { description };
-    else if (dialect === 'v2') found[code] = { description, schema: schemaRef(typeId, dialect) };
-    else found[code] = { description, content: contentOf(types, typeId, dialect) };
+    const description = getOwn(answerNames, code) ?? '';
+    if (typeId === undefined) setOwn(found, code, { description });
+    else if (dialect === 'v2') setOwn(found, code, { description, schema: schemaRef(typeId, dialect) });
+    else setOwn(found, code, { description, content: contentOf(types, typeId, dialect) });
   }
   found['401'] = { description: 'Unauthorized' };
   return found;

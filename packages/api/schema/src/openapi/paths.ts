@@ -1,4 +1,4 @@
-import type { JsonObject, JsonValue } from '@trireme/base';
+import { type JsonObject, type JsonValue, setOwn } from '@trireme/base';
 import type { ServedResource, ServedSubresource } from '../served.ts';
 import type { Dialect, TypeTable } from '../type-table.ts';
 import { capital, groupVersionPath, operationTag } from './names.ts';
@@ -34,12 +34,12 @@ export function resourcePaths(resources: readonly ServedResource[], table: TypeT
     if (Object.keys(inputs).length === 0) return;
     const item: Record<string, JsonValue> = {};
     for (const [method, input] of Object.entries(inputs)) {
-      item[method] = operation(input);
+      setOwn(item, method, operation(input));
       for (const typeId of [input.bodyTypeId, input.answerTypeId]) if (typeId !== undefined) typeIds.add(typeId);
     }
     const named = parameters.map((name) => pathParameter(name, 'path', dialect));
     item.parameters = [...named, pathParameter('pretty', 'query', dialect)];
-    paths[path] = item;
+    setOwn(paths, path, item);
   };
   for (const resource of resources) addResource(resource, table, dialect, add);
   return { paths, typeIds };
@@ -97,7 +97,7 @@ function operations(methods: Methods, verbs: readonly string[], route: Route): R
     if (!verbs.includes(verb)) continue;
     const id = `${route.isConnect ? `connect${capital(method)}` : prefix}${capital(groupName)}${capital(versionName)}${route.name}`;
     const { dialect, kind } = route;
-    found[method] = {
+    setOwn(found, method, {
       action: route.isConnect ? 'connect' : action,
       dialect,
       id,
@@ -105,7 +105,7 @@ function operations(methods: Methods, verbs: readonly string[], route: Route): R
       kind,
       isCustom: route.resource.isCustom,
       ...bodyAndAnswer(action, route),
-    };
+    });
   }
   return found;
 }

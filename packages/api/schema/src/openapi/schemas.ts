@@ -1,4 +1,4 @@
-import type { JsonObject, JsonValue } from '@trireme/base';
+import { type JsonObject, type JsonValue, setOwn } from '@trireme/base';
 import type { Describe, Dialect, FieldType, Opaque, Scalar, TypeData, TypeExpr, TypeTable } from '../type-table.ts';
 import { componentName } from './names.ts';
 
@@ -50,7 +50,7 @@ export function componentSchemas(typeIds: Iterable<string>, options: SchemaOptio
   for (const typeId of waiting) {
     const type = options.table.type(typeId);
     if (!type) continue;
-    schemas[componentName(typeId)] = typeSchema(type, options);
+    setOwn(schemas, componentName(typeId), typeSchema(type, options));
     for (const field of type.fields.values()) {
       const named = innermost(field.type);
       if (named !== undefined) waiting.add(named);

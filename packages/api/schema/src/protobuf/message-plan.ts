@@ -1,4 +1,4 @@
-import { invariant, isJsonObject, type JsonObject, type JsonValue } from '@trireme/base';
+import { invariant, isJsonObject, type JsonObject, type JsonValue, setOwn } from '@trireme/base';
 import { ProtobufError, type Reader, type ReverseWriter } from '@trireme/base/protobuf';
 import { formatJson } from '../json/exact-json.ts';
 import type { ValueCodec } from './value-codec.ts';
@@ -172,10 +172,7 @@ function readEntry(codec: ValueCodec, reader: Reader, into: Record<string, JsonV
       else if (tag === (0x10 | codec.wireType)) value = codec.read(reader);
       else reader.skip(tag & 7);
     }
-    // The key comes from a user and may be '__proto__'.
-    const entry = { value: value ?? '', enumerable: true, configurable: true, writable: true };
-    if (key === '__proto__') Object.defineProperty(into, key, entry);
-    else into[key] = entry.value;
+    setOwn(into, key, value ?? '');
   });
 }
 

@@ -1,4 +1,5 @@
 import { type FieldError, type FieldPath, fieldErrors } from '@trireme/api-machinery';
+import { getOwn } from '@trireme/base';
 import type { JSONSchemaProps } from '@trireme/schema/types/apiextensions/v1';
 import { schemaAt } from './subschemas.ts';
 
@@ -52,7 +53,7 @@ function* associativeErrors(schema: JSONSchemaProps, keys: readonly string[], at
     return;
   }
   for (const [i, key] of keys.entries()) {
-    const property = items.properties?.[key];
+    const property = getOwn(items.properties, key);
     if (!property) yield fieldErrors.invalid(path, keys, 'entries must all be names of item properties');
     else if (property.type === 'array' || property.type === 'object') {
       const detail = "must be a scalar type if parent array's x-kubernetes-list-type is map";
@@ -73,7 +74,7 @@ export function* keyErrors(schema: JSONSchemaProps, at: FieldPath): Errors {
   }
   if (listType === 'set') return;
   for (const key of schema['x-kubernetes-list-map-keys'] ?? []) {
-    const property = items.properties?.[key];
+    const property = getOwn(items.properties, key);
     if (!property) continue;
     const path = at.child('items', 'properties').key(key);
     if (!items.required?.includes(key) && property.default === undefined) {

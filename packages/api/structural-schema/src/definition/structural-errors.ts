@@ -1,5 +1,5 @@
 import { type FieldError, type FieldPath, fieldErrorMessage, fieldErrors } from '@trireme/api-machinery';
-import { equalJson } from '@trireme/base';
+import { equalJson, getOwn } from '@trireme/base';
 import { compilePattern, Failure } from '@trireme/cel';
 import type { JSONSchemaProps } from '@trireme/schema/types/apiextensions/v1';
 import { intOrString } from './int-or-string.ts';
@@ -210,8 +210,7 @@ function* gaps(
   const items = schemaAt(nested.items);
   if (items) yield* gaps(items, schemaAt(outside.items), at.child('items'), nestedAt.child('items'));
   for (const [name, property] of Object.entries(nested.properties ?? {})) {
-    const declared =
-      outside.properties && Object.hasOwn(outside.properties, name) ? outside.properties[name] : undefined;
+    const declared = getOwn(outside.properties, name);
     const path = (from: FieldPath): FieldPath => from.child('properties').key(name);
     yield* gaps(property, declared, path(at), path(nestedAt));
   }

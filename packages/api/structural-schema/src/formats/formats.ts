@@ -1,4 +1,4 @@
-import { isCidr, isIpv4, isIpv6 } from '@trireme/base';
+import { getOwn, isCidr, isIpv4, isIpv6 } from '@trireme/base';
 import { parseDateFormat, parseDateTimeFormat, parseDurationFormat } from '@trireme/cel';
 import { isCreditCard, isIsbn10, isIsbn13 } from './check-digits.ts';
 import { isEmail, isHostname, isRequestUri } from './internet.ts';
@@ -61,11 +61,11 @@ const numberFormats: Readonly<Record<string, readonly string[]>> = {
 /** The check of a string format. Undefined if upstream does not know the format. */
 export function formatCheck(format: string): Format | undefined {
   const name = format.replaceAll('-', '');
-  return Object.hasOwn(formats, name) ? formats[name] : undefined;
+  return getOwn(formats, name);
 }
 
 /** True if the format has a meaning for values of the type. `type` is '' if the schema allows several types. */
 export function isKnownFormat(type: string, format: string): boolean {
   if (type === '' || type === 'string') return formatCheck(format) !== undefined;
-  return numberFormats[type]?.includes(format) === true;
+  return getOwn(numberFormats, type)?.includes(format) === true;
 }

@@ -1,4 +1,4 @@
-import { isJsonObject, type JsonValue } from '@trireme/base';
+import { getOwn, isJsonObject, type JsonValue } from '@trireme/base';
 import { isNumber } from '@trireme/schema';
 import type { FilterOperator, JsonPathStep } from './parse-json-path.ts';
 
@@ -47,7 +47,7 @@ function collect<T>(
 }
 
 function fieldOf(value: JsonValue, name: string): readonly JsonValue[] {
-  const found = isJsonObject(value) && Object.hasOwn(value, name) ? value[name] : undefined;
+  const found = isJsonObject(value) ? getOwn(value, name) : undefined;
   return found === undefined ? [] : [found];
 }
 

@@ -1,5 +1,5 @@
 import { type FieldError, type FieldPath, fieldErrors, fieldPath, goQuote } from '@trireme/api-machinery';
-import { isJsonObject, type JsonObject, type JsonValue } from '@trireme/base';
+import { getOwn, isJsonObject, type JsonObject, type JsonValue } from '@trireme/base';
 import { type CelProgram, perCallLimit, runtimeCostBudget } from '@trireme/cel';
 import type { ValidationRule } from '@trireme/schema/types/apiextensions/v1';
 import type { SchemaNode } from '../schema-node.ts';
@@ -67,7 +67,7 @@ class RuleRun {
       const property = node.property(name);
       const field = property ?? node.values;
       if (item === undefined || !field) continue;
-      const old = Object.hasOwn(before, name) ? before[name] : undefined;
+      const old = getOwn(before, name);
       const at = property ? place.at.child(name) : place.at.key(name);
       const isHeader = place.isRoot && (name === 'apiVersion' || name === 'kind');
       const inner = isHeader ? { own: undefined, nearest: undefined } : within(value, place, oldField(place.own, name));

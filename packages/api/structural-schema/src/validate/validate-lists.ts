@@ -1,5 +1,5 @@
 import { canonicalJson, type FieldError, type FieldPath, fieldErrors, fieldPath } from '@trireme/api-machinery';
-import { isJsonObject, type JsonValue } from '@trireme/base';
+import { getOwn, isJsonObject, type JsonValue } from '@trireme/base';
 import type { SchemaNode } from '../schema-node.ts';
 
 /** Checks that sets have no equal items, and lists of type 'map' no equal keys. */
@@ -38,10 +38,11 @@ function repeatedKeys(items: readonly JsonValue[], node: SchemaNode, at: FieldPa
     return [fieldErrors.invalid(at.index(strange), items[strange], 'must be an object for an array of list-type map')];
   }
   const names = node.schema['x-kubernetes-list-map-keys'] ?? [];
-  const keyOf = (item: JsonValue): JsonValue[] => names.map((name) => (isJsonObject(item) ? item[name] : null) ?? null);
+  const keyOf = (item: JsonValue): JsonValue[] =>
+    names.map((name) => (isJsonObject(item) ? getOwn(item, name) : null) ?? null);
   const shown = (item: JsonValue): JsonValue =>
     isJsonObject(item)
-      ? Object.fromEntries(names.flatMap((name) => (item[name] === undefined ? [] : [[name, item[name]]])))
+      ? Object.fromEntries(names.flatMap((name) => (getOwn(item, name) === undefined ? [] : [[name, item[name]]])))
       : {};
   return repeated(items, keyOf, shown, at);
 }

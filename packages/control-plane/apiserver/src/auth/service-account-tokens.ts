@@ -1,4 +1,4 @@
-import { isJsonObject, type JsonObject } from '@trireme/base';
+import { isJsonObject, type JsonObject, setOwn } from '@trireme/base';
 import { type Random, randomUuid, type Time } from '@trireme/ports';
 import type { ApiObject } from '@trireme/schema';
 import type { ObjectStore } from '../store/object-store.ts';
@@ -130,7 +130,7 @@ export function createServiceAccountTokens(
 function claimsOfBinding(request: IssueRequest): JsonObject {
   const { namespace, name, uid, boundTo } = request;
   const bound: Record<string, JsonObject> = {};
-  if (boundTo) bound[boundTo.kind.toLowerCase()] = { name: boundTo.name, uid: boundTo.uid };
+  if (boundTo) setOwn(bound, boundTo.kind.toLowerCase(), { name: boundTo.name, uid: boundTo.uid });
   if (boundTo?.node) bound.node = { ...boundTo.node };
   return { namespace, ...bound, serviceaccount: { name, uid } };
 }

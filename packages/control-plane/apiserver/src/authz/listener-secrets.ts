@@ -1,3 +1,4 @@
+import { getOwn } from '@trireme/base';
 import type { ApiObject } from '@trireme/schema';
 import { ingresses } from '@trireme/schema/resources';
 import type { Ingress } from '@trireme/schema/types/networking/v1';
@@ -20,7 +21,7 @@ export function isListenerSecret(feed: ObjectFeed, { user, verb, resource }: Att
   if (user.name !== proxyUser || resource?.group !== '' || !Object.hasOwn(kinds, resource.resource)) return false;
   const { name, namespace, subresource } = resource;
   if (!reads.has(verb) || name === '' || namespace === '' || subresource !== '') return false;
-  const kind = kinds[resource.resource] ?? '';
+  const kind = getOwn(kinds, resource.resource) ?? '';
   return (kind === 'Secret' && isOfIngress(feed, { namespace, name })) || isOfGateway(feed, kind, { namespace, name });
 }
 

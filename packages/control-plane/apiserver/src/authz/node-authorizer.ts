@@ -1,4 +1,5 @@
 import { parseFieldSelector } from '@trireme/api-machinery';
+import { getOwn } from '@trireme/base';
 import { nodeLeaseNamespace, registriesSecret } from '@trireme/rules/nodes';
 import { claimNamesOf, isMirrorPod, podReferences } from '@trireme/rules/pods';
 import type { ApiObject, ResourceRef } from '@trireme/schema';
@@ -195,7 +196,7 @@ const podWrites: Readonly<Record<string, readonly string[]>> = {
 
 function ownPods({ node, verb, resource, nodePods }: Question): Verdict {
   const { subresource, namespace, name, fieldSelector = '' } = resource;
-  if (podWrites[subresource]?.includes(verb)) return allow;
+  if (getOwn(podWrites, subresource)?.includes(verb)) return allow;
   if (subresource !== '' || !['get', 'list', 'watch'].includes(verb)) return noOpinion;
   if (verb !== 'get' && selectsNode(fieldSelector, node)) return allow;
   if (name === '') return refuse('can only list/watch pods with spec.nodeName field selector');

@@ -1,5 +1,5 @@
 import { dayText, isStatus, setCondition, timeText, tokenTracking } from '@trireme/api-machinery';
-import { cidrAddressAt, formatCidr, ipFamilyOf, messageOf, parseCidr, splitRanges } from '@trireme/base';
+import { cidrAddressAt, formatCidr, getOwn, ipFamilyOf, messageOf, parseCidr, splitRanges } from '@trireme/base';
 import { defaultFlowControl, type Kind, standardStorageClass, systemPriorityClasses } from '@trireme/kinds';
 import { type Logger, sleep, type Time } from '@trireme/ports';
 import { type ApiObject, apiVersionOf } from '@trireme/schema';
@@ -109,7 +109,7 @@ function changeOf(
   object: ApiObject,
   { keepsFormerRules }: BootstrapOptions,
 ): ((current: ApiObject) => ApiObject) | undefined {
-  const update = updates[object.kind];
+  const update = getOwn(updates, object.kind);
   return update && ((current) => update(current, object, keepsFormerRules));
 }
 

@@ -1,4 +1,5 @@
 import { semanticEqual } from '@trireme/api-machinery';
+import { getOwn } from '@trireme/base';
 import type { ApiObject } from '@trireme/schema';
 import type { ClusterRole, ClusterRoleBinding, PolicyRule } from '@trireme/schema/types/rbac/v1';
 import { every, paths, rule } from '../authz/bootstrap-policy/bootstrap-role.ts';
@@ -33,7 +34,7 @@ export function reconciledRbac(current: ApiObject, wanted: ApiObject, keepsForme
 
 function moreRules(current: ApiObject, wanted: ApiObject, keepsFormerRules: boolean): Partial<ClusterRole> {
   const { rules: present = [], aggregationRule } = current as ClusterRole;
-  const former = keepsFormerRules ? [] : (formerRules[current.metadata.name ?? ''] ?? []);
+  const former = keepsFormerRules ? [] : (getOwn(formerRules, current.metadata.name ?? '') ?? []);
   const rules = present.filter((rule) => !former.some((each) => semanticEqual(each, rule)));
   const { rules: all = [], aggregationRule: wantedAggregation } = wanted as ClusterRole;
   const missing = all.filter((rule) => breakdown(rule).some((single) => !covers(rules, single)));

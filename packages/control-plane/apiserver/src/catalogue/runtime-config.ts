@@ -1,4 +1,4 @@
-import { CodedError } from '@trireme/base';
+import { CodedError, setOwn } from '@trireme/base';
 import { type Kind, unstableKinds } from '@trireme/kinds';
 import { apiVersionOf } from '@trireme/schema';
 
@@ -27,7 +27,7 @@ export function parseRuntimeConfig(text: string, kinds: readonly Kind[]): Runtim
       throw refused(`this server has no API version ${version}. It has ${[...versions].sort().join(', ')}`);
     }
     if (value !== 'true' && value !== 'false') throw refused(`the value of ${key} is ${value}, not true or false`);
-    config[key] = value === 'true';
+    setOwn(config, key, value === 'true');
   }
   if (config['api/all'] === false && Object.keys(config).length === 1) {
     throw refused('api/all=false alone leaves nothing to serve');

@@ -1,3 +1,5 @@
+import { getOwn } from '@trireme/base';
+
 /** The order of groups and of their versions. Higher numbers come first, and clients prefer the first version. */
 export interface GroupPriority {
   readonly groupPriority: number;
@@ -46,7 +48,7 @@ const versions: Readonly<Record<string, number>> = {
 
 /** The priority of a group version that this server serves itself: a built-in one, or one of custom resources. */
 export function localPriority(group: string, version: string): GroupPriority {
-  const groupPriority = builtin[group];
+  const groupPriority = getOwn(builtin, group);
   if (groupPriority === undefined) return { groupPriority: 1000, versionPriority: 100 };
   return { groupPriority, versionPriority: versions[`${group}/${version}`] ?? (/^v\d+$/.test(version) ? 15 : 9) };
 }

@@ -1,4 +1,4 @@
-import { isJsonObject, type JsonValue } from '@trireme/base';
+import { getOwn, isJsonObject, type JsonValue } from '@trireme/base';
 
 /** The fields of an object, with the form of their values. A list has the form of its items. */
 interface Form {
@@ -27,7 +27,7 @@ function unknownIn(value: JsonValue | undefined, form: Form | 'value', path: str
   if (!isJsonObject(value)) return [];
   return Object.entries(value).flatMap(([name, inner]) => {
     const place = path === '' ? name : `${path}.${name}`;
-    const known = Object.hasOwn(form, name) ? form[name] : undefined;
+    const known = getOwn(form, name);
     return known === undefined ? [`unknown field "${place}"`] : unknownIn(inner, known, place);
   });
 }

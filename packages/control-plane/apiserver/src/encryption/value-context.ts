@@ -1,3 +1,4 @@
+import { getOwn } from '@trireme/base';
 import { registryPrefix } from '../store/keys.ts';
 
 /** Resources that upstream stores under another name. */
@@ -35,5 +36,5 @@ export function valueContext(key: string): string {
   const [group = '', resource = '', ...name] = key.slice(registryPrefix.length).split('/');
   const place = `${group}/${resource}`;
   const isBuiltin = !group.includes('.') || withoutGroup.has(group);
-  return [`${registryPrefix}${renamed[place] ?? (isBuiltin ? resource : place)}`, ...name].join('/');
+  return [`${registryPrefix}${getOwn(renamed, place) ?? (isBuiltin ? resource : place)}`, ...name].join('/');
 }

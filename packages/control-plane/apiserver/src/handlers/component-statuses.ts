@@ -1,5 +1,5 @@
 import { parseTime, statusErrors } from '@trireme/api-machinery';
-import { messageOf } from '@trireme/base';
+import { getOwn, messageOf } from '@trireme/base';
 import { componentStatusKind } from '@trireme/kinds';
 import type { Kv, Time } from '@trireme/ports';
 import type { ApiObject } from '@trireme/schema';
@@ -43,7 +43,7 @@ export function componentStatusEndpoints(core: ServerCore): readonly Endpoint[] 
       if (verb !== 'get' && verb !== 'list') throw statusErrors.methodNotSupported(componentStatusKind.ref, verb);
       noteDeprecation(core.metrics, componentStatusKind, context);
       if (verb === 'get') {
-        const check = Object.hasOwn(checks, name) ? checks[name] : undefined;
+        const check = getOwn(checks, name);
         if (!check) throw statusErrors.notFound(componentStatusKind.ref, name);
         return respondStored(core, componentStatusKind, context, 200, await statusOf(name, check));
       }

@@ -1,5 +1,5 @@
 import { statusErrors } from '@trireme/api-machinery';
-import { remember, toBase64 } from '@trireme/base';
+import { getOwn, remember, toBase64 } from '@trireme/base';
 import type { Kind } from '@trireme/kinds';
 import type { HttpResponse } from '@trireme/ports';
 import { hexHash } from '@trireme/rules/volumes';
@@ -63,7 +63,7 @@ function objectEndpoint(core: KindDeps, kind: Kind, subresource: string, verbs: 
     protobuf: hasProtobuf(core.types, kind.typeId),
     handle(context) {
       const { verb, name } = context.info;
-      const handler = verbs.includes(verb) ? handlers[verb] : undefined;
+      const handler = verbs.includes(verb) ? getOwn(handlers, verb) : undefined;
       if (!handler || (verb === 'create' && name !== '') || (needsName.has(verb) && name === ''))
         throw statusErrors.methodNotSupported(kind.ref, context.info.verb);
       noteDeprecation(core.metrics, kind, context);

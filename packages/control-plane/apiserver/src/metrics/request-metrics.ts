@@ -1,4 +1,4 @@
-import { TupleMap } from '@trireme/base';
+import { getOwn, TupleMap } from '@trireme/base';
 import type { Counter, Family, Gauge, Histogram, Metrics } from '@trireme/base/metrics';
 import { exponentialBuckets } from '@trireme/base/metrics';
 import { createPeak } from './peak.ts';
@@ -136,7 +136,7 @@ function createFamilies(metrics: Metrics): Families {
 function createSeries(families: Families, labels: Labels): Series {
   const [verb, dryRun, ...rest] = labels;
   const [group = '', , resource = ''] = rest;
-  const write = resource === '' ? undefined : writeVerbs[verb];
+  const write = resource === '' ? undefined : getOwn(writeVerbs, verb);
   const byCode = new Map<number, Counter>();
   return {
     duration: families.duration.of(...labels),

@@ -1,5 +1,5 @@
 import { canonicalQuantity, statusErrors } from '@trireme/api-machinery';
-import { type Bytes, isJsonObject, type JsonObject, type JsonValue, messageOf } from '@trireme/base';
+import { type Bytes, getOwn, isJsonObject, type JsonObject, type JsonValue, messageOf } from '@trireme/base';
 import { type HttpRequest, readBody } from '@trireme/ports';
 import {
   cannotBeHandled,
@@ -58,7 +58,7 @@ export function contentTypeOf(request: HttpRequest): string {
 
 /** Reads an object of the kind of the endpoint. The body may omit apiVersion and kind. */
 export async function decodeBody(request: HttpRequest, target: DecodeTarget): Promise<JsonObject> {
-  const form = formOfContentType[contentTypeOf(request)];
+  const form = getOwn(formOfContentType, contentTypeOf(request));
   const lacksProtobuf = form === 'protobuf' && !hasProtobuf(target.types, target.typeId);
   if (!form || lacksProtobuf) {
     const textTypes = ['application/json', 'application/yaml'];

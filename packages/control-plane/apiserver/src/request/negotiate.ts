@@ -1,4 +1,5 @@
 import { statusErrors } from '@trireme/api-machinery';
+import { getOwn } from '@trireme/base';
 
 export type MediaForm = 'json' | 'yaml' | 'protobuf';
 
@@ -48,7 +49,7 @@ export function negotiateOutput(
   const pretty = wantsPretty(query, userAgent);
   if (!accept) return { form: 'json', as: 'object', pretty };
   for (const { type, parameters } of parseMediaTypes(accept)) {
-    const form = formOf[type];
+    const form = getOwn(formOf, type);
     if (!form) continue;
     const as = transformationOf(parameters, form);
     if (!as || (as === 'table' && !tables) || (as === 'object' && form === 'protobuf' && !protobuf)) continue;

@@ -1,4 +1,5 @@
 import { parseFieldSelector } from '@trireme/api-machinery';
+import { getOwn } from '@trireme/base';
 import { recordsRoot } from '@trireme/history-client/wire';
 import { isTrue } from './query-values.ts';
 
@@ -147,7 +148,7 @@ function placeOf(given: readonly string[], isCore: boolean): Place {
 
 function verbOf(method: string, name: string, isWatchPath: boolean, query: URLSearchParams): string {
   if (isWatchPath && method === 'GET') return 'watch';
-  const verb = verbOfMethod[method] ?? '';
+  const verb = getOwn(verbOfMethod, method) ?? '';
   if (verb === 'get' && name === '') return isTrue(query.get('watch')) ? 'watch' : 'list';
   if (verb === 'delete' && name === '') return 'deletecollection';
   return verb;

@@ -1,4 +1,5 @@
 import { statusErrors, validatePatchOptions, validateWriteOptions } from '@trireme/api-machinery';
+import { getOwn } from '@trireme/base';
 import { contentTypeOf, type FieldValidation } from './body.ts';
 import type { RequestContext } from './context.ts';
 import { isTrue } from './query-values.ts';
@@ -28,7 +29,7 @@ export function writeOptionsOf({ query, info, request }: RequestContext): WriteO
   const fieldValidation = query.get('fieldValidation') ?? '';
   const dryRun = query.getAll('dryRun');
   const force = query.has('force') ? isTrue(query.get('force')) : undefined;
-  const kind = optionsKinds[info.verb];
+  const kind = getOwn(optionsKinds, info.verb);
   if (kind) {
     const given = { fieldManager, fieldValidation, dryRun, force };
     const errors =

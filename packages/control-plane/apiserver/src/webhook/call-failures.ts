@@ -1,5 +1,5 @@
 import { goQuote } from '@trireme/api-machinery';
-import { isJsonObject, messageOf } from '@trireme/base';
+import { getOwn, isJsonObject, messageOf } from '@trireme/base';
 
 /** Error codes of Node's sockets and TLS, and the words that Kubernetes' users know and search for. */
 const goWords: Readonly<Record<string, string>> = {
@@ -36,7 +36,7 @@ export function explainFailure(error: unknown): string {
     return `tls: failed to verify certificate: x509: certificate is not valid for ${host}`;
   }
   if (code === 'ENOTFOUND') return `dial tcp: lookup ${hostname}: no such host`;
-  const words = typeof code === 'string' ? goWords[code] : undefined;
+  const words = typeof code === 'string' ? getOwn(goWords, code) : undefined;
   if (!words) return messageOf(source);
   return address === undefined ? words : `dial tcp ${address}:${port}: ${words}`;
 }

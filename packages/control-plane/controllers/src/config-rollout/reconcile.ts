@@ -1,5 +1,5 @@
 import { objectKey, splitObjectKey } from '@trireme/api-machinery';
-import { equalJson, type JsonObject, type JsonValue } from '@trireme/base';
+import { equalJson, type JsonObject, type JsonValue, setOwn } from '@trireme/base';
 import type { ResourceRef } from '@trireme/schema';
 import { configmaps, daemonsets, deployments, secrets, statefulsets } from '@trireme/schema/resources';
 import type { DaemonSet, Deployment, StatefulSet } from '@trireme/schema/types/apps/v1';
@@ -110,7 +110,7 @@ function compare(
     // A deleted object keeps its digest, so creating it again with the same content rolls nothing.
     const digest = (source ? digestOf(use, source) : undefined) ?? before ?? digestOf(use, source);
     if (digest === undefined) continue;
-    digests[id] = digest;
+    setOwn(digests, id, digest);
     // A use without an earlier digest comes with a new template or a new annotation, or its pods could not start yet.
     if (before !== undefined && before !== digest)
       changed.set(`${use.kind} ${use.name}`, source?.metadata.resourceVersion ?? '');

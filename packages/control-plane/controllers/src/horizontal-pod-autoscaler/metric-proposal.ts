@@ -1,4 +1,5 @@
 import { goLabelSelector, parseQuantity, quantityMilliValue } from '@trireme/api-machinery';
+import { getOwn } from '@trireme/base';
 import { sidecarsOf } from '@trireme/rules/pods';
 import type {
   MetricIdentifier,
@@ -179,14 +180,14 @@ function requestsOf(
 }
 
 function requestOf({ metadata, spec }: Pod, resource: string, container: string | undefined): number {
-  const ofPod = container === undefined ? spec.resources?.requests?.[resource] : undefined;
+  const ofPod = container === undefined ? getOwn(spec.resources?.requests, resource) : undefined;
   if (ofPod !== undefined) return quantityMilliValue(parseQuantity(ofPod));
   const counted = [...spec.containers, ...sidecarsOf(spec)].filter(
     ({ name }) => container === undefined || name === container,
   );
   if (counted.length === 0) throw new NoCountError(`container ${container} not found in Pod ${metadata.name}`);
   return counted.reduce((sum, { name, resources }) => {
-    const request = resources?.requests?.[resource];
+    const request = getOwn(resources?.requests, resource);
     if (request === undefined) {
       throw new NoCountError(`missing request for ${resource} in container ${name} of Pod ${metadata.name}`);
     }

@@ -1,5 +1,5 @@
 import { formatQuantity, milliQuantity, parseQuantity, parseTime, quantityMilliValue } from '@trireme/api-machinery';
-import { messageOf, parseDurationMs } from '@trireme/base';
+import { getOwn, messageOf, parseDurationMs } from '@trireme/base';
 import type { ApiAnswer } from '../controller.ts';
 import type { PodValue, PodValues } from './pod-groups.ts';
 import { NoCountError } from './replica-count.ts';
@@ -35,7 +35,7 @@ export function resourceValues(answer: ApiAnswer, resource: string, container: s
         const pod = `${metadata.namespace}/${metadata.name}`;
         throw new NoCountError(`container ${container} not present in metrics for pod ${pod}`);
       }
-      const amounts = own.map(({ usage }) => usage[resource]);
+      const amounts = own.map(({ usage }) => getOwn(usage, resource));
       // A pod whose containers are not all measured counts as missing.
       if (amounts.includes(undefined)) return [];
       const milli = amounts.reduce((sum, amount) => sum + milliOf(amount ?? '0'), 0);

@@ -39,7 +39,7 @@ function failureConditions(
   failures: readonly Failure[],
   nowMs: number,
 ): NonNullable<ReplicaSetStatus['conditions']> {
-  const failure = failures.find(({ action }) => action.type in failureReasons);
+  const failure = failures.find(({ action }) => Object.hasOwn(failureReasons, action.type));
   if (!failure) return removeCondition(conditions, 'ReplicaFailure');
   if (getCondition(conditions, 'ReplicaFailure')) return conditions ?? [];
   const { action, message } = failure;

@@ -1,4 +1,4 @@
-import { type JsonValue, parseDurationMs } from '@trireme/base';
+import { getOwn, type JsonValue, parseDurationMs } from '@trireme/base';
 import type { Pod } from '@trireme/schema/types/core/v1';
 import type { ExtenderConfiguration } from '../config/configuration.ts';
 import type { NodeInfo } from './node-info.ts';
@@ -50,8 +50,8 @@ export function* filterByExtenders(
     const hopeless = { ...textsIn(answer.value, 'FailedAndUnresolvableNodes') };
     for (const { name } of suitable) {
       if (kept.has(name)) continue;
-      const reason = hopeless[name] ?? failed[name] ?? 'node(s) were refused by an extender';
-      refusals.push({ node: name, plugin: urlPrefix, reasons: [reason], unresolvable: name in hopeless });
+      const reason = getOwn(hopeless, name) ?? getOwn(failed, name) ?? 'node(s) were refused by an extender';
+      refusals.push({ node: name, plugin: urlPrefix, reasons: [reason], unresolvable: Object.hasOwn(hopeless, name) });
     }
     suitable = suitable.filter(({ name }) => kept.has(name));
   }

@@ -1,3 +1,4 @@
+import { getOwn } from '@trireme/base';
 import { type AnyRoute, gatewayController } from '@trireme/gateway-api';
 import { services } from '@trireme/schema/resources';
 import { distinct, type Finding, failing, waiting } from '../finding.ts';
@@ -36,7 +37,7 @@ export function* explainGatewayApi(object: AnyRoute, inquiry: Inquiry): Reading<
   const refused = statusSigns(object).find(
     ({ state, reason }) => state === 'failing' && Object.hasOwn(refusals, reason),
   );
-  const [message, next] = refusals[refused?.reason ?? ''] ?? [];
+  const [message, next] = getOwn(refusals, refused?.reason ?? '') ?? [];
   if (refused && message && finding.reason !== 'NotObserved')
     return failing(object, refused.reason, message, { details: finding.details, next });
   const lacksOnlyAddress = statusSigns(object).every(

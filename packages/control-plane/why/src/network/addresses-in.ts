@@ -1,4 +1,4 @@
-import { isIpv4 } from '@trireme/base';
+import { getOwn, isIpv4 } from '@trireme/base';
 
 export interface Address {
   /** A DNS name or an IP address. */
@@ -47,7 +47,7 @@ export function addressesIn(text: string): readonly Address[] {
   const found: readonly Address[] = [
     ...[...text.matchAll(url)].map(([, scheme = '', name = '', port]) => ({
       host: name,
-      port: portOf(port) ?? defaultPorts[scheme],
+      port: portOf(port) ?? getOwn(defaultPorts, scheme),
     })),
     ...[...text.replace(url, ' ').matchAll(hostAndPort)].map(([, name = '', port]) => ({
       host: name,

@@ -1,3 +1,4 @@
+import { getOwn } from '@trireme/base';
 import { configmaps, networkpolicies } from '@trireme/schema/resources';
 import type { Container, Pod } from '@trireme/schema/types/core/v1';
 import { isolationOf } from '@trireme/service-proxy';
@@ -98,7 +99,7 @@ function* variablesOf({ metadata }: Pod, { env = [], envFrom = [] }: Container):
   for (const { configMapRef, prefix = '' } of envFrom)
     for (const [key, value] of Object.entries(yield* dataOf(configMapRef?.name))) variables.set(prefix + key, value);
   for (const { name, value, valueFrom: { configMapKeyRef: from } = {} } of env) {
-    const text = value ?? (from && (yield* dataOf(from.name))[from.key]);
+    const text = value ?? (from && getOwn(yield* dataOf(from.name), from.key));
     if (typeof text === 'string') variables.set(name, text);
   }
   return variables;

@@ -1,4 +1,5 @@
 import { matchesTerm, resourceCount, untoleratedTaint, validResources } from '@trireme/api-machinery';
+import { getOwn } from '@trireme/base';
 import { heldRequests, hostPortKeys, hostPortsOf, isHostPortUsed } from '@trireme/rules/pods';
 import type { NodeRefusal } from '@trireme/scheduler';
 import type { Node, Pod } from '@trireme/schema/types/core/v1';
@@ -51,7 +52,7 @@ export function refusalText(
 ): string {
   return reasons
     .slice(0, maxReasons)
-    .map((reason) => filters[plugin]?.detail?.(pod, node, neighbours, reason) ?? reason.replace('node(s) ', ''))
+    .map((reason) => getOwn(filters, plugin)?.detail?.(pod, node, neighbours, reason) ?? reason.replace('node(s) ', ''))
     .join('; ');
 }
 

@@ -1,3 +1,4 @@
+import { getOwn } from '@trireme/base';
 import { createMetrics, exponentialBuckets, type Metrics } from '@trireme/base/metrics';
 import type { DnsTransport, Time } from '@trireme/ports';
 import type { Query } from '../codec.ts';
@@ -51,7 +52,7 @@ export function createDnsMetrics(
   return {
     answered({ query, transport, plugin, answer, startedMs }) {
       const zone = zoneOf(query.name);
-      const type = namesByNumber[query.type] ?? query.type;
+      const type = getOwn(namesByNumber, query.type) ?? query.type;
       const code = (answer[3] ?? 0) & 15;
       requests.of(server, zone, transport, countedTypes.has(type) ? type : 'other').add(1);
       responses.of(server, zone, codes[code] ?? String(code), plugin).add(1);

@@ -1,4 +1,5 @@
 import { goQuote, resourceCount, resourceUnits, tryParseQuantity, validResources } from '@trireme/api-machinery';
+import { getOwn } from '@trireme/base';
 import type { Container, Pod, ResourceFieldSelector } from '@trireme/schema/types/core/v1';
 
 /** Facts for the downward API that are not in the pod's object. */
@@ -16,7 +17,7 @@ export function fieldValue(pod: Pod, fieldPath: string, facts: DownwardFacts): s
   const match = subscript.exec(fieldPath);
   if (match) {
     const map = match[1] === 'labels' ? pod.metadata.labels : pod.metadata.annotations;
-    return map?.[match[2] as string] ?? '';
+    return getOwn(map, match[2] as string) ?? '';
   }
   switch (fieldPath) {
     case 'metadata.name':

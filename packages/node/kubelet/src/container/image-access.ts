@@ -1,4 +1,4 @@
-import { parseImageReference } from '@trireme/base';
+import { getOwn, parseImageReference } from '@trireme/base';
 import type { ImageInfo } from '@trireme/ports';
 import { hexHash } from '@trireme/rules/volumes';
 import type { PullCredential } from './pull-credentials.ts';
@@ -29,7 +29,7 @@ export function credentialHash({ auth }: PullCredential): string {
 /** Whether every pod may use the present image under this name: it was loaded, or pulled without credentials. */
 export function isPublic(access: ImageAccess, image: string, present: ImageInfo): boolean {
   const repository = repositoryOf(image);
-  if (access[repository]) return access[repository] === 'everyone';
+  if (getOwn(access, repository)) return getOwn(access, repository) === 'everyone';
   // The runtime also finds an image by its id, so a name counts as loaded only if the image has it.
   const names = [...present.repoTags, ...present.repoDigests];
   return Object.keys(access).length === 0 || names.some((name) => repositoryOf(name) === repository);
@@ -41,7 +41,7 @@ export function grantedCredential(
   image: string,
   credentials: readonly PullCredential[],
 ): PullCredential | undefined {
-  const grants = access[repositoryOf(image)] ?? [];
+  const grants = getOwn(access, repositoryOf(image)) ?? [];
   if (grants === 'everyone') return undefined;
   return credentials.find((each) =>
     grants.some(({ secretUid, hash }) => hash === credentialHash(each) || secretUid === each.secretUid),
@@ -51,7 +51,7 @@ export function grantedCredential(
 /** Adds a pull. `nobody`: its result is unknown, so the next pod must pull again. */
 export function withPull(access: ImageAccess, image: string, by: PullCredential | 'everyone' | 'nobody'): ImageAccess {
   const repository = repositoryOf(image);
-  const before = access[repository] ?? [];
+  const before = getOwn(access, repository) ?? [];
   if (before === 'everyone' || by === 'everyone') return { ...access, [repository]: 'everyone' };
   if (by === 'nobody') return { ...access, [repository]: before };
   const grant = { secretUid: by.secretUid, hash: credentialHash(by) };

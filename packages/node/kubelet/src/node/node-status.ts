@@ -115,7 +115,7 @@ export function nodeStatus(settings: NodeSettings, observation: NodeObservation)
   const version = observation.runtimeVersion;
   const own = quantities(facts);
   // Other clients may advertise further resources, all of which pods can request.
-  const extended = Object.entries(observation.previous?.capacity ?? {}).filter(([name]) => !(name in own));
+  const extended = Object.entries(observation.previous?.capacity ?? {}).filter(([name]) => !Object.hasOwn(own, name));
   return {
     capacity: { ...Object.fromEntries(extended), ...deviceAmounts(observation.devices, 'all'), ...own },
     allocatable: {

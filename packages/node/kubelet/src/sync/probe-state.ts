@@ -1,3 +1,4 @@
+import { setOwn } from '@trireme/base';
 import { containerStatusesOf } from '@trireme/rules/pods';
 import type { Container, PodStatus, Probe } from '@trireme/schema/types/core/v1';
 
@@ -42,10 +43,10 @@ export function reportedVerdicts(status: PodStatus | undefined): Readonly<Record
   for (const container of containerStatusesOf({ status })) {
     const id = container.containerID?.split('://')[1];
     if (!id || !container.state?.running) continue;
-    verdicts[id] = {
+    setOwn(verdicts, id, {
       ...(container.started ? { startup: 'success' } : {}),
       ...(container.ready ? { readiness: 'success' } : {}),
-    };
+    });
   }
   return verdicts;
 }

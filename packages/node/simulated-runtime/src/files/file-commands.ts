@@ -1,4 +1,4 @@
-import { type Bytes, concatBytes, utf8 } from '@trireme/base';
+import { type Bytes, concatBytes, getOwn, utf8 } from '@trireme/base';
 import type { ExecSession } from '../behaviour.ts';
 import { shellTokens } from '../process/shell-words.ts';
 import { type FileTree, normalPath } from './file-tree.ts';
@@ -15,7 +15,7 @@ const commands: Readonly<Record<string, FileCommand>> = { tar, cat, ls, rm, mkdi
 /** Runs a command on the container's files. Undefined for any other command. */
 export function fileCommand(files: FileTree, session: ExecSession): Promise<number> | undefined {
   const [path = '', ...args] = plainCommand(session);
-  const command = commands[path.slice(path.lastIndexOf('/') + 1)];
+  const command = getOwn(commands, path.slice(path.lastIndexOf('/') + 1));
   return command?.(files, args, session);
 }
 

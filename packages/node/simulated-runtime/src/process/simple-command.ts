@@ -1,3 +1,4 @@
+import { getOwn } from '@trireme/base';
 import type { LogStream, Step } from '../behaviour.ts';
 
 /** The steps and the exit code of a command. Without an exit code the command runs until it is stopped. */
@@ -33,7 +34,7 @@ const durations: Readonly<Record<string, number>> = { '': 1, s: 1, m: 60, h: 360
 function sleepEffect(argument: string | undefined): CommandEffect {
   const match = /^(\d+(?:\.\d+)?)([smhd]?)$/.exec(argument ?? '');
   if (!match) return { steps: [], exitCode: argument === 'infinity' || argument === 'inf' ? undefined : 1 };
-  const ms = Number(match[1]) * (durations[match[2] ?? ''] ?? 1) * 1000;
+  const ms = Number(match[1]) * (getOwn(durations, match[2] ?? '') ?? 1) * 1000;
   // More than some weeks means for ever, and exceeds the range of real timers.
   return ms > 2_000_000_000 ? { steps: [], exitCode: undefined } : { steps: [{ do: 'wait', ms }], exitCode: 0 };
 }

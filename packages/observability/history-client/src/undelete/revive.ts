@@ -1,4 +1,4 @@
-import { isJsonObject, type JsonObject } from '@trireme/base';
+import { getOwn, isJsonObject, type JsonObject } from '@trireme/base';
 import type { ApiObject } from '@trireme/schema';
 import type { Job } from '@trireme/schema/types/batch/v1';
 import type { PersistentVolume, PersistentVolumeClaim, Pod, Secret, Service } from '@trireme/schema/types/core/v1';
@@ -18,7 +18,7 @@ interface Revival extends Partial<Pick<UndeleteStep, 'notes' | 'volume'>> {
 
 /** Turns a former object into one that the server accepts as new, and says what differs. */
 export function revive(former: ApiObject, volumeOf: VolumeOf): Revival & { readonly object: ApiObject } {
-  const revival = revivers[kindOf(former)]?.(former as never, volumeOf) ?? {};
+  const revival = getOwn(revivers, kindOf(former))?.(former as never, volumeOf) ?? {};
   const { name, namespace, generateName, labels, annotations } = former.metadata;
   const metadata = {
     name,

@@ -1,7 +1,7 @@
 import { cgroupObstacle, judgeHost, selinuxWarning } from '@trireme/adapter-containerd';
 import { closedPorts, openingCommand, portText } from '@trireme/adapter-host-network';
 import { formatBytes } from '@trireme/adapter-terminal';
-import { cidrsOverlap, parseCidr, splitRanges } from '@trireme/base';
+import { cidrsOverlap, getOwn, parseCidr, splitRanges } from '@trireme/base';
 import { wireGuard } from '@trireme/service-proxy';
 import type { CheckName, Finding } from './finding.ts';
 import type { HostNeeds } from './host-needs.ts';
@@ -78,7 +78,7 @@ function judgeKernel({ host, kernel, kernelRelease }: Measurements): readonly Re
   return [
     ...(working.length > 0 ? [ok(`${kernelRelease} has ${working.join(', ')}`)] : []),
     ...failed.map((name) => {
-      const consequence = optionalFeatures[name];
+      const consequence = getOwn(optionalFeatures, name);
       return consequence
         ? warning(`${name} does not work, so ${consequence}`, modulesRemedy)
         : obstacle(`${name} does not work`, modulesRemedy);

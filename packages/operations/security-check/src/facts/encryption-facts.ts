@@ -1,4 +1,5 @@
 import type { EncryptionStatus } from '@trireme/apiserver';
+import { getOwn, setOwn } from '@trireme/base';
 import { encryptionPath } from '@trireme/membership';
 import { probe } from '@trireme/membership/node';
 import type { HttpTransport } from '@trireme/ports';
@@ -34,7 +35,7 @@ export async function readStoredSecrets(api: HttpTransport): Promise<SecurityFac
   let unlisted = Math.min(before, after);
   for (const { provider, count } of status.objects.filter(({ resource }) => resource === 'secrets')) {
     const name = /^k8s:enc:(\w+):/.exec(provider)?.[1] ?? 'identity';
-    counts[name] = (counts[name] ?? 0) + count;
+    setOwn(counts, name, (getOwn(counts, name) ?? 0) + count);
     unlisted -= count;
   }
   return { ...counts, identity: (counts.identity ?? 0) + Math.max(0, unlisted) };

@@ -1,4 +1,4 @@
-import { type Bytes, createDeferred, emptyBytes, messageOf } from '@trireme/base';
+import { type Bytes, createDeferred, emptyBytes, getOwn, messageOf, setOwn } from '@trireme/base';
 import { BodyReader, HeadReader, parseResponseHead, plainBytes, type ResponseHead } from '@trireme/http1';
 import type { ByteStream, Headers, HttpRequest, HttpResponse } from '@trireme/ports';
 import { bodyHeaders, encodeChunk, encodeRequestHead, HttpMessageError, lastChunk } from './encode-request.ts';
@@ -98,8 +98,8 @@ const separate = new Set(['set-cookie', 'warning', 'www-authenticate']);
 function toHeaders({ fields }: ResponseHead): Headers {
   const headers: Record<string, string> = {};
   for (const [name, value] of fields) {
-    const before = headers[name];
-    headers[name] = before === undefined ? value : `${before}${separate.has(name) ? '\n' : ', '}${value}`;
+    const before = getOwn(headers, name);
+    setOwn(headers, name, before === undefined ? value : `${before}${separate.has(name) ? '\n' : ', '}${value}`);
   }
   return headers;
 }

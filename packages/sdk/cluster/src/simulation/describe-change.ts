@@ -1,5 +1,5 @@
 import { objectKey, semanticEqual } from '@trireme/api-machinery';
-import { isJsonObject } from '@trireme/base';
+import { getOwn, isJsonObject } from '@trireme/base';
 import { type ApiObject, formatJson } from '@trireme/schema';
 import type { ObjectChange } from './cluster-state.ts';
 
@@ -22,7 +22,7 @@ function changedFields(before: unknown, after: unknown, path: readonly string[])
     return changedFields(statusByType(before), statusByType(after), path);
   if (isJsonObject(before) && isJsonObject(after)) {
     const names = Object.keys({ ...before, ...after }).filter((name) => !bookkeeping.test(name));
-    return names.flatMap((name) => changedFields(before[name], after[name], [...path, name]));
+    return names.flatMap((name) => changedFields(getOwn(before, name), getOwn(after, name), [...path, name]));
   }
   const value = formatJson(after ?? null);
   return [`${path.join('.')}=${value.length > maxValueLength ? '...' : value}`];

@@ -1,3 +1,4 @@
+import { getOwn, setOwn } from '@trireme/base';
 import { type Clock, type Logger, silentLogger } from '@trireme/ports';
 import { createTraceLogger } from '@trireme/testkit';
 
@@ -43,7 +44,7 @@ export function createJournal(clock: Clock, print: ((line: string) => void) | un
     logger: print ? createTraceLogger((line) => trace('log', () => line.trim())) : silentLogger,
     trace,
     count(name) {
-      counts[name] = (counts[name] ?? 0) + 1;
+      setOwn(counts, name, (getOwn(counts, name) ?? 0) + 1);
     },
     fail,
     crash: (error) => fail('no-crash', (error instanceof Error && error.stack) || String(error)),

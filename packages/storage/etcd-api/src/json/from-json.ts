@@ -1,3 +1,4 @@
+import { setOwn } from '@trireme/base';
 import { Enum, type Field, Type } from 'protobufjs';
 import { fromBigInt, RpcError } from '../mapping/index.ts';
 
@@ -24,9 +25,9 @@ export function fromJson(type: Type, json: unknown): object {
   for (const field of type.fieldsArray) {
     const value = given[field.protoName] ?? given[field.jsonName];
     if (value === undefined || value === null) continue;
-    const other = field.partOf?.fieldsArray.find(({ name }) => name in message);
+    const other = field.partOf?.fieldsArray.find(({ name }) => Object.hasOwn(message, name));
     if (other) throw invalid(`${type.name} takes ${other.protoName} or ${field.protoName}, and not both`);
-    message[field.name] = field.repeated ? listFromJson(field, value) : valueFromJson(field, value);
+    setOwn(message, field.name, field.repeated ? listFromJson(field, value) : valueFromJson(field, value));
   }
   return message;
 }

@@ -1,4 +1,5 @@
 /** The JSON form of etcd's messages, and the paths of its methods. Independent of the transport. */
+import { getOwn } from '@trireme/base';
 import type { EtcdSchema } from '../schema.ts';
 import { fromJson, parseJson } from './from-json.ts';
 import { jsonPaths } from './paths.ts';
@@ -20,7 +21,7 @@ export function createEtcdJson(schema: EtcdSchema): JsonMethods {
   return (jsonPath) => {
     // etcd still serves the path of the beta API.
     const current = jsonPath.replace(/^\/v3beta\//, '/v3/');
-    const path = Object.hasOwn(jsonPaths, current) ? jsonPaths[current] : undefined;
+    const path = getOwn(jsonPaths, current);
     if (path === undefined) return undefined;
     const { request, response } = schema(path);
     return {

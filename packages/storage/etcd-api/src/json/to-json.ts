@@ -1,3 +1,4 @@
+import { setOwn } from '@trireme/base';
 import { Enum, type Field, Type } from 'protobufjs';
 import { type Int64, toBigInt } from '../mapping/index.ts';
 
@@ -11,8 +12,9 @@ export function toJson(type: Type, message: object): object {
     const value = (message as Readonly<Record<string, unknown>>)[field.name];
     if (field.repeated) {
       const items = value as readonly unknown[];
-      if (items.length > 0) json[field.protoName] = items.map((item) => valueToJson(field, item));
-    } else if (!isDefault(value)) json[field.protoName] = valueToJson(field, value);
+      const values = items.map((item) => valueToJson(field, item));
+      if (values.length > 0) setOwn(json, field.protoName, values);
+    } else if (!isDefault(value)) setOwn(json, field.protoName, valueToJson(field, value));
   }
   return json;
 }

@@ -1,5 +1,5 @@
 import { urlAt } from '@trireme/async';
-import { utf8 } from '@trireme/base';
+import { getOwn, utf8 } from '@trireme/base';
 import type { ServiceDeps } from './service-deps.ts';
 import { statusMetrics } from './status-metrics.ts';
 
@@ -36,7 +36,7 @@ export function createEtcdPages(deps: Deps): EtcdPages {
   };
   return (path) => {
     const { pathname, searchParams } = urlAt('http://etcd', path);
-    return pages[pathname]?.(searchParams);
+    return getOwn(pages, pathname)?.(searchParams);
   };
 }
 

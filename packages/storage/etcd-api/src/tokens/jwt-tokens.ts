@@ -1,5 +1,5 @@
 import { createPrivateKey, createPublicKey, KeyObject } from 'node:crypto';
-import { CodedError } from '@trireme/base';
+import { CodedError, getOwn } from '@trireme/base';
 import type { Clock } from '@trireme/ports';
 import { jwtVerify, SignJWT } from 'jose';
 import { RpcError } from '../mapping/index.ts';
@@ -65,7 +65,7 @@ function keysOf({ signMethod, publicKey, privateKey }: Omit<JwtOptions, 'ttlMs'>
   const signing = privateKey && createPrivateKey(privateKey);
   const verifying = createPublicKey(publicKey ?? privateKey ?? fail('a priv-key or a pub-key is needed'));
   if (signing && !isSameKey(createPublicKey(signing), verifying)) fail('the pub-key does not belong to the priv-key');
-  if (!keyTypes[family]?.test(verifying.asymmetricKeyType ?? '')) fail(`the keys are not for ${signMethod}`);
+  if (!getOwn(keyTypes, family)?.test(verifying.asymmetricKeyType ?? '')) fail(`the keys are not for ${signMethod}`);
   return { signing, verifying };
 }
 

@@ -1,4 +1,5 @@
 import { constants, type KeyObject, sign, verify } from 'node:crypto';
+import { getOwn } from '@trireme/base';
 import { decodeProtectedHeader, type JWTPayload, UnsecuredJWT } from 'jose';
 
 // jose refuses some keys that etcd's flag takes: RSA below 2048 bits, RSA-PSS key files, and a curve of another method.
@@ -9,7 +10,7 @@ const encode = (value: object): string => Buffer.from(JSON.stringify(value)).toS
 
 export function isNonstandardKey(alg: string, { asymmetricKeyType, asymmetricKeyDetails }: KeyObject): boolean {
   const { namedCurve, modulusLength = 2048 } = asymmetricKeyDetails ?? {};
-  return asymmetricKeyType === 'rsa-pss' || modulusLength < 2048 || namedCurve !== curves[alg];
+  return asymmetricKeyType === 'rsa-pss' || modulusLength < 2048 || namedCurve !== getOwn(curves, alg);
 }
 
 export function signNonstandard(alg: string, key: KeyObject, claims: object): string {

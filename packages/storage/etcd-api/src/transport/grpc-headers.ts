@@ -1,3 +1,4 @@
+import { getOwn } from '@trireme/base';
 import { RpcError, rpcCodes } from '../mapping/index.ts';
 import type { Trailers } from './http-call.ts';
 
@@ -47,7 +48,7 @@ const longestTimerMs = 2 ** 31 - 1;
 /** Parses the header grpc-timeout ('5S', '100m') to milliseconds; undefined for no limit. */
 export function parseTimeout(header: string | undefined): number | undefined {
   if (header === undefined) return undefined;
-  const unit = unitMs[header.slice(-1)];
+  const unit = getOwn(unitMs, header.slice(-1));
   const digits = header.slice(0, -1);
   if (unit === undefined || !/^\d{1,8}$/.test(digits))
     throw new RpcError('internal', `malformed grpc-timeout: ${header.slice(0, 40)}`);

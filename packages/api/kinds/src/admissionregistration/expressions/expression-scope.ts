@@ -1,3 +1,4 @@
+import { getOwn } from '@trireme/base';
 import {
   authorizerTypes,
   type CelEnvironment,
@@ -114,4 +115,4 @@ const goTypeNames: Readonly<Record<string, string>> = {
   duration: 'google.protobuf.Duration',
 };
 
-const goTypeName = (name: string): string => goTypeNames[name] ?? name;
+const goTypeName = (name: string): string => getOwn(goTypeNames, name) ?? name;

@@ -10,7 +10,7 @@ const fieldOfType = { ApplyConfiguration: 'applyConfiguration', JSONPatch: 'json
 function* validateMutation(mutation: Mutation, path: FieldPath): Findings {
   const { patchType } = mutation;
   yield* mustBeOneOf(path.child('patchType'), patchType, Object.keys(fieldOfType));
-  if (!(patchType in fieldOfType)) return;
+  if (!Object.hasOwn(fieldOfType, patchType)) return;
   const expected = fieldOfType[patchType];
   const other = expected === 'jsonPatch' ? 'applyConfiguration' : 'jsonPatch';
   const patch = mutation[expected];

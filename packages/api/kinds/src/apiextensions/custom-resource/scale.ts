@@ -1,5 +1,5 @@
 import { type FieldError, fieldErrors } from '@trireme/api-machinery';
-import { isJsonObject, type JsonValue } from '@trireme/base';
+import { getOwn, isJsonObject, type JsonValue } from '@trireme/base';
 import { type ApiObject, formatJson, isNumber } from '@trireme/schema';
 import type { CustomResourceSubresourceScale } from '@trireme/schema/types/apiextensions/v1';
 import type { ScaleBinding } from '../../kind.ts';
@@ -7,7 +7,7 @@ import type { ScaleBinding } from '../../kind.ts';
 /** The value at a path such as '.spec.replicas'. Undefined if there is none, or if a part of the path is no object. */
 function valueAt(object: ApiObject, path: string): JsonValue | undefined {
   return stepsOf(path).reduce<JsonValue | undefined>(
-    (value, step) => (isJsonObject(value) && Object.hasOwn(value, step) ? value[step] : undefined),
+    (value, step) => (isJsonObject(value) ? getOwn(value, step) : undefined),
     object as unknown as JsonValue,
   );
 }

@@ -5,6 +5,7 @@ import {
   pathSegmentErrors,
   tryParseQuantity,
 } from '@trireme/api-machinery';
+import { getOwn } from '@trireme/base';
 import type {
   CrossVersionObjectReference,
   MetricIdentifier,
@@ -131,11 +132,10 @@ const typeNames = Object.keys(sources).sort();
 export function* validateMetric(metric: MetricSpec, path: FieldPath): Findings {
   const { type } = metric;
   if (!type) yield fieldErrors.required(path.child('type'), 'must specify a metric source type');
-  const isKnown = typeNames.includes(type);
-  if (!isKnown) yield fieldErrors.notSupported(path.child('type'), type, typeNames);
+  const expected = getOwn(sources, type)?.field;
+  if (!expected) yield fieldErrors.notSupported(path.child('type'), type, typeNames);
   const given = Object.values(sources).filter(({ field }) => metric[field] !== undefined);
   if (given[0]) yield* given[0].validate(metric, path.child(given[0].field));
-  const expected = isKnown ? sources[type as keyof typeof sources].field : undefined;
   if (expected && !metric[expected]) {
     yield fieldErrors.required(path.child(expected), 'must populate information for the given metric source');
   }

@@ -1,3 +1,4 @@
+import { getOwn } from '@trireme/base';
 import { limitranges } from '@trireme/schema/resources';
 import type { LimitRange, LimitRangeItem } from '@trireme/schema/types/core/v1';
 import { defineKind } from '../../define-kind.ts';
@@ -21,7 +22,7 @@ type Amounts = LimitRangeItem['max'];
 
 /** Returns `amounts` itself if it has a value for every name in `others`. */
 function withMissing(amounts: Amounts, others: Amounts): Amounts {
-  const isComplete = Object.keys(others ?? {}).every((name) => amounts?.[name] !== undefined);
+  const isComplete = Object.keys(others ?? {}).every((name) => getOwn(amounts, name) !== undefined);
   return isComplete ? amounts : { ...others, ...amounts };
 }
 

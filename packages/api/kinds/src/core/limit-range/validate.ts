@@ -8,6 +8,7 @@ import {
   quantityMilliValue,
   tryParseQuantity,
 } from '@trireme/api-machinery';
+import { getOwn } from '@trireme/base';
 import type { LimitRange, LimitRangeItem } from '@trireme/schema/types/core/v1';
 import { type Findings, mustFit } from '../../field-rules.ts';
 import { allowsOvercommit } from '../../pod-template/resource-names.ts';
@@ -42,7 +43,7 @@ const orders: readonly (readonly [lower: Field, upper: Field, named: Field])[] =
 
 function* validateOrder(item: LimitRangeItem, name: string, path: FieldPath): Findings {
   for (const [lower, upper, named] of orders) {
-    const [low, high] = [item[lower]?.[name], item[upper]?.[name]];
+    const [low, high] = [getOwn(item[lower], name), getOwn(item[upper], name)];
     const [least, most] = [parsed(low), parsed(high)];
     if (!least || !most || compareQuantities(least, most) <= 0) continue;
     const limit = lower === 'defaultRequest' ? 'default limit value' : 'default value';
@@ -58,12 +59,12 @@ const parsed = (text: string | undefined): Quantity | undefined =>
   text === undefined ? undefined : tryParseQuantity(text);
 
 function* validateRatio(item: LimitRangeItem, name: string, path: FieldPath): Findings {
-  const text = item.maxLimitRequestRatio?.[name];
+  const text = getOwn(item.maxLimitRequestRatio, name);
   const ratio = parsed(text);
   if (!ratio) return;
   const place = path.child('maxLimitRequestRatio').key(name);
   if (quantityMilliValue(ratio) < 1000) yield fieldErrors.invalid(place, text, `ratio ${text} is less than 1`);
-  const [min, max] = [parsed(item.min?.[name]), parsed(item.max?.[name])];
+  const [min, max] = [parsed(getOwn(item.min, name)), parsed(getOwn(item.max, name))];
   if (!min || !max) return;
   const greatest = quantityMilliValue(max) / quantityMilliValue(min);
   if (quantityMilliValue(ratio) / 1000 > greatest) {
@@ -73,7 +74,7 @@ function* validateRatio(item: LimitRangeItem, name: string, path: FieldPath): Fi
 
 /** Resources such as devices have the same request and limit. */
 function* validateEqual(item: LimitRangeItem, name: string, path: FieldPath): Findings {
-  const [limit, request] = [item.default?.[name], item.defaultRequest?.[name]];
+  const [limit, request] = [getOwn(item.default, name), getOwn(item.defaultRequest, name)];
   const [most, least] = [parsed(limit), parsed(request)];
   if (allowsOvercommit(name) || !most || !least || compareQuantities(most, least) === 0) return;
   const message = `default value ${limit} must equal to defaultRequest value ${request} in ${name}`;

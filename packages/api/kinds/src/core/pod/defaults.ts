@@ -1,4 +1,4 @@
-import { changeShared } from '@trireme/base';
+import { changeShared, getOwn } from '@trireme/base';
 import type { Container, Pod, PodSpec, PodStatus } from '@trireme/schema/types/core/v1';
 import { chain, each, fill, fillZero, over } from '../../fill.ts';
 import { defaultPodSpec } from '../../pod-template/default-pod-spec.ts';
@@ -8,7 +8,7 @@ function requestsFromLimits(container: Container): Container {
   return over(container, 'resources', (resources) => {
     const { limits, requests } = resources;
     if (!limits) return resources;
-    const missing = Object.keys(limits).filter((name) => requests?.[name] === undefined);
+    const missing = Object.keys(limits).filter((name) => getOwn(requests, name) === undefined);
     if (missing.length === 0) return resources;
     return {
       ...resources,

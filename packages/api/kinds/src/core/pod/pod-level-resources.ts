@@ -1,4 +1,5 @@
 import { compareQuantities, formatQuantity, semanticEqual, tryParseQuantity } from '@trireme/api-machinery';
+import { getOwn, setOwn } from '@trireme/base';
 import { containerLimits, containerRequests, containersOf, isPodLevelResource } from '@trireme/rules/pods';
 import type { PodSpec } from '@trireme/schema/types/core/v1';
 
@@ -14,17 +15,19 @@ export function defaultPodLevelResources(spec: PodSpec): PodSpec {
   if (given === 0) return spec;
   const sums = containerLimits(spec);
   for (const [name, sum] of sums) {
-    if (name.startsWith('hugepages-') && requests[name] === undefined) limits[name] ??= formatQuantity(sum);
+    if (name.startsWith('hugepages-') && getOwn(requests, name) === undefined)
+      setOwn(limits, name, getOwn(limits, name) ?? formatQuantity(sum));
   }
   for (const [name, sum] of containerRequests(spec)) {
     if (name === 'cpu' || name === 'memory') requests[name] ??= formatQuantity(sum);
   }
-  for (const [name, limit] of Object.entries(limits)) if (isPodLevelResource(name)) requests[name] ??= limit;
+  for (const [name, limit] of Object.entries(limits))
+    if (isPodLevelResource(name)) setOwn(requests, name, getOwn(requests, name) ?? limit);
   for (const [name, text] of Object.entries(requests)) {
     const [sum, request] = [sums.get(name), tryParseQuantity(text)];
     const isBounded = containersOf(spec).every(({ resources }) => resources?.limits?.[name] !== undefined);
     if (!sum || !request || !isBounded || !isPodLevelResource(name)) continue;
-    limits[name] ??= compareQuantities(request, sum) > 0 ? text : formatQuantity(sum);
+    setOwn(limits, name, getOwn(limits, name) ?? (compareQuantities(request, sum) > 0 ? text : formatQuantity(sum)));
   }
   if (count() === given) return spec;
   return { ...spec, resources: { ...spec.resources, requests, ...(Object.keys(limits).length > 0 && { limits }) } };

@@ -1,5 +1,5 @@
 import { fieldErrors, fieldPath } from '@trireme/api-machinery';
-import { emptyBytes, fromBase64, fromUtf8, isJsonObject } from '@trireme/base';
+import { emptyBytes, fromBase64, fromUtf8, getOwn, isJsonObject } from '@trireme/base';
 import type { Secret } from '@trireme/schema/types/core/v1';
 import type { Findings } from '../../field-rules.ts';
 
@@ -35,7 +35,7 @@ export function* validateSecretType({ type = '', data = {}, metadata }: Secret):
     yield fieldErrors.required(path.key('username'));
     yield fieldErrors.required(path.key('password'));
   }
-  for (const key of requiredKeys[type] ?? []) {
+  for (const key of getOwn(requiredKeys, type) ?? []) {
     const value = data[key];
     const missing = key === 'ssh-privatekey' ? !value : value === undefined;
     if (missing) yield fieldErrors.required(path.key(key));

@@ -9,7 +9,7 @@ import {
   qualifiedNameErrors,
   type TextRule,
 } from '@trireme/api-machinery';
-import { isIpv4, isIpv6 } from '@trireme/base';
+import { getOwn, isIpv4, isIpv6 } from '@trireme/base';
 import type { Endpoint, EndpointPort, EndpointSlice } from '@trireme/schema/types/discovery/v1';
 import { type Findings, mustBeOneOf, mustFit, mustFitIfGiven } from '../../field-rules.ts';
 import { specialIpErrors } from '../../ip-rules.ts';
@@ -35,7 +35,7 @@ function* validateEndpoint(endpoint: Endpoint, addressType: string, path: FieldP
   const addressesPath = path.child('addresses');
   if (addresses.length === 0) yield fieldErrors.required(addressesPath, 'must contain at least 1 address');
   else if (addresses.length > maxAddresses) yield fieldErrors.tooMany(addressesPath, addresses.length, maxAddresses);
-  const rule = addressRules[addressType];
+  const rule = getOwn(addressRules, addressType);
   if (rule) {
     for (const [i, address] of addresses.entries()) yield* mustFit(rule, addressesPath.index(i), address);
   }

@@ -1,4 +1,5 @@
 import { canonicalJson, type FieldPath, fieldErrors, fieldPath, qualifiedNameErrors } from '@trireme/api-machinery';
+import { setOwn } from '@trireme/base';
 import type { TopologySelectorLabelRequirement, TopologySelectorTerm } from '@trireme/schema/types/core/v1';
 import type { StorageClass } from '@trireme/schema/types/storage/v1';
 import { type Findings, mustBeOneOfIfSet, mustFit } from '../../field-rules.ts';
@@ -26,7 +27,7 @@ function* validateTopologies(terms: readonly TopologySelectorTerm[], path: Field
       if (Object.hasOwn(values, requirement.key)) {
         yield fieldErrors.duplicate(field.index(j).child('key'), requirement.key);
       }
-      values[requirement.key] = [...new Set(requirement.values)].sort();
+      setOwn(values, requirement.key, [...new Set(requirement.values)].sort());
     }
     const key = canonicalJson(values);
     if (seen.has(key)) yield fieldErrors.duplicate(field, '');

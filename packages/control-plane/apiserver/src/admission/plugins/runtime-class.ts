@@ -1,4 +1,5 @@
 import { canonicalQuantity, semanticEqual, statusErrors } from '@trireme/api-machinery';
+import { getOwn } from '@trireme/base';
 import type { ApiObject } from '@trireme/schema';
 import { pods, runtimeclasses } from '@trireme/schema/resources';
 import type { Pod } from '@trireme/schema/types/core/v1';
@@ -54,9 +55,9 @@ function withScheduling(pod: Pod, chosen: RuntimeClass | undefined): Pod {
   const { nodeSelector = {}, tolerations = [] } = chosen.scheduling;
   const own = pod.spec.nodeSelector ?? {};
   for (const [key, value] of Object.entries(nodeSelector)) {
-    if (own[key] === undefined || own[key] === value) continue;
+    if ((getOwn(own, key) ?? value) === value) continue;
     const [theirs, its] = [`runtimeClass.scheduling.nodeSelector[${key}]`, `pod.spec.nodeSelector[${key}]`];
-    throw refused(pod, `conflict: ${theirs} = ${value}; ${its} = ${own[key]}`);
+    throw refused(pod, `conflict: ${theirs} = ${value}; ${its} = ${getOwn(own, key)}`);
   }
   const present = pod.spec.tolerations ?? [];
   const added = tolerations.filter((toleration) => !present.some((other) => semanticEqual(other, toleration)));

@@ -1,4 +1,5 @@
 import { StatusError, statusErrors } from '@trireme/api-machinery';
+import { getOwn } from '@trireme/base';
 import { validatingadmissionpolicies, validatingadmissionpolicybindings } from '@trireme/schema/resources';
 import type {
   ValidatingAdmissionPolicy,
@@ -119,7 +120,7 @@ function refusal({ kind, name }: AdmissionRequest, { message, reason }: Denial):
   return new StatusError({
     ...status,
     reason: reason || 'Invalid',
-    code: codes[reason] ?? 422,
+    code: getOwn(codes, reason) ?? 422,
     details: { ...status.details, causes: [{ message }] },
   });
 }

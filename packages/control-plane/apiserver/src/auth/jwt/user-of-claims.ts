@@ -1,4 +1,4 @@
-import { type JsonObject, type JsonValue, messageOf } from '@trireme/base';
+import { getOwn, type JsonObject, type JsonValue, messageOf } from '@trireme/base';
 import { toJson } from '@trireme/cel';
 import type { UserInfo } from '../user-info.ts';
 import type { ClaimOrExpression, JwtAuthenticator, ValidationExpression } from './authentication-configuration.ts';
@@ -47,7 +47,7 @@ type Read = (claims: JsonObject) => JsonValue | undefined;
 
 /** Undefined for an absent claim. */
 function readerOf({ claim = '', expression = '' }: ClaimOrExpression, what: string): Read {
-  if (expression === '') return (claims) => claims[claim];
+  if (expression === '') return (claims) => getOwn(claims, claim);
   const evaluate = evaluatorOf('claims', expression);
   return (claims) => {
     try {
@@ -118,7 +118,7 @@ function credentialOf({ jti }: JsonObject): Readonly<Record<string, readonly str
 }
 
 function requireClaim(claims: JsonObject, claim: string, wanted: string): void {
-  const value = claims[claim];
+  const value = getOwn(claims, claim);
   if (value === undefined) throw new Error(`oidc: required claim ${claim} not present in ID token`);
   if (value === wanted) return;
   const got = typeof value === 'string' ? value : JSON.stringify(value);

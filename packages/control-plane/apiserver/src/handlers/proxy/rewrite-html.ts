@@ -1,4 +1,4 @@
-import { type Bytes, concatBytes, emptyBytes } from '@trireme/base';
+import { type Bytes, concatBytes, emptyBytes, getOwn } from '@trireme/base';
 
 /** Attributes that contain a link (HTML 4 and the living standard), by element. */
 const linkAttributes: Readonly<Record<string, readonly string[]>> = {
@@ -146,7 +146,7 @@ function scanTag(text: string): Tag | undefined {
 const space = ' \t\n\f\r';
 
 function rewriteTag(text: string, { name, size, values }: Tag, rewrite: (link: string) => string): string {
-  const names = linkAttributes[name] ?? [];
+  const names = getOwn(linkAttributes, name) ?? [];
   let out = '';
   let at = 0;
   for (const value of values) {

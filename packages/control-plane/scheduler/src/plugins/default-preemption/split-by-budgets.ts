@@ -1,4 +1,5 @@
 import { selectorOf } from '@trireme/api-machinery';
+import { getOwn } from '@trireme/base';
 import type { Pod } from '@trireme/schema/types/core/v1';
 import type { PodDisruptionBudget } from '@trireme/schema/types/policy/v1';
 
@@ -29,7 +30,7 @@ export function splitByBudgets(pods: readonly Pod[], budgets: readonly PodDisrup
       if (budget.metadata.namespace !== namespace || Object.keys(labels).length === 0 || !selector.matches(labels))
         continue;
       // An eviction in progress is counted already.
-      if (budget.status?.disruptedPods?.[name ?? ''] !== undefined) continue;
+      if (getOwn(budget.status?.disruptedPods, name ?? '') !== undefined) continue;
       each.disruptions -= 1;
       if (each.disruptions < 0) violates = true;
     }

@@ -1,3 +1,4 @@
+import { getOwn } from '@trireme/base';
 import { bindingAnnotations, findVolume, storageClassName } from '@trireme/rules/volumes';
 import { persistentvolumes, storageclasses } from '@trireme/schema/resources';
 import type { Node, PersistentVolume, PersistentVolumeClaim } from '@trireme/schema/types/core/v1';
@@ -63,7 +64,7 @@ function allows({ allowedTopologies = [] }: StorageClass, { metadata }: Node): b
   return (
     allowedTopologies.length === 0 ||
     allowedTopologies.some(({ matchLabelExpressions = [] }) =>
-      matchLabelExpressions.every(({ key, values }) => values.includes(metadata.labels?.[key] ?? '')),
+      matchLabelExpressions.every(({ key, values }) => values.includes(getOwn(metadata.labels, key) ?? '')),
     )
   );
 }

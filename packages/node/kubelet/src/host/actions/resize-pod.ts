@@ -1,4 +1,4 @@
-import { messageOf } from '@trireme/base';
+import { messageOf, setOwn } from '@trireme/base';
 import type { EventRecorder } from '@trireme/client';
 import type { ContainerRuntime, NodeFiles, Time } from '@trireme/ports';
 import type { Pod } from '@trireme/schema/types/core/v1';
@@ -50,7 +50,7 @@ export async function resizePod(deps: ResizeDeps, input: ResizeInput): Promise<M
     await cgroups.prepare(pod);
     for (const { container, running } of resizes) {
       await runtime.updateContainerResources(running.id, linuxResources(pod, container, settings));
-      resized[running.id] = { own: container.resources ?? {}, shared: pod.spec.resources ?? {} };
+      setOwn(resized, running.id, { own: container.resources ?? {}, shared: pod.spec.resources ?? {} });
     }
     const problem = await cgroups.prepare(pod);
     if (problem !== undefined) throw new Error(problem);

@@ -1,4 +1,5 @@
 import { TtlCache } from '@trireme/async';
+import { getOwn } from '@trireme/base';
 import type { ApiClient } from '@trireme/client';
 import type { HttpRequest, HttpResponse, Peer, Time } from '@trireme/ports';
 import { subjectaccessreviews, tokenreviews } from '@trireme/schema/resources';
@@ -69,7 +70,7 @@ export function createClientAccess(
       ? { username: certificate.commonName, groups: [...certificate.organizations, 'system:authenticated'] }
       : token && (await userOfToken(token).catch(() => undefined));
     if (!user) return textAnswer(401, 'Unauthorized');
-    const verb = verbs[request.method] ?? '';
+    const verb = getOwn(verbs, request.method) ?? '';
     const subresources = subresourcesOf(parsePath(request).segments[0]);
     const about = `user=${user.username}, verb=${verb}, resource=nodes`;
     for (const subresource of subresources) {

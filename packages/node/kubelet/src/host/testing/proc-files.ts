@@ -1,4 +1,4 @@
-import { utf8 } from '@trireme/base';
+import { getOwn, utf8 } from '@trireme/base';
 import type { NodeFiles } from '@trireme/ports';
 
 export interface SimulatedMachine {
@@ -23,7 +23,7 @@ export function withProcFiles<F extends NodeFiles>(files: F, machine: SimulatedM
   return {
     ...files,
     readFile: async (path, limitBytes) => {
-      const text = Object.hasOwn(texts, path) ? texts[path] : undefined;
+      const text = getOwn(texts, path);
       return (await files.readFile(path, limitBytes)) ?? (text && utf8(text()).slice(0, limitBytes));
     },
   };

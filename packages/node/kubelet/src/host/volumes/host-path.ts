@@ -1,4 +1,4 @@
-import { emptyBytes } from '@trireme/base';
+import { emptyBytes, getOwn } from '@trireme/base';
 import type { FileStat, NodeFiles } from '@trireme/ports';
 import type { HostPathVolumeSource } from '@trireme/schema/types/core/v1';
 import type { VolumePlugin } from './volume-plugin.ts';
@@ -37,7 +37,7 @@ export async function checkHostPath(
     await files.writeFile(path, emptyBytes, { mode: 0o644 });
     return undefined;
   }
-  const wanted = types[type.replace('OrCreate', '')];
+  const wanted = getOwn(types, type.replace('OrCreate', ''));
   if (wanted && stat?.type === wanted.type) return undefined;
   return `hostPath type check failed: ${path} is not ${wanted?.text ?? type}`;
 }

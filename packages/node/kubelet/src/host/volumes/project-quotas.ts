@@ -1,3 +1,4 @@
+import { getOwn } from '@trireme/base';
 import type { NodeFiles, NodePrograms } from '@trireme/ports';
 import { hexHash } from '@trireme/rules/volumes';
 
@@ -28,7 +29,8 @@ export function createProjectQuotas(files: NodeFiles, programs: NodePrograms): P
   const totalOf = async (path: string): Promise<number> => (await files.spaceOf?.(path))?.totalBytes ?? 0;
   const run = async (program: string, args: readonly string[]): Promise<string> => {
     const { code, stdout, stderr } = await programs.run(program, args);
-    if (code === 127) throw new Error(`the node lacks the program ${program}. Install ${packages[program] ?? 'it'}`);
+    if (code === 127)
+      throw new Error(`the node lacks the program ${program}. Install ${getOwn(packages, program) ?? 'it'}`);
     // A running pod can remove files while find visits them.
     const lines = stderr.trim().split('\n');
     const problem = lines.find((line) => program !== 'find' || !line.includes('No such file or directory'));

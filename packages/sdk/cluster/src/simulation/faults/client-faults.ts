@@ -1,3 +1,4 @@
+import { getOwn } from '@trireme/base';
 import { type ApiCall, isWrite } from '../api-links.ts';
 import { operatorName } from '../operator-process.ts';
 import { type Fault, interfere, killAfterRequest, type Strike } from './fault.ts';
@@ -7,7 +8,7 @@ import { annotateTarget, breakConnection, expiredEvent } from './fault-effects.t
 function pickClients({ random, operator }: Strike): { name: string; affects(call: ApiCall): boolean } {
   const others = ['controllers', 'controllers', 'scheduler', 'node', ''];
   const part = operator && random.chance(0.8) ? operatorName : random.pick(others);
-  const name = { '': 'all clients', node: 'the kubelets' }[part] ?? `the ${part}`;
+  const name = getOwn({ '': 'all clients', node: 'the kubelets' }, part) ?? `the ${part}`;
   return { name, affects: ({ client }) => client.includes(part) };
 }
 

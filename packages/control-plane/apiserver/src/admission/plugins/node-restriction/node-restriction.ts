@@ -1,4 +1,5 @@
 import { semanticEqual, statusErrors } from '@trireme/api-machinery';
+import { getOwn } from '@trireme/base';
 import { forbiddenLabelChanges, nodeLeaseNamespace } from '@trireme/rules/nodes';
 import type { ApiObject } from '@trireme/schema';
 import { nodes, pods } from '@trireme/schema/resources';
@@ -14,12 +15,12 @@ import { podCertificateProblem } from './pod-certificate.ts';
 export function nodeRestriction(store: ObjectStore): AdmissionPlugin {
   const check = async (request: AdmissionRequest): Promise<void> => {
     const node = nodeNameOf(request.user) ?? '';
-    const why = await rules[keyOf(request)]?.(request, node, store);
+    const why = await getOwn(rules, keyOf(request))?.(request, node, store);
     if (why !== undefined) throw statusErrors.forbidden(request.kind.ref, request.name, why);
   };
   return {
     name: 'NodeRestriction',
-    handles: (request) => nodeNameOf(request.user) !== undefined && keyOf(request) in rules,
+    handles: (request) => nodeNameOf(request.user) !== undefined && Object.hasOwn(rules, keyOf(request)),
     // Checks the object as the client sent it. Later steps silently drop some forbidden changes, such as taints in a
     // status update.
     async mutate(request) {

@@ -1,6 +1,6 @@
 import { isStatus } from '@trireme/api-machinery';
 import { Semaphore } from '@trireme/async';
-import { isJsonObject } from '@trireme/base';
+import { getOwn, isJsonObject } from '@trireme/base';
 import type { ApiClient } from '@trireme/client';
 import type { StorageNodeInfo, Time } from '@trireme/ports';
 import { csinodes, nodes } from '@trireme/schema/resources';
@@ -105,7 +105,7 @@ function nodeIdsOf({ metadata }: Node): Readonly<Record<string, unknown>> {
 /** A driver cannot move a node: volumes for the old place would no longer reach it. */
 function requireSameTopology({ metadata }: Node, topology: Readonly<Record<string, string>>): void {
   for (const [key, value] of Object.entries(topology)) {
-    const present = metadata.labels?.[key];
+    const present = getOwn(metadata.labels, key);
     if (present === undefined || present === value) continue;
     const [reported, existing] = [`${quote(key)}:${quote(value)}`, `${quote(key)}:${quote(present)}`];
     throw new Error(`detected topology value collision: driver reported ${reported} but existing label is ${existing}`);

@@ -1,3 +1,4 @@
+import { getOwn } from '@trireme/base';
 import type { NodeFiles, NodePrograms, ProgramResult } from '@trireme/ports';
 
 /** Mounts file systems with the programs of the node. The messages of its errors are for the events of pods. */
@@ -22,7 +23,9 @@ export function createMounter(files: NodeFiles, programs: NodePrograms | undefin
     const { code, stdout, stderr } = result;
     if (code === 0 || accepted.includes(code)) return result;
     if (code === 127)
-      throw new Error(`this node lacks the program ${program}. Install ${packages[program] ?? 'it'} on the node`);
+      throw new Error(
+        `this node lacks the program ${program}. Install ${getOwn(packages, program) ?? 'it'} on the node`,
+      );
     throw new Error(`${program} failed: exit status ${code}: ${stderr || stdout}`);
   };
   const isMounted = async (path: string): Promise<boolean> => (await files.mountsBelow(path)).includes(path);
