@@ -7,5 +7,5 @@ export function urlAt(origin: string, path: string): URL {
 
 /** Resolves a link, such as the Location of a redirect, which may name another server. Undefined for an invalid one. */
 export function resolveReference(reference: string, base: string): URL | undefined {
-  return URL.parse(reference, base) ?? undefined;
+  return URL.canParse(reference, base) ? new URL(reference, base) : undefined;
 }
