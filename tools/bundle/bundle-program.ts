@@ -76,6 +76,8 @@ async function bundle(
   const { outputFiles, metafile } = await build({
     ...settings,
     entryPoints: sources,
+    // esbuild looks for a part that is a package from the working directory, which may be outside the checkout.
+    nodePaths: [resolve(import.meta.dirname, '../../node_modules')],
     outdir: resolve(),
     outExtension: { '.js': '.mjs' },
     write: false,
