@@ -74,6 +74,7 @@ const checks = [
   step('types of the dashboard', 'tsc', '-p', 'apps/dashboard'),
   step('unused code', 'npm', 'run', '--silent', 'unused'),
   step('layers', process.execPath, 'tools/layers/cli.ts'),
+  step('banned forms', process.execPath, 'tools/banned-forms/cli.ts'),
 ];
 progress.print(`Running ${values.quick ? 'the quick tests' : 'the checks and tests'} on ${cores} cores.\n`);
 const preparations = [step('bundle', process.execPath, 'tools/bundle/cli.ts')];
