@@ -29,10 +29,11 @@ export {
   installRelease,
   type Release,
   removeOldReleases,
+  startProblem,
   switchRelease,
 } from './releases.ts';
 export { removeService, type ServiceFiles, serviceFiles, writeService } from './service-files.ts';
-export { joinFlags, recordFirstCommand, setupLine } from './setup-line.ts';
+export { dataDirFlag, joinFlags, recordFirstCommand, setupLine } from './setup-line.ts';
 export { hasSystemd, lastLogLines, systemctl, unitState } from './systemd.ts';
 export {
   commandOfUnit,

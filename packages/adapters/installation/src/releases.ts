@@ -154,7 +154,8 @@ function writeReleaseFile(file: string, content: Uint8Array | string, mode: numb
   chmodSync(file, mode);
 }
 
-function startProblem(command: string): string | undefined {
+/** Why the command of a release does not start; undefined if it does. */
+export function startProblem(command: string): string | undefined {
   const { error, status, stderr } = spawnSync(command, ['--version'], { encoding: 'utf8' });
   return status === 0 ? undefined : (error?.message ?? stderr.trim());
 }

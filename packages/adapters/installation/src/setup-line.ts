@@ -2,6 +2,7 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { withCommandName } from '@trireme/adapter-terminal';
 import { flagsFor } from '@trireme/settings';
+import { dataDirectoryOf } from './config-file.ts';
 import { installationPaths } from './releases.ts';
 
 const calledAs = (): string => withCommandName('./trireme');
@@ -18,6 +19,11 @@ export function recordFirstCommand(source: string, root = '/'): void {
 /** The flags that join the cluster at this address, with a token on standard input. */
 export function joinFlags(address: string): string {
   return flagsFor('server', { join: [address], tokenFile: '-' }).join(' ');
+}
+
+/** The flag that a command line for a server in this directory needs, after a space. Empty for the machine's own directory. */
+export function dataDirFlag(dataDir = dataDirectoryOf('server')): string {
+  return dataDir === dataDirectoryOf('server') ? '' : ` ${flagsFor('server', { dataDir }).join(' ')}`;
 }
 
 /** The line that joins a new machine. It calls the program as the user did on this machine, with sudo if the user needs it. */

@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs';
-import { dataDirectoryOf, defaultConfigFile, readConfig } from '@trireme/adapter-installation';
+import { dataDirFlag, defaultConfigFile, readConfig } from '@trireme/adapter-installation';
 import { CodedError, messageOf } from '@trireme/base';
 import type { ClusterSettings } from '@trireme/membership';
 import { checkVirtualAddress, generatedPassphrase, type Passphrase } from '@trireme/server';
@@ -68,7 +68,7 @@ export async function restoreBackup(
 
 function startLines({ directory }: Target, configFile: string, { virtualAddress }: ClusterNetwork): readonly string[] {
   const place = [
-    directory === dataDirectoryOf('server') ? '' : ` --data-dir ${directory}`,
+    dataDirFlag(directory),
     configFile === defaultConfigFile || !existsSync(configFile) ? '' : ` --config ${configFile}`,
   ].join('');
   return [

@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { dataDirectoryOf } from '@trireme/adapter-installation';
+import { dataDirFlag } from '@trireme/adapter-installation';
 import { readUserConfiguration } from '@trireme/adapter-terminal';
 import { CodedError } from '@trireme/base';
 import { identifyCluster, parseInitialCluster } from '@trireme/etcd-server';
@@ -33,7 +33,7 @@ export async function restoreFromSnapshot(
   const lines = [
     serverText(target, done),
     'Stop all other members and delete their data: they would go on as a second cluster with the same CAs.',
-    `Then start it: ./trireme server${target.directory === dataDirectoryOf('server') ? '' : ` --data-dir ${target.directory}`}`,
+    `Then start it: ./trireme server${dataDirFlag(target.directory)}`,
     !done.hasSettings &&
       "The snapshot does not have the cluster's settings. Give this start the former --cluster-name, --pod-cidr, --service-cidr and --cluster-domain, if they were not the defaults.",
     'Other servers join with the first line of ./trireme token. If the address is new, restart each agent with --join ADDRESS:6443.',

@@ -1,13 +1,15 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { commandOfUnit, installationPaths, type ServicePart, serviceFiles } from '@trireme/adapter-installation';
+import { commandOfUnit, type ServicePart, serviceFiles } from '@trireme/adapter-installation';
 import { isRunning, readProcessTable } from '@trireme/adapter-supervisor';
 import { linkTarget, pathsIn } from '@trireme/adapter-system';
 import { readNodeIdentity } from '@trireme/agent';
 import { memberProcessTable, readMemberRecord } from '@trireme/membership/node';
 
-/** A part that runs without `setup`: as a unit of `service install`, or started by hand. */
+/** How a part is started now: by a unit, or by hand. A unit of `setup` has no flags but that of its token. */
 export interface EarlierStart {
+  /** The last word before the part's name: a bundle, or the script that starts one. */
+  readonly program: string;
   readonly flags: readonly string[];
   /** Its working directory. */
   readonly directory: string;
@@ -32,13 +34,12 @@ export function processTables(part: ServicePart, dataDir: string): readonly stri
   return pathsIn(join(dataDir, 'nodes')).map((directory) => join(directory, 'run/agent.json'));
 }
 
-export function findEarlierStart(part: ServicePart, dataDir: string): EarlierStart | undefined {
-  const { unit } = serviceFiles(part);
+export function findEarlierStart(part: ServicePart, dataDir: string, root = '/'): EarlierStart | undefined {
+  const { unit } = serviceFiles(part, root);
   if (existsSync(unit)) {
-    const command = commandOfUnit(readFileSync(unit, 'utf8'));
-    return command[0] === installationPaths().serviceCommand
-      ? undefined
-      : { flags: flagsAfter(part, command), directory: '/' };
+    const text = readFileSync(unit, 'utf8');
+    const directory = /^WorkingDirectory=-?(.+)$/m.exec(text)?.[1]?.replaceAll('%%', '%') ?? '/';
+    return { ...splitAt(part, commandOfUnit(text)), directory };
   }
   const process = processTables(part, dataDir)
     .map((file) => readProcessTable(file)?.supervisor)
@@ -47,7 +48,7 @@ export function findEarlierStart(part: ServicePart, dataDir: string): EarlierSta
   const words = readFileSync(`/proc/${process.pid}/cmdline`, 'utf8').replace(/\0+$/, '').split('\0');
   // A process that hides its token shows all arguments as one.
   const command = words.length > 1 ? words : words.join().split(' ');
-  return { flags: flagsAfter(part, command), directory: linkTarget(`/proc/${process.pid}/cwd`), process };
+  return { ...splitAt(part, command), directory: linkTarget(`/proc/${process.pid}/cwd`), process };
 }
 
 /** The name of the only node in the directory. */
@@ -56,6 +57,7 @@ export function onlyNodeName(dataDir: string): string | undefined {
   return first && others.length === 0 ? basename(first) : undefined;
 }
 
-function flagsAfter(part: ServicePart, command: readonly string[]): readonly string[] {
-  return command.slice(command.indexOf(part) + 1);
+function splitAt(part: ServicePart, command: readonly string[]): Pick<EarlierStart, 'program' | 'flags'> {
+  const at = command.indexOf(part);
+  return { program: command[at - 1] ?? '', flags: command.slice(at + 1) };
 }

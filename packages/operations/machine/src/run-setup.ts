@@ -4,15 +4,14 @@ import { join } from 'node:path';
 import { readKubeconfig } from '@trireme/adapter-credentials';
 import {
   type Config,
-  currentRelease,
   defaultConfigFile,
-  hasSystemd,
   installRelease,
+  parseEnvironment,
   readConfig,
   recordFirstCommand,
-  removeOldReleases,
   serviceFiles,
   setupLine,
+  startProblem,
   switchRelease,
   systemctl,
   withChanges,
@@ -29,11 +28,12 @@ import { memberKubeconfig, readMemberRecord } from '@trireme/membership/node';
 import type { HttpTransport } from '@trireme/ports';
 import { memberAddresses, type ServerOptions } from '@trireme/server';
 import { defaults } from '@trireme/settings';
+import { ownRelease, refuseOtherRelease } from './keep-release.ts';
 import { type MachinePlan, planMachine } from './plan-machine.ts';
 import { prepareHost } from './prepare-host.ts';
 import { getNode, memberProblem, memberTransport, nodeProblem, using } from './readiness.ts';
 import type { FlagReader, SetupRequest } from './setup-request.ts';
-import { type Service, startService, textOf, waitForService } from './start-service.ts';
+import { requireAdministrator, type Service, startService, textOf, thisHost, waitForService } from './start-service.ts';
 
 interface Setup extends MachinePlan {
   readonly flags: FlagReader;
@@ -49,18 +49,20 @@ export async function runSetup(flags: FlagReader, request: SetupRequest): Promis
   requireSystemd();
   const progress = createProgress();
   const plan = planMachine(flags, request);
+  const dataDirs = [flags.optionsOf('server', plan.config).dataDir, flags.optionsOf('agent', plan.config).dataDir];
+  refuseOtherRelease({ dataDirs, starts: Object.values(plan.earlier) }, request.line);
   const planned = plan.withServer ? flags.optionsOf('server', plan.config) : undefined;
   await prepareHost(progress, planned, flags.optionsOf('agent', plan.config), request);
   const undo = prepareUndo();
   const hadServer = existsSync(serviceFiles('server').unit);
   // Nothing can start a process again that was started by hand.
   let canUndo = !plan.earlier.server?.process && !plan.earlier.agent?.process;
-  const before = currentRelease()?.name;
   const release = await progress.stage('install the program', async (note) => {
-    const { name, directory } = installRelease({ source: programRoot() });
+    const own = ownRelease();
+    const { name, directory } = own && !startProblem(own.command) ? own : installRelease({ source: programRoot() });
     switchRelease(name);
     recordFirstCommand(programRoot());
-    note(before && before !== name ? `${directory}, in place of ${before}` : directory);
+    note(directory);
     return name;
   });
   const setup = { ...plan, flags, progress, timeoutMs: request.timeoutMs, release };
@@ -71,7 +73,6 @@ export async function runSetup(flags: FlagReader, request: SetupRequest): Promis
     if (server && !hadServer) canUndo = false;
     await setUpAgent(setup, server);
     forgetChange(plan.config.file);
-    if (before && before !== release) removeOldReleases([before]);
     await printNextSteps(setup, server);
   } catch (error) {
     if (canUndo && hasCode(error, 'service-fails')) {
@@ -88,8 +89,9 @@ function forgetChange(file: string): void {
 }
 
 function requireSystemd(): void {
-  if (process.getuid?.() !== 0) throw new CodedError('not-root', 'set up this machine: this needs root. Use sudo');
-  if (!hasSystemd())
+  const host = thisHost();
+  requireAdministrator(host);
+  if (!host.systemctl)
     throw new CodedError(
       'no-systemd',
       'set up this machine: systemd does not run here. Start ./trireme server and ./trireme agent with your own service manager, or use ./trireme up',
@@ -124,11 +126,17 @@ async function setUpAgent(setup: Setup, server: ServerOptions | undefined): Prom
   if (hasPlugin) progress.line('  The node is Ready when your network plugin runs.');
 }
 
-/** Starts the service in place of a process that was started by hand. */
+/** Starts the service in place of a process that was started by hand. Token and variables of an earlier start stay. */
 async function takeOver({ earlier, release }: Setup, service: Service): Promise<number> {
   const running = earlier[service.part]?.process;
   if (running) await endProcess(createSystemTime(), running.pid, running.startMark, 30_000);
-  return startService({ ...service, inputs: [release, comparable(service.inputs)] });
+  const files = serviceFiles(service.part);
+  return startService(thisHost(), {
+    ...service,
+    token: service.token ?? textOf(files.token)?.trim(),
+    variables: parseEnvironment(textOf(files.environment) ?? ''),
+    inputs: [release, comparable(service.inputs)],
+  });
 }
 
 /** Options as text that does not depend on the order of the file's lines. */
@@ -199,11 +207,10 @@ async function createToken(transport: HttpTransport, body: CreateTokenRequest): 
 }
 
 /**
- * Notes the machine's settings, units and release. The returned function puts them back: it restarts the services that have changed,
+ * Notes the machine's settings and units. The returned function puts them back: it restarts the services that have changed,
  * and removes those that are new. Data stays.
  */
 function prepareUndo(): () => void {
-  const release = currentRelease();
   const services = [serviceFiles('server'), serviceFiles('agent')];
   const files = [defaultConfigFile, ...services.flatMap(({ unit, environment, token }) => [unit, environment, token])];
   const texts = new Map(files.map((file) => [file, textOf(file)]));
@@ -214,7 +221,6 @@ function prepareUndo(): () => void {
       if (text === undefined) rmSync(file, { force: true });
       else writeFileDurably(file, text, file.endsWith('.service') ? 0o644 : 0o600);
     }
-    if (release) switchRelease(release.name);
     systemctl('daemon-reload');
     for (const { unit, unitName, enabled } of changed) {
       if (texts.get(unit) === undefined) rmSync(enabled, { force: true });

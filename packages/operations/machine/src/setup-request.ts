@@ -3,6 +3,8 @@ import type { AgentOptions } from '@trireme/agent';
 import type { ServerOptions } from '@trireme/server';
 
 export interface SetupRequest {
+  /** The user's arguments, for messages. */
+  readonly line: string;
   /** The flags of the command line, without the token. */
   readonly given: readonly ConfigEntry[];
   /** `given` includes a file of `--config`, which may be the same for servers and nodes. */

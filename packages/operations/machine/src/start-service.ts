@@ -2,10 +2,10 @@ import { hash } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
 import {
   environmentText,
+  hasSystemd,
   inheritedEnvironment,
   installationPaths,
   lastLogLines,
-  parseEnvironment,
   type ServicePart,
   serviceFiles,
   systemctl,
@@ -13,16 +13,38 @@ import {
   unitState,
   writeService,
 } from '@trireme/adapter-installation';
+import { programRoot, thisProgram } from '@trireme/adapter-supervisor';
 import { createSystemTime } from '@trireme/adapter-system';
 import { CodedError } from '@trireme/base';
 import { sleep } from '@trireme/ports';
+import { ownRelease } from './keep-release.ts';
+
+/** What a service changes: files below `root`, and systemd if it runs. */
+export interface ServiceHost {
+  readonly root: string;
+  readonly isAdministrator: boolean;
+  /** Undefined if systemd does not run, as in most containers. */
+  readonly systemctl: ((...args: readonly string[]) => void) | undefined;
+}
+
+export function thisHost(): ServiceHost {
+  return { root: '/', isAdministrator: process.getuid?.() === 0, systemctl: hasSystemd() ? systemctl : undefined };
+}
+
+export function requireAdministrator({ isAdministrator }: ServiceHost): void {
+  if (!isAdministrator)
+    throw new CodedError('not-root', 'change the services of this machine: this needs root. Use sudo');
+}
 
 export interface Service {
   readonly part: ServicePart;
-  /** Absent: the token of an earlier `setup` stays. */
+  /** Without the token. `setup` has none, because it keeps them in the configuration file. */
+  readonly flags?: readonly string[];
   readonly token: string | undefined;
-  /** All else that the service reads at its start. A running service restarts only if something has changed. */
-  readonly inputs: unknown;
+  /** Variables beside those that the service inherits from this process. */
+  readonly variables?: Readonly<Record<string, string>>;
+  /** All else that the service reads at its start. With it, a running service restarts only if something has changed. */
+  readonly inputs?: unknown;
   readonly shutdownMs?: number | undefined;
 }
 
@@ -30,29 +52,41 @@ export function textOf(file: string): string | undefined {
   return existsSync(file) ? readFileSync(file, 'utf8') : undefined;
 }
 
-/** Writes and enables the unit, and starts it if necessary. Returns the wall time of the start, or 0 if it ran already. */
-export function startService({ part, inputs, shutdownMs, ...service }: Service): number {
-  const files = serviceFiles(part);
-  const token = service.token ?? textOf(files.token)?.trim();
-  const environment = environmentText({
-    ...parseEnvironment(textOf(files.environment) ?? ''),
-    ...inheritedEnvironment(process.env),
-  });
+/** The unit starts the installed release if that is this program, and otherwise this program where it is. */
+export function serviceTexts(
+  { root }: ServiceHost,
+  { part, flags = [], token, variables, inputs, shutdownMs }: Service,
+) {
+  const files = serviceFiles(part, root);
+  const environment = environmentText({ ...variables, ...inheritedEnvironment(process.env) });
+  const isInstalled = ownRelease(root) !== undefined;
+  const { node, args } = thisProgram();
+  const program = isInstalled ? [installationPaths(root).serviceCommand] : [node, ...args];
   const unit = unitFile({
     part,
-    command: [installationPaths().serviceCommand, part, ...(token ? ['--token-file', files.token] : [])],
-    environment: {},
+    command: [...program, part, ...flags, ...(token ? ['--token-file', files.token] : [])],
+    environment: isInstalled
+      ? {}
+      : { TRIREME_ROOT: programRoot(), MALLOC_ARENA_MAX: process.env.MALLOC_ARENA_MAX ?? '2' },
     environmentFile: files.environment,
     shutdownMs,
-    revision: hash('sha256', JSON.stringify([inputs, environment, token])).slice(0, 12),
+    ...(inputs !== undefined && {
+      revision: hash('sha256', JSON.stringify([inputs, environment, token])).slice(0, 12),
+    }),
   });
-  const isUnchanged = unit === textOf(files.unit);
-  writeService(files, unit, environment, token);
-  systemctl('daemon-reload');
-  if (isUnchanged && unitState(files.unitName).pid) return 0;
-  systemctl('stop', files.unitName);
+  return { files, unit, environment };
+}
+
+/** Writes and enables the unit, and starts it if necessary. Returns the wall time of the start, or 0 if there was none. */
+export function startService(host: ServiceHost, service: Service, { start = true } = {}): number {
+  const { files, unit, environment } = serviceTexts(host, service);
+  const isUnchanged = service.inputs !== undefined && unit === textOf(files.unit);
+  writeService(files, unit, environment, service.token);
+  host.systemctl?.('daemon-reload');
+  if (!host.systemctl || !start || (isUnchanged && unitState(files.unitName).pid)) return 0;
+  host.systemctl('stop', files.unitName);
   const startedMs = Date.now();
-  systemctl('start', files.unitName);
+  host.systemctl('start', files.unitName);
   return startedMs;
 }
 

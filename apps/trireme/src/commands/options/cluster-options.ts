@@ -1,4 +1,4 @@
-import { defaultMemberDirectory } from '@trireme/membership/node';
+import { presetsOf } from '@trireme/settings';
 import { defaultClusterName, type Effect, type Target, type TargetRequest } from '@trireme/target';
 import { type Command, Option, type OptionValues } from 'commander';
 import { clusterName } from './names.ts';
@@ -67,7 +67,7 @@ export function withName(command: Command): Command {
 function withDataDirectory(command: Command): Command {
   return command.option(
     '--data-dir <path>',
-    `the directory of a member that was started by hand (default: ${defaultMemberDirectory}, if \`up\` created no such cluster)`,
+    `the directory of a member that was started by hand (default: ${presetsOf('server').dataDir}, if \`up\` created no such cluster)`,
     directory,
   );
 }

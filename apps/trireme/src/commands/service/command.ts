@@ -1,9 +1,14 @@
 import type { ServicePart } from '@trireme/adapter-installation';
+import { withCommandName } from '@trireme/adapter-terminal';
 import { Argument, type Command } from 'commander';
+import { typedLine } from '../../terminal/typed-line.ts';
 import { examples } from '../options/index.ts';
-import type { InstallOptions } from './command-options.ts';
-// Imported here, not at run time: it checks flags with this program's own commands.
-import { installService, thisHost, uninstallService } from './run-service.ts';
+import { serviceFlags } from './service-flags.ts';
+
+interface InstallOptions {
+  readonly print?: boolean;
+  readonly start: boolean;
+}
 
 const part = (): Argument => new Argument('<part>', 'the part that this machine runs').choices(['server', 'agent']);
 
@@ -29,13 +34,18 @@ Run install again to change the flags. Pods and other processes of the service c
     .action(async (name: ServicePart, flags: readonly string[], options: InstallOptions) => {
       // A --print after `server` or `agent` arrives among their flags. Neither command has an option of that name.
       const rest = flags.filter((flag) => flag !== '--print');
-      const print = options.print || rest.length < flags.length;
-      await installService(thisHost(), program, name, rest, { ...options, print });
+      const run = { start: options.start, print: options.print || rest.length < flags.length };
+      const request = { ...(await serviceFlags(program, name, rest)), ...run, line: typedLine(process.argv) };
+      const { installService, thisHost } = await import('@trireme/machine/service');
+      process.stdout.write(withCommandName(installService(thisHost(), request)));
     });
   service
     .command('uninstall')
     .description('stop and remove the service, and keep its data')
     .addArgument(part())
     .addHelpText('after', examples('service uninstall agent'))
-    .action((name: ServicePart) => uninstallService(thisHost(), name));
+    .action(async (name: ServicePart) => {
+      const { thisHost, uninstallService } = await import('@trireme/machine/service');
+      process.stdout.write(withCommandName(uninstallService(thisHost(), name)));
+    });
 }

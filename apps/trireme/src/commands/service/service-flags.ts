@@ -1,15 +1,10 @@
 import { resolve } from 'node:path';
 import type { ServicePart } from '@trireme/adapter-installation';
-import { readToken, type TokenSource } from '@trireme/membership/node';
+import type { ServiceRequest } from '@trireme/machine/service';
+import { readToken } from '@trireme/membership/node';
+import type { OptionsOf } from '@trireme/settings';
 import type { Command } from 'commander';
 import { SettingOption } from '../config/setting-option.ts';
-
-export interface ServiceFlags {
-  /** The flags for the unit, without the token. */
-  readonly flags: readonly string[];
-  readonly token: string | undefined;
-  readonly shutdownMs: number | undefined;
-}
 
 /**
  * Checks the flags as the command itself does at its start. Removes the token from them, because all users of the machine can
@@ -19,7 +14,7 @@ export async function serviceFlags(
   program: Command,
   part: ServicePart,
   given: readonly string[],
-): Promise<ServiceFlags> {
+): Promise<Omit<ServiceRequest, 'line' | 'print' | 'start'>> {
   const command = program.commands.find((each) => each.name() === part);
   if (!command) throw new Error(`there is no command ${part}`);
   command.action(() => undefined);
@@ -38,6 +33,6 @@ export async function serviceFlags(
     if (path !== value || path.startsWith('/')) flags.push(name, path);
     else flags.push(...(inline.length > 0 ? [`${name}=${value}`] : [name, value]));
   }
-  const options = command.opts<TokenSource & { readonly shutdownGracePeriod?: number }>();
-  return { flags, token: readToken(options), shutdownMs: options.shutdownGracePeriod };
+  const options = command.opts<OptionsOf<'agent'>>();
+  return { part, dataDir: options.dataDir, flags, token: readToken(options), shutdownMs: options.shutdownGracePeriod };
 }

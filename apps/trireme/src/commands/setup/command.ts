@@ -2,6 +2,7 @@ import { defaultConfigFile } from '@trireme/adapter-installation';
 import { readToken, type TokenSource } from '@trireme/membership/node';
 import { type Command, Option } from 'commander';
 import { withShortHelp } from '../../terminal/short-help.ts';
+import { typedLine } from '../../terminal/typed-line.ts';
 import { collectFlags, flagReader, importConfig } from '../config/flag-reader.ts';
 import { optionsOf, serverOption } from '../config/setting-option.ts';
 import { examples, file, timeout } from '../options/index.ts';
@@ -47,6 +48,7 @@ or after you have edited that file.`,
     const given = [...(options.config ? importConfig(options.config) : []), ...flags('shared')];
     const { runSetup } = await import('@trireme/machine/setup');
     await runSetup(flagReader, {
+      line: typedLine(process.argv),
       given,
       isFromFile: options.config !== undefined,
       token: readToken(options),

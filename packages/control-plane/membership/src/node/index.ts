@@ -5,7 +5,6 @@ export { certificateIssuer } from './certificate-issuer.ts';
 export { connectToMembers, probe } from './connect.ts';
 export {
   certificateFiles,
-  defaultMemberDirectory,
   memberKubeconfig,
   memberProcessTable,
   memberRecordFile,

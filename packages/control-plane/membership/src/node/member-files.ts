@@ -8,9 +8,6 @@ import type { MemberRecord, NextStart } from '../start/member-record.ts';
 
 const secretsName = 'cluster-secrets.json';
 
-/** The default of `server --data-dir`. */
-export const defaultMemberDirectory = '/var/lib/trireme/server';
-
 /** The administrator's kubeconfig, which names this member's own address. */
 export function memberKubeconfig(dataDirectory: string): string {
   return join(dataDirectory, 'admin.kubeconfig');

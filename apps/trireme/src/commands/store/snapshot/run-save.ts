@@ -10,8 +10,9 @@ import {
 } from '@trireme/backup';
 import { type Bytes, CodedError, messageOf } from '@trireme/base';
 import { type EtcdSnapshotPiece, type EtcdUser, readEtcdSnapshot } from '@trireme/etcd-api';
-import { defaultMemberDirectory, memberRecordFile } from '@trireme/membership/node';
+import { memberRecordFile } from '@trireme/membership/node';
 import type { HttpTransport } from '@trireme/ports';
+import { presetsOf } from '@trireme/settings';
 import { connect } from '@trireme/target';
 import type { ClusterOptions } from '../../options/index.ts';
 
@@ -53,10 +54,11 @@ function placesOf(options: SaveOptions & ClusterOptions): readonly SnapshotPlace
   }
   const places = placesAt(options, userOf(options));
   // Without a store at the default endpoint, the server of this machine is meant.
-  if (options.endpoints !== defaultEndpoint || !existsSync(memberRecordFile(defaultMemberDirectory))) return places;
+  if (options.endpoints !== defaultEndpoint || !existsSync(memberRecordFile(presetsOf('server').dataDir)))
+    return places;
   return [
     ...places,
-    memberPlace('the server of this machine', () => connect(options.target({ dataDir: defaultMemberDirectory }))),
+    memberPlace('the server of this machine', () => connect(options.target({ dataDir: presetsOf('server').dataDir }))),
   ];
 }
 

@@ -56,7 +56,7 @@ export function createServiceLauncher(time: Time, place: PartPlace): Launcher<Se
       if (unitState(files.unitName).pid !== known?.pid || !/^KillMode=process$/m.test(unit))
         throw new CodedError(
           'foreign-unit',
-          `take over the ${part}: it must be the main process of ${files.unitName}, with KillMode=process. Run ./trireme service install ${part} again`,
+          `take over the ${part}: it must be the main process of ${files.unitName}, with KillMode=process. Correct the unit, and start the ${part} with it`,
         );
       // The link may already name the new release, if the machine's other part has it.
       if (commandOfUnit(unit)[0] === installationPaths().serviceCommand)

@@ -1,4 +1,0 @@
-export interface InstallOptions {
-  readonly print?: boolean;
-  readonly start: boolean;
-}
