@@ -208,9 +208,12 @@ function kubeletSettings(options: AgentOptions) {
     externalIps: options.nodeExternalIp?.split(','),
     staticPodPath: options.podManifestPath,
     reserved: options.systemReserved,
-    seccompDefault: options.seccompDefault,
-    podPidsLimit: options.podMaxPids,
-    recordSizes: { usageMaxBytes: options.usageMaxSize, logsMaxBytes: options.logsMaxSize },
+    seccompDefault: options.seccompDefault ?? defaults.seccompDefault,
+    podPidsLimit: options.podMaxPids ?? defaults.podMaxPids,
+    recordSizes: {
+      usageMaxBytes: options.usageMaxSize ?? defaults.usageMaxSize,
+      logsMaxBytes: options.logsMaxSize ?? defaults.logsMaxSize,
+    },
     hostConfiguration: {
       protectKernelDefaults: options.protectKernelDefaults ?? false,
       streamingConnectionIdleTimeout: durationText(options.streamingConnectionIdleTimeout),

@@ -38,7 +38,7 @@ export function memberAccess(world: World, memberName: string, metrics: Metrics,
     ...(file && {
       tokenWebhook: {
         server: readWebhookKubeconfig(file),
-        version: version as 'v1' | 'v1beta1' | undefined,
+        version,
         cacheTtlMs:
           cacheTtl === undefined ? undefined : parseDurationMs(/^[\d.]+$/.test(cacheTtl) ? `${cacheTtl}s` : cacheTtl),
       },
