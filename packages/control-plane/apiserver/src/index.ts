@@ -22,13 +22,7 @@ export type { ApiServer, ApiServerDeps } from './api-server.ts';
 export type { AuditEvent, AuditSink } from './audit/audit-event.ts';
 export type { AuditPolicy } from './audit/audit-policy.ts';
 export type { Audit } from './audit/auditor.ts';
-export {
-  type AuditMode,
-  auditModes,
-  type BufferedSink,
-  type BufferLimits,
-  createBufferedSink,
-} from './audit/buffered-sink.ts';
+export { type BufferedSink, type BufferLimits, createBufferedSink } from './audit/buffered-sink.ts';
 export { defaultAuditPolicy } from './audit/default-policy.ts';
 export { legacyLine } from './audit/legacy-line.ts';
 export { readAuditPolicy } from './audit/read-audit-policy.ts';

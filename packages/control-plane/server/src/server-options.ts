@@ -16,7 +16,6 @@ export type AccessOptions = SectionOptions<'access'>;
 export type AdmissionOptions = SectionOptions<'admission'>;
 export type AuditOptions = SectionOptions<'audit'>;
 export type BackupOptions = SectionOptions<'backup'>;
-export type EtcdOptions = SectionOptions<'etcd'>;
 export type HistoryFlags = SectionOptions<'history'>;
 
 /** The name of the command that a worker thread of `server` runs. */

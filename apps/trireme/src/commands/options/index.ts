@@ -9,10 +9,8 @@ export {
   ipAddresses,
   listenAddress,
   memberAddress,
-  nodePodRange,
   proxyUrl,
   serviceRange,
-  virtualAddress,
 } from './addresses.ts';
 export {
   type ClusterOptions,

@@ -23,8 +23,7 @@ function createThrottle({ perSecond, burst }: ThrottleLimits): (nowMs: number) =
 }
 
 /** 'blocking': requests wait for the delivery of their events. 'blocking-strict': a lost event also refuses its request. */
-export const auditModes = ['batch', 'blocking', 'blocking-strict'] as const;
-export type AuditMode = (typeof auditModes)[number];
+export type AuditMode = 'batch' | 'blocking' | 'blocking-strict';
 
 export interface BufferLimits {
   /** Default 'batch'. The others ignore `waitMs` and `throttle`. */
