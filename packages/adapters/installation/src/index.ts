@@ -32,7 +32,7 @@ export {
   startProblem,
   switchRelease,
 } from './releases.ts';
-export { removeService, serviceFiles, writeService } from './service-files.ts';
+export { removeService, type ServiceFiles, serviceFiles, writeService } from './service-files.ts';
 export { dataDirFlag, joinFlags, recordFirstCommand, setupLine } from './setup-line.ts';
 export { hasSystemd, lastLogLines, systemctl, unitState } from './systemd.ts';
 export {

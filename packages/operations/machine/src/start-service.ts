@@ -1,5 +1,6 @@
 import { hash } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
+import type { ServiceFiles } from '@trireme/adapter-installation';
 import {
   environmentText,
   hasSystemd,
@@ -56,7 +57,7 @@ export function textOf(file: string): string | undefined {
 export function serviceTexts(
   { root }: ServiceHost,
   { part, flags = [], token, variables, inputs, shutdownMs }: Service,
-) {
+): { readonly files: ServiceFiles; readonly unit: string; readonly environment: string } {
   const files = serviceFiles(part, root);
   const environment = environmentText({ ...variables, ...inheritedEnvironment(process.env) });
   const isInstalled = ownRelease(root) !== undefined;
