@@ -1,5 +1,5 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
-import { dirname, relative } from 'node:path';
+import { basename, dirname, relative } from 'node:path';
 import type { Reporter, TestModule, Vitest } from 'vitest/node';
 import { type Failure, type FileReport, progressFileOf, type TestReport } from './test-report.ts';
 
@@ -14,6 +14,7 @@ export interface TestReporterOptions {
 export function createTestReporter({ workspaceRoot, reportFile }: TestReporterOptions): Reporter {
   let report: TestReport | undefined;
   let counts = { all: 0, done: 0, failed: 0 };
+  const running = new Set<string>();
   const write = (file = reportFile, text = JSON.stringify(report)): void => {
     mkdirSync(dirname(file), { recursive: true });
     writeFileSync(file, text);
@@ -21,7 +22,9 @@ export function createTestReporter({ workspaceRoot, reportFile }: TestReporterOp
   const count = (change: Partial<typeof counts>): void => {
     counts = { ...counts, ...change };
     const { all, done, failed } = counts;
-    write(progressFileOf(reportFile), `${done}/${all} files${failed > 0 ? `, ${failed} failed` : ''}`);
+    const [oldest] = running;
+    const more = `${failed > 0 ? `, ${failed} failed` : ''}${oldest ? `, at ${basename(oldest)}` : ''}`;
+    write(progressFileOf(reportFile), `${done}/${all} files${more}`);
   };
   return {
     onInit(vitest: Vitest) {
@@ -34,7 +37,14 @@ export function createTestReporter({ workspaceRoot, reportFile }: TestReporterOp
       });
     },
     onTestRunStart: (files) => count({ all: files.length, done: 0, failed: 0 }),
-    onTestModuleEnd: (module) => count({ done: counts.done + 1, failed: counts.failed + (module.ok() ? 0 : 1) }),
+    onTestModuleQueued({ moduleId }) {
+      running.add(moduleId);
+      count({});
+    },
+    onTestModuleEnd(module) {
+      running.delete(module.moduleId);
+      count({ done: counts.done + 1, failed: counts.failed + (module.ok() ? 0 : 1) });
+    },
     onTestRunEnd(modules, unhandled) {
       const files = modules.map((module) => ({
         file: relative(workspaceRoot, module.moduleId),

@@ -4,7 +4,13 @@
 
 export { certificateDays, certificateServes, renewalMs, writeCertificate } from './certificates.ts';
 export { pluginCredentials } from './credential-plugin.ts';
-export { type KubeconfigContext, readContext, readUser, type UserCredentials } from './kubeconfig-context.ts';
+export {
+  type KubeconfigContext,
+  openKubeconfig,
+  readContext,
+  readUser,
+  type UserCredentials,
+} from './kubeconfig-context.ts';
 export {
   type AdminAccess,
   accessTo,

@@ -1,9 +1,9 @@
+import { statSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import type { ClientTls } from '@trireme/adapter-http';
-import { readUserText } from '@trireme/adapter-terminal';
+import { readUserConfiguration, readUserText } from '@trireme/adapter-terminal';
 import { CodedError, decodeText, fromBase64, messageOf, toBase64, utf8 } from '@trireme/base';
-import type { Kubeconfig } from './kubeconfig-entries.ts';
-import { loadKubeconfig } from './kubeconfig-file.ts';
+import { checkedKubeconfig, type Kubeconfig } from './kubeconfig-entries.ts';
 
 type Fields = Readonly<Record<string, unknown>>;
 
@@ -20,15 +20,27 @@ export interface KubeconfigContext {
   readonly user: Fields;
 }
 
-/** Reads the named context of a kubeconfig, or its current one. `loaded`: the content of `file`, which may be a pipe. */
-export function readContext(file: string, contextName?: string, loaded?: Kubeconfig): KubeconfigContext {
-  const config = loaded ?? loadKubeconfig(file);
-  try {
-    if (!config) throw new Error('the file does not exist');
-    return contextOf(file, config, contextName);
-  } catch (cause) {
-    throw new CodedError('bad-kubeconfig', `read ${file}: ${messageOf(cause)}`, { cause });
-  }
+/** Reads the named context of a kubeconfig, or its current one. */
+export function readContext(file: string, contextName?: string): KubeconfigContext {
+  const opened = openKubeconfig(file);
+  if (!opened) throw new CodedError('bad-kubeconfig', `read ${file}: the file does not exist`);
+  return opened.context(contextName);
+}
+
+/** Reads the file once, since it may be a pipe. Undefined if it does not exist. */
+export function openKubeconfig(file: string) {
+  if (!statSync(file, { throwIfNoEntry: false })) return undefined;
+  return readUserConfiguration(file, 'bad-kubeconfig', ({ value, explain }) => {
+    const config = checkedKubeconfig(value);
+    const context = (name: string | undefined): KubeconfigContext => {
+      try {
+        return contextOf(file, config, name);
+      } catch (cause) {
+        throw new CodedError('bad-kubeconfig', `read ${file}: ${explain(messageOf(cause))}`, { cause });
+      }
+    };
+    return { file, config, context };
+  });
 }
 
 function contextOf(file: string, config: Kubeconfig, contextName: string | undefined): KubeconfigContext {

@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { basename, delimiter, join } from 'node:path';
-import { loadKubeconfig, readContext, readKubeconfig } from '@trireme/adapter-credentials';
+import { openKubeconfig, readKubeconfig } from '@trireme/adapter-credentials';
 import { commandOfUnit, dataDirectoryOf, serviceFiles } from '@trireme/adapter-installation';
 import { pathsIn } from '@trireme/adapter-system';
 import { readNodeIdentity } from '@trireme/agent';
@@ -38,18 +38,19 @@ export function readSources({ dataDir, kubeconfig, context }: TargetRequest, clu
 
 /** As in kubectl, the first file with a current context chooses it, and the first file that defines a context wins. */
 export function contextTarget(files: readonly string[], wanted?: string): Target {
-  const configs = files.map((file) => ({ file, config: loadKubeconfig(file) }));
-  const name = wanted ?? configs.map(({ config }) => config?.['current-context']).find(Boolean);
-  const found = configs.find(({ config }) => config?.contexts?.some((each) => String(each.name) === String(name)));
+  const configs = files.flatMap((file) => openKubeconfig(file) ?? []);
+  const name = wanted ?? configs.map(({ config }) => config['current-context']).find(Boolean);
+  const found = configs.find(({ config }) => config.contexts?.some((each) => String(each.name) === String(name)));
   if (!found) {
-    const why = !configs.some(({ config }) => config)
-      ? 'the file does not exist'
-      : name === undefined
-        ? 'it has no current context. Choose one with --context'
-        : `its context "${name}" does not exist`;
+    const why =
+      configs.length === 0
+        ? 'the file does not exist'
+        : name === undefined
+          ? 'it has no current context. Choose one with --context'
+          : `its context "${name}" does not exist`;
     throw new CodedError('no-context', `read ${files.join(', ')}: ${why}`);
   }
-  const login = readContext(found.file, name, found.config);
+  const login = found.context(name);
   const cas = certificatesOf(login.tls.ca);
   return { ...noParts, name: login.name, cas, urls: [login.url], kubeconfig: found.file, login };
 }
