@@ -1,7 +1,6 @@
 import { parseCgroupMounts, parseMountPoints } from '@trireme/adapter-node-os';
 import { expect, test } from 'vitest';
-import { distributionOf, type HostFacts } from './detect-host.ts';
-import { missingCapabilities } from './host-rights.ts';
+import { distributionOf, type HostFacts, missingCapabilities } from './detect-host.ts';
 import { judgeHost } from './judge-host.ts';
 
 const whole: HostFacts = {

@@ -1,10 +1,13 @@
-import { mkdir, mkdtemp, readFile, rm, stat, writeFile } from 'node:fs/promises';
+import { constants } from 'node:fs';
+import { access, mkdir, mkdtemp, readFile, rm, stat, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { isAbsolute, join } from 'node:path';
 import { type CgroupHierarchies, type CgroupMode, readCgroupHierarchies } from '@trireme/adapter-node-os';
 import { commandEnvironment, runCommand } from '@trireme/adapter-system';
-import { missingCapabilities, unwritable } from './host-rights.ts';
 import { findRuntimeHandlers, type RuntimeHandler } from './runtime-handlers.ts';
+
+/** The capabilities for namespaces, mounts and network links, with their bits in Linux. */
+const neededCapabilities = { CAP_NET_ADMIN: 12, CAP_SYS_ADMIN: 21 } as const;
 
 export interface HostFacts {
   readonly linux: boolean;
@@ -186,4 +189,25 @@ async function canMountOverlay(probeDirectory = tmpdir()): Promise<boolean> {
   } finally {
     await rm(base, { recursive: true, force: true });
   }
+}
+
+/** The needed capabilities that are not effective according to the text of /proc/PID/status. */
+export function missingCapabilities(status: string): readonly string[] {
+  const effective = BigInt(`0x${/^CapEff:\s*([\da-f]+)$/m.exec(status)?.[1] ?? '0'}`);
+  return Object.entries(neededCapabilities)
+    .filter(([, bit]) => ((effective >> BigInt(bit)) & 1n) === 0n)
+    .map(([name]) => name);
+}
+
+/** The paths that this process cannot write to. In containers they are often mounted read-only. */
+async function unwritable(paths: readonly string[]): Promise<readonly string[]> {
+  const refused = await Promise.all(
+    paths.map((path) =>
+      access(path, constants.W_OK).then(
+        () => false,
+        () => true,
+      ),
+    ),
+  );
+  return paths.filter((_, index) => refused[index]);
 }

@@ -1,7 +1,9 @@
+import { createSocket } from 'node:dgram';
+import { once } from 'node:events';
+import { isIPv6 } from 'node:net';
 import { CodedError, messageOf } from '@trireme/base';
 import type { Listener, ListenerDeps } from './listener.ts';
 import { listenTcp } from './tcp-listener.ts';
-import { listenUdp } from './udp-listener.ts';
 
 export interface ListenAddress {
   /**
@@ -50,5 +52,35 @@ export function createDnsServer(options: DnsServerOptions): DnsServer {
         }
       }
     },
+  };
+}
+
+/** Answers each datagram, which is one query, with one datagram. */
+async function listenUdp(deps: ListenerDeps, host: string, port: number): Promise<Listener> {
+  const { answer, logger, isClient = () => true } = deps;
+  const socket = createSocket({ type: isIPv6(host) ? 'udp6' : 'udp4' });
+  let open = true;
+  const reply = async (message: Uint8Array, toPort: number, toAddress: string): Promise<void> => {
+    try {
+      const response = await answer(message, 'udp');
+      if (!open || response.length === 0) return;
+      // Send errors are ignored: the client may have gone.
+      socket.send(response, toPort, toAddress, () => undefined);
+    } catch (error) {
+      logger.log('error', 'could not answer a DNS query over UDP', { error: String(error) });
+    }
+  };
+  socket.on('message', (message, from) => {
+    if (isClient(from.address)) void reply(message, from.port, from.address);
+  });
+  await once(socket.bind(port, host), 'listening');
+  socket.on('error', (error) => logger.log('warn', 'error in the DNS server for UDP', { error: error.message }));
+  return {
+    port: socket.address().port,
+    close: () =>
+      new Promise((closed) => {
+        open = false;
+        socket.close(() => closed());
+      }),
   };
 }

@@ -14,9 +14,8 @@
  */
 
 export { applyNetworkPlan, undoNetworkPlan } from './bridge/apply-plan.ts';
-export { chooseRanges } from './bridge/choose-ranges.ts';
+export { chooseRanges, hostRouteDestinations } from './bridge/choose-ranges.ts';
 export { enableForwarding } from './bridge/forwarding.ts';
-export { hostRouteDestinations } from './bridge/host-routes.ts';
 export { type NodeNetworkPlan, nodeNetworkPlan } from './bridge/plan.ts';
 export { createConntrack } from './conntrack.ts';
 export { acceptTraffic, forgetTraffic } from './firewall/accept-traffic.ts';

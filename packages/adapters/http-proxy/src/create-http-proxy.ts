@@ -4,15 +4,17 @@ import {
   createRateLimiter,
   type HttpDataPath,
   type HttpListener,
+  httpPortName,
   listenerName,
   nodePortOf,
   type PortState,
 } from '@trireme/http-routing';
 import type { Logger } from '@trireme/ports';
+import { type AuthServerDeps, askAuthServer } from './access/ask-auth-server.ts';
 import { isBeyondNode, isOutside, type MayReach } from './access/ask-outside.ts';
 import { BasicLogins, type CheckPassword } from './access/basic-logins.ts';
+import { checkLogin } from './access/check-login.ts';
 import { Backends } from './backend/backends.ts';
-import { createLogins } from './create-logins.ts';
 import { Deadlines } from './deadlines.ts';
 import { Exchange, type ExchangeContext } from './exchange.ts';
 import { AccessLog } from './observe/access-log.ts';
@@ -22,6 +24,14 @@ import { compileListener, noRules, type PortRouting } from './port-routing.ts';
 import { listenOn, type PortServer, type PortServerContext } from './port-server.ts';
 import { createServerCertificates } from './server-certificates.ts';
 import { listenOnUdp } from './streams/udp-server.ts';
+
+interface LoginsDeps extends Pick<ExchangeContext, 'backends' | 'observer' | 'rateLimiter'> {
+  /** By `listenerName`. */
+  readonly routings: ReadonlyMap<string, PortRouting>;
+  readonly basicLogins: BasicLogins;
+  /** Undefined while egress is off. */
+  mayReach(): MayReach | undefined;
+}
 
 export interface HttpProxyDeps {
   readonly logger: Logger;
@@ -170,4 +180,28 @@ export function createHttpProxy(
       backends.close();
     },
   };
+}
+
+/** Checks logins. Requests to their servers in the cluster take the same way as those of clients, but are not logged or counted. */
+function createLogins(deps: LoginsDeps): ExchangeContext['checkLogin'] {
+  const { backends, rateLimiter, routings, basicLogins } = deps;
+  const observer = { onBackendError: deps.observer.onBackendError, onFinished: () => undefined };
+  // A server behind its own forward authentication would be asked without end.
+  const checkInnerLogin: ExchangeContext['checkLogin'] = (login, fields) =>
+    checkLogin({ basicLogins, ask: () => Promise.reject(new Error('its server needs a login too')) }, login, fields);
+  const serve: AuthServerDeps['serve'] = (client, forward) => {
+    const routing = (): PortRouting => routings.get(httpPortName(client.place.port)) ?? noRules;
+    const exchange = new Exchange({ backends, rateLimiter, observer, routing, checkLogin: checkInnerLogin }, client);
+    exchange.start(forward);
+    return () => exchange.onGone();
+  };
+  return (login, fields, place) =>
+    checkLogin(
+      {
+        basicLogins,
+        ask: (auth, request) => askAuthServer({ mayReach: deps.mayReach(), serve }, auth, request, place),
+      },
+      login,
+      fields,
+    );
 }

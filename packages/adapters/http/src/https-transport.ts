@@ -2,11 +2,20 @@ import { Agent, type AgentOptions } from 'node:https';
 import { createSecureContext } from 'node:tls';
 import { type CurrentTls, currentTls, trustAnchors } from '@trireme/adapter-system';
 import { CodedError } from '@trireme/base';
-import type { Headers, HttpRequest, HttpResponse, HttpTransport } from '@trireme/ports';
+import type { Clock, Headers, HttpRequest, HttpResponse, HttpTransport } from '@trireme/ports';
 import { ExchangeError, exchangeWith } from './client-exchange.ts';
-import { createEndpointSet, type EndpointSet } from './endpoint-set.ts';
 import { exchangeOnPool } from './h2-client-exchange.ts';
 import { createHttp2Pool, type Http2Pool, type Http2PoolOptions } from './h2-client-pool.ts';
+
+/**
+ * Orders equivalent endpoints by preference. The endpoint that worked last is first. A failed endpoint is last for some time,
+ * so that a dead member costs one connection attempt instead of one per request.
+ */
+interface EndpointSet {
+  inOrder(): readonly string[];
+  worked(url: string): void;
+  failed(url: string): void;
+}
 
 /** In PEM. Default `ca`: that of the system. */
 export interface ClientTls {
@@ -170,4 +179,27 @@ function headersOf(options: HttpsTransportOptions, request: HttpRequest): Header
   const token = typeof options.token === 'function' ? options.token() : options.token;
   if (!token || request.headers.authorization) return request.headers;
   return { ...request.headers, authorization: `Bearer ${token}` };
+}
+
+/** `urls` is called each time, because servers can be added and removed. */
+function createEndpointSet(urls: () => readonly string[], clock: Pick<Clock, 'monotonic'>, restMs = 5000): EndpointSet {
+  const restsUntil = new Map<string, number>();
+  let preferred = '';
+  return {
+    inOrder() {
+      const now = clock.monotonic();
+      const all = urls();
+      const first = Math.max(0, all.indexOf(preferred));
+      const rotated = [...all.slice(first), ...all.slice(0, first)];
+      const rests = (url: string): boolean => (restsUntil.get(url) ?? 0) > now;
+      return [...rotated.filter((url) => !rests(url)), ...rotated.filter(rests)];
+    },
+    worked(url) {
+      preferred = url;
+      restsUntil.delete(url);
+    },
+    failed(url) {
+      restsUntil.set(url, clock.monotonic() + restMs);
+    },
+  };
 }

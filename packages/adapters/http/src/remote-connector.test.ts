@@ -10,8 +10,7 @@ import { fromUtf8, utf8 } from '@trireme/base';
 import { type Ca, createCa, issue } from '@trireme/pki';
 import { type HttpTransport, type RemoteServer, readBody, type ServerRoute } from '@trireme/ports';
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
-import { hasRouteTo } from './has-route-to.ts';
-import { createRemoteConnector } from './remote-connector.ts';
+import { createRemoteConnector, hasRouteTo } from './remote-connector.ts';
 
 const name = 'hooks.shop.svc';
 const opened: HttpTransport[] = [];

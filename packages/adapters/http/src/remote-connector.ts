@@ -1,16 +1,32 @@
+import { readdir, readFile } from 'node:fs/promises';
 import { Agent, type AgentOptions } from 'node:https';
 import { connect as connectTcp, type Socket } from 'node:net';
+import { delimiter, join } from 'node:path';
 import type { Duplex } from 'node:stream';
-import { type ConnectionOptions, connect as connectTls, createSecureContext, type SecureContext } from 'node:tls';
+import {
+  type ConnectionOptions,
+  connect as connectTls,
+  createSecureContext,
+  rootCertificates,
+  type SecureContext,
+} from 'node:tls';
 import { trustAnchors } from '@trireme/adapter-system';
-import { bareHost } from '@trireme/base';
+import { bareHost, messageOf, parseIp } from '@trireme/base';
 import type { ConnectRemoteServer, RemoteServerTls, ServerRoute } from '@trireme/ports';
 import { exchangeWith } from './client-exchange.ts';
 import { connectThrough } from './connect-through.ts';
 import { duplexOf } from './duplex-of.ts';
-import { hasRouteTo } from './has-route-to.ts';
-import { readMachineCas } from './machine-cas.ts';
 import { proxyFor } from './proxy-environment.ts';
+
+/** The bundles of Debian, of Fedora and RHEL, of SUSE, and of Alpine and macOS. */
+const systemBundles = [
+  '/etc/ssl/certs/ca-certificates.crt',
+  '/etc/pki/ca-trust/extracted/pem/tls-ca-bundle.pem',
+  '/etc/ssl/ca-bundle.pem',
+  '/etc/ssl/cert.pem',
+];
+
+const rejects = 0x0200;
 
 const agentOptions: AgentOptions = { keepAlive: true, maxFreeSockets: 32, timeout: 60_000, scheduling: 'lifo' };
 const connectTimeoutMs = 10_000;
@@ -115,4 +131,58 @@ function dial(host: string, port: number, timeoutMs: number): Promise<Socket> {
       resolve(socket);
     });
   });
+}
+
+/**
+ * True if this machine has a route to an IPv4 address other than its default route, which leads to the internet. False on
+ * systems without /proc/net/route.
+ */
+export async function hasRouteTo(host: string, read = () => readFile('/proc/net/route', 'utf8')): Promise<boolean> {
+  const ip = parseIp(host);
+  if (ip?.bits !== 32) return false;
+  const address = Number(ip.value);
+  const text = await read().catch(() => '');
+  const routes = text.split('\n').slice(1).map(parseRoute);
+  const matching = routes.filter(({ destination, mask }) => mask !== 0 && (address & mask) >>> 0 === destination);
+  const [longest] = matching.sort((a, b) => b.mask - a.mask);
+  return longest !== undefined && (longest.flags & rejects) === 0;
+}
+
+/** The kernel prints addresses in the byte order of the machine, which is little-endian on all supported ones. */
+function parseRoute(line: string): { readonly destination: number; readonly mask: number; readonly flags: number } {
+  const [, destination = '', , flags = '', , , , mask = ''] = line.split('\t');
+  return { destination: swapped(destination), mask: swapped(mask), flags: Number.parseInt(flags, 16) };
+}
+
+function swapped(hex: string): number {
+  return Number.parseInt(hex.match(/../g)?.toReversed().join('') ?? '0', 16);
+}
+
+/**
+ * The CAs that this machine trusts, in PEM: those of the system, or of Node if it has none, and those that SSL_CERT_FILE,
+ * SSL_CERT_DIR and NODE_EXTRA_CA_CERTS name. The launcher renames the last to TRIREME_EXTRA_CA_CERTS, because Node would
+ * parse that file at each start.
+ */
+async function readMachineCas(environment: NodeJS.ProcessEnv): Promise<readonly string[]> {
+  const { SSL_CERT_FILE, SSL_CERT_DIR = '', NODE_EXTRA_CA_CERTS, TRIREME_EXTRA_CA_CERTS } = environment;
+  const texts = [await readSystemBundle()];
+  for (const file of [SSL_CERT_FILE, NODE_EXTRA_CA_CERTS, TRIREME_EXTRA_CA_CERTS])
+    if (file) texts.push((await readFile(file, 'utf8').catch(warn)) ?? '');
+  for (const directory of SSL_CERT_DIR.split(delimiter).filter(Boolean)) {
+    for (const name of (await readdir(directory).catch(warn)) ?? [])
+      texts.push(await readFile(join(directory, name), 'utf8').catch(() => ''));
+  }
+  return [...new Set(texts.join('\n').match(/-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g))];
+}
+
+async function readSystemBundle(): Promise<string> {
+  for (const path of systemBundles) {
+    const text = await readFile(path, 'utf8').catch(() => '');
+    if (text !== '') return text;
+  }
+  return rootCertificates.join('\n');
+}
+
+function warn(error: unknown): undefined {
+  process.emitWarning(`read the CAs that the environment names: ${messageOf(error)}`);
 }

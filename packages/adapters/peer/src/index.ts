@@ -21,6 +21,6 @@
 export { askPeer } from './ask-peer.ts';
 export type { PeerGreeting } from './greeting.ts';
 export type { PeerTls } from './identity.ts';
-export { isPeerListening } from './is-peer-listening.ts';
+export { isPeerListening } from './identity.ts';
 export type { PeerTraffic } from './outgoing.ts';
 export { createTlsPeerTransport, type TlsPeerTransport, type TlsPeerTransportOptions } from './tls-peer-transport.ts';

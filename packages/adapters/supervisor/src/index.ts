@@ -3,9 +3,8 @@
  * It also knows how to start this program.
  */
 
-export { endProcess } from './end-process.ts';
 export { type FileLock, isLocked, tryLock, waitForLock } from './file-lock.ts';
-export { isRunning, residentBytes, signal, startMarkOf } from './process-identity.ts';
+export { endProcess, isRunning, residentBytes, signal, startMarkOf } from './process-identity.ts';
 export {
   type ProcessSpec,
   type ProcessState,

@@ -1,5 +1,6 @@
 import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
+import { sleep, type Time } from '@trireme/ports';
 
 /**
  * The start time of a process, in the system's own format. Pids are reused, so pid and start time together identify a
@@ -52,4 +53,14 @@ export function signal(pid: number, name: NodeJS.Signals): void {
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code !== 'ESRCH') throw error;
   }
+}
+
+/** Sends SIGTERM, and SIGKILL after `graceMs`. Resolves when the process has ended. */
+export async function endProcess(time: Time, pid: number, startMark: string, graceMs: number): Promise<void> {
+  signal(pid, 'SIGTERM');
+  const deadlineMs = time.monotonic() + graceMs;
+  while (isAlive(pid, startMark) && time.monotonic() < deadlineMs) await sleep(time, 20);
+  if (!isAlive(pid, startMark)) return;
+  signal(pid, 'SIGKILL');
+  while (isAlive(pid, startMark)) await sleep(time, 10);
 }

@@ -3,8 +3,7 @@ import { dirname } from 'node:path';
 import { TaskGroup } from '@trireme/async';
 import { invariant, messageOf } from '@trireme/base';
 import { type Logger, sleep, type Time, type Timer } from '@trireme/ports';
-import { endProcess } from './end-process.ts';
-import { isAlive, isRunning, startMarkOf } from './process-identity.ts';
+import { endProcess, isAlive, isRunning, startMarkOf } from './process-identity.ts';
 import {
   type ProcessSpec,
   type ProcessState,

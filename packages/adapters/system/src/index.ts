@@ -13,10 +13,18 @@ export { byteStreamOf, whenDrained } from './byte-stream.ts';
 export { clockOffset, clockOffsetOfDate, type RoundTrip } from './clock-offset.ts';
 export { type CurrentTls, currentTls, keepCurrent, trustAnchors } from './current-tls.ts';
 export { extractFile } from './extract-file.ts';
-export { isDirectory, linkTarget, moveDurably, namesIn, pathsIn, readJsonFile, timeInName } from './file-system.ts';
+export {
+  isDirectory,
+  linkTarget,
+  manifestFilesIn,
+  moveDurably,
+  namesIn,
+  pathsIn,
+  readJsonFile,
+  timeInName,
+} from './file-system.ts';
 export { createHeapGauge, type HeapGauge } from './heap-gauge.ts';
 export { createLineLogger, type LineLoggerOptions } from './line-logger.ts';
-export { manifestFilesIn } from './manifest-files-in.ts';
 export { metricsSocket, readMetrics, serveMetrics } from './metrics/metrics-socket.ts';
 export { addProcessMetrics } from './metrics/process-metrics.ts';
 export { withNeighbourMetrics } from './metrics/with-neighbour-metrics.ts';

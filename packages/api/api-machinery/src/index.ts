@@ -13,8 +13,7 @@
  * throw statusErrors.invalid({ group: '', kind: 'Pod' }, 'web', [fieldErrors.required(path)]);
  * // StatusError, 422: Pod "web" is invalid: spec.containers[0].name: Required value
  */
-export { applyConfiguration } from './apply/apply-configuration.ts';
-export { builtInManager, isBuiltInDefinition } from './apply/built-in-manager.ts';
+export { applyConfiguration, builtInManager, isBuiltInDefinition } from './apply/apply-configuration.ts';
 export { checkConfiguration, configurationName, gvkText } from './apply/check-configuration.ts';
 export { mergeConfiguration } from './apply/merge-configuration.ts';
 export { managersFromScale, managersOfScale } from './apply/scale-managers.ts';

@@ -3,14 +3,44 @@ import { checkLiterals, invalidPattern } from './check/check-literals.ts';
 import type { Names } from './check/scope.ts';
 import { estimateCost } from './cost/estimate-cost.ts';
 import type { Range } from './cost/range.ts';
-import { functionsByName, kubernetesFunctions } from './functions/function-table.ts';
+import { authorizerFunctions } from './functions/authorizer-functions.ts';
+import { conversions } from './functions/conversions.ts';
+import { listFunctions } from './functions/list-functions.ts';
+import { nameFormatFunctions } from './functions/name-format-functions.ts';
+import { networkFunctions } from './functions/network-functions.ts';
+import { operators } from './functions/operators.ts';
 import { makePatchValue, patchFunctions, patchType } from './functions/patch-types.ts';
+import { quantityFunctions } from './functions/quantity-functions.ts';
+import { semverFunctions } from './functions/semver-functions.ts';
+import type { Overload } from './functions/signature.ts';
+import { specialFunctions } from './functions/special-functions.ts';
+import { textFunctions } from './functions/text-functions.ts';
+import { mapFunctions, optionalFunctions, timeFunctions } from './functions/time-and-optional-functions.ts';
+import { urlFunctions } from './functions/url-functions.ts';
 import { type Expr, partsOf } from './parse/expr.ts';
 import { formatIssues, type Issue } from './parse/issue.ts';
 import { parseExpression } from './parse/parse-expression.ts';
 import { type Evaluation, evaluate } from './run/evaluate.ts';
 import { planExpression } from './run/plan.ts';
 import { type CelType, celTypes, formatType } from './types/cel-type.ts';
+
+/** The functions of all expressions in Kubernetes. */
+const kubernetesFunctions: readonly Overload[] = [
+  ...specialFunctions,
+  ...operators,
+  ...conversions,
+  ...textFunctions,
+  ...timeFunctions,
+  ...optionalFunctions,
+  ...mapFunctions,
+  ...listFunctions,
+  ...urlFunctions,
+  ...networkFunctions,
+  ...quantityFunctions,
+  ...semverFunctions,
+  ...nameFormatFunctions,
+  ...authorizerFunctions,
+];
 
 export interface CelEnvironmentOptions {
   /** Variables by name, such as 'self' or 'authorizer.requestResource'. */
@@ -116,4 +146,8 @@ function createProgram(source: string, expr: Expr, checked: Checked, names: Name
       return evaluate(plan, names.variables, variables, costLimit);
     },
   };
+}
+
+function functionsByName(overloads: readonly Overload[]): ReadonlyMap<string, readonly Overload[]> {
+  return Map.groupBy(overloads, ({ name }) => name);
 }

@@ -1,13 +1,14 @@
 import { isStatus, StatusError } from '@trireme/api-machinery';
-import { isJsonObject } from '@trireme/base';
-import type { HttpTransport } from '@trireme/ports';
+import { type Bytes, concatBytes, fromUtf8, isJsonObject } from '@trireme/base';
+import type { Body, HttpTransport } from '@trireme/ports';
 import { type ApiObject, apiVersionOf, type ObjectList, parseExactJson, type ResourceRef } from '@trireme/schema';
 import type { Status } from '@trireme/schema/types/meta/v1';
 import type { ApiClient, ListOptions, Patch, ResourceClient, WatchEvent, WatchOptions } from './api-client.ts';
-import { readLines } from './json-lines.ts';
 import { type ApiClientOptions, createRequestSender, type RequestSender } from './request-sender.ts';
 import { deleteBody, listQuery, objectPath, resourcePath, watchQuery, withQuery, writeQuery } from './resource-path.ts';
 import { errorOfTransport } from './response-status.ts';
+
+const newline = 10;
 
 const patchTypes: Readonly<Record<Patch['type'], string>> = {
   json: 'application/json-patch+json',
@@ -161,4 +162,39 @@ function parseEvent<T extends ApiObject>(line: string, path: string): WatchEvent
   }
   if (event.type === 'ERROR') throw new StatusError(event.object as unknown as Status);
   return event as unknown as WatchEvent<T>;
+}
+
+/** A client that shares the connections of `client` and acts as another user, which `client` must be allowed to impersonate. */
+export function actingAs(client: ApiClient, userName: string, options: ApiClientOptions): ApiClient {
+  const transport: HttpTransport = {
+    request: (request) => client.raw({ ...request, headers: { ...request.headers, 'impersonate-user': userName } }),
+  };
+  return createApiClient(transport, options);
+}
+
+/**
+ * The decoded lines of a body, without blank ones. A chunk can end inside a character, so bytes are collected until the line is
+ * complete. If the body breaks off with an error, the incomplete last line is dropped.
+ */
+async function* readLines(body: Body): AsyncGenerator<string> {
+  let pending: Bytes[] = [];
+  const chunks = body instanceof Uint8Array ? [body] : body;
+  for await (const chunk of chunks) {
+    let start = 0;
+    for (let end = chunk.indexOf(newline); end >= 0; end = chunk.indexOf(newline, start)) {
+      pending.push(chunk.subarray(start, end));
+      const line = takeLine(pending);
+      pending = [];
+      start = end + 1;
+      if (line !== '') yield line;
+    }
+    if (start < chunk.length) pending.push(chunk.subarray(start));
+  }
+  const last = takeLine(pending);
+  if (last !== '') yield last;
+}
+
+function takeLine(parts: readonly Bytes[]): string {
+  const whole = parts.length === 1 ? (parts[0] as Bytes) : concatBytes(parts);
+  return fromUtf8(whole).trim();
 }

@@ -14,10 +14,10 @@
  * informer.subscribe({ added: (pod) => console.log('saw', pod.metadata.name) });
  * console.log(informer.lister.list('default').length, 'pods in default');
  */
-export { actingAs } from './acting-as.ts';
+
 export type { ApiClient, MergePatch, ResourceClient, Target, WatchEvent, WatchOptions } from './api-client.ts';
 export { createBackoff } from './backoff.ts';
-export { createApiClient } from './create-api-client.ts';
+export { actingAs, createApiClient } from './create-api-client.ts';
 export {
   createDiscovery,
   type DiscoveredResource,

@@ -1,6 +1,14 @@
 import type { ApiObject } from '@trireme/schema';
+import type { ReplicaSet } from '@trireme/schema/types/apps/v1';
+import type { ReplicationController } from '@trireme/schema/types/core/v1';
 import type { Column } from './kind.ts';
 import type { Cell, Row, TimedCell } from './row.ts';
+
+export const replicaColumns: readonly ColumnDefinition<ReplicaSet | ReplicationController, unknown>[] = [
+  { name: 'Desired', type: 'integer', description: 'Desired pods.', cell: ({ spec }) => spec.replicas ?? 0 },
+  { name: 'Current', type: 'integer', description: 'Existing pods.', cell: ({ status }) => status?.replicas ?? 0 },
+  { name: 'Ready', type: 'integer', description: 'Ready pods.', cell: ({ status }) => status?.readyReplicas ?? 0 },
+];
 
 /** A column of `kubectl get` and the function that fills it. Columns with `wide` are shown only with `-o wide`. */
 export interface ColumnDefinition<T extends ApiObject, Facts> {

@@ -4,7 +4,6 @@ import { type ApiObject, builtinTypes, type ResourceRef } from '@trireme/schema'
 import { createdAtColumn, nameColumn } from './cells.ts';
 import { type ColumnDefinition, type ColumnSet, defineColumns } from './define-columns.ts';
 import type { Kind, Verb } from './kind.ts';
-import { notYetWarning } from './not-yet.ts';
 import { warningsOfIdleFields } from './without-effect.ts';
 import { zeroRequired } from './zero-required.ts';
 
@@ -95,4 +94,19 @@ function specified(object: ApiObject & { readonly status?: unknown }): unknown {
 
 function valueAt(object: ApiObject, name: string): unknown {
   return name.split('.').reduce<unknown>((value, key) => (value as Record<string, unknown> | undefined)?.[key], object);
+}
+
+/** For kinds whose status updates change no metadata: keeps labels, annotations, finalizers and owners. */
+export function keepMetadata<T extends ApiObject>(object: T, old: T): T {
+  const { labels, annotations, finalizers, ownerReferences } = old.metadata;
+  return { ...object, metadata: { ...object.metadata, labels, annotations, finalizers, ownerReferences } };
+}
+
+/**
+ * The warning for objects and fields that are stored and checked, but that no component of the project acts on yet.
+ * `action` completes the sentence: 'bind claims to volumes'. Kinds that are wholly without effect have the field
+ * `doesNotYet` in their definition.
+ */
+export function notYetWarning(place: { toString(): string }, action: string): string {
+  return `${place}: Trireme does not ${action} yet`;
 }

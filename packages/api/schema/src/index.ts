@@ -18,7 +18,7 @@ export { ProtobufError } from '@trireme/base/protobuf';
 export { builtinTypes, parseTypeExpr } from './builtin-types.ts';
 export { compilePerTable } from './compile-per-table.ts';
 export { createCustomTypes, createLiveTypes } from './custom-types.ts';
-export { DecodeError } from './decode/decode-error.ts';
+export { DecodeError } from './decode/decode-context.ts';
 export {
   cannotBeHandled,
   decodeObject,
@@ -31,7 +31,7 @@ export { isNumber, jsonKind } from './decode/go-kind.ts';
 export { parseTime } from './decode/go-time.ts';
 export { exactInteger, formatJson, parseExactJson } from './json/exact-json.ts';
 export { formatJsonPath, type JsonPath } from './json/json-path.ts';
-export { JsonSyntaxError } from './json/json-syntax-error.ts';
+export { JsonSyntaxError } from './json/json-scanner.ts';
 export { parseJson } from './json/parse-json.ts';
 export { quoteGo } from './json/quote.ts';
 export { type ApiObject, type GroupVersionKind, type ObjectList, parseGvk } from './object.ts';

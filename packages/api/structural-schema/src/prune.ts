@@ -1,8 +1,15 @@
 import { type FieldPath, fieldErrorMessage, fieldErrors, fieldPath } from '@trireme/api-machinery';
 import { isJsonObject, type JsonObject, type JsonValue, setOwn } from '@trireme/base';
-import { DecodeError, formatJsonPath } from '@trireme/schema';
-import { decodeMetadata, repairMetadata } from './resource-metadata.ts';
+import { builtinTypes, DecodeError, decodeObject, formatJsonPath } from '@trireme/schema';
 import type { SchemaNode } from './schema-node.ts';
+
+const metadataType = 'apimachinery.pkg.apis.meta.v1.ObjectMeta';
+
+interface DecodedMetadata {
+  readonly value: JsonObject;
+  /** Paths within the metadata. */
+  readonly unknown: readonly string[];
+}
 
 export interface Pruned {
   /** The input itself if nothing had to go. */
@@ -121,5 +128,31 @@ class Pruner {
 
   private get place(): FieldPath {
     return fieldPath(formatJsonPath(this.path));
+  }
+}
+
+/** Decodes the metadata of a custom resource as that of a built-in kind. Throws `DecodeError` if it does not fit. */
+function decodeMetadata(metadata: JsonValue): DecodedMetadata {
+  const { value, strictErrors } = decodeObject(builtinTypes, metadataType, metadata);
+  return { value, unknown: strictErrors.map((text) => text.slice('unknown field "'.length, -1)) };
+}
+
+/** As `decodeMetadata`, for stored objects: drops fields that do not fit. */
+function repairMetadata(metadata: JsonValue): JsonObject {
+  try {
+    return decodeMetadata(metadata).value;
+  } catch (error) {
+    if (!(error instanceof DecodeError)) throw error;
+    if (!isJsonObject(metadata)) return {};
+    return Object.fromEntries(Object.entries(metadata).filter(([name, value]) => fits({ [name]: value })));
+  }
+}
+
+function fits(metadata: JsonObject): boolean {
+  try {
+    return Object.keys(decodeMetadata(metadata).value).length > 0;
+  } catch (error) {
+    if (error instanceof DecodeError) return false;
+    throw error;
   }
 }

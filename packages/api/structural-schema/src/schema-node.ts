@@ -1,10 +1,12 @@
 import { equalJson, getOwn, isJsonObject, type JsonValue } from '@trireme/base';
 import { compilePattern, type Failure, type Pattern } from '@trireme/cel';
 import type { JSONSchemaProps } from '@trireme/schema/types/apiextensions/v1';
-import { intOrString } from './definition/int-or-string.ts';
 import { someSchema } from './definition/subschemas.ts';
 import { formatCheck, isKnownFormat } from './formats/formats.ts';
 import { type CompiledRule, compileRules } from './rules/compile-rules.ts';
+
+/** The `anyOf` with which a schema may repeat the types of x-kubernetes-int-or-string. */
+export const intOrString = [{ type: 'integer' }, { type: 'string' }];
 
 /**
  * A place in the schema of a custom resource. The nodes below it are made on first use, so a large schema costs nothing

@@ -14,7 +14,7 @@
  */
 
 export { type AdmissionControl, admissionPluginNames } from './admission/admission-control.ts';
-export { parsePluginConfigurations } from './admission/plugin-configurations.ts';
+export { parsePluginConfigurations } from './admission/builtin-admission.ts';
 export { answerEvaluation, type EvaluateElsewhere } from './admission/policies/evaluator.ts';
 export type { WebhookUsers } from './admission/webhooks/webhook-credentials.ts';
 export { type FrontProxy, frontProxyName } from './aggregation/front-proxy.ts';

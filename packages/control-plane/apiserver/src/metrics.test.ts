@@ -4,7 +4,7 @@ import { builtinKinds } from '@trireme/kinds';
 import { beforeEach, describe, expect, it } from 'vitest';
 import type { AuditEvent } from './audit/audit-event.ts';
 import { parseRuntimeConfig } from './catalogue/runtime-config.ts';
-import { createPeak } from './metrics/peak.ts';
+import { createPeak } from './metrics/request-metrics.ts';
 import { configMap, startTestServer, type TestServer } from './testing/harness.ts';
 
 const maps = '/api/v1/namespaces/default/configmaps';

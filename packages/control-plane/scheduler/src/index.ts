@@ -13,7 +13,6 @@
 export { createSetup, pluginPackagesOf, type SchedulerSetup } from './config/create-setup.ts';
 export type { Action } from './framework/action.ts';
 export type { ClusterChange, RetryHints } from './framework/cluster-change.ts';
-export { matchingPods } from './framework/matching-pods.ts';
 export type { NodeInfo } from './framework/node-info.ts';
 export { defineNodeSum, type NodeSum } from './framework/node-sum.ts';
 export {
@@ -35,5 +34,12 @@ export { defaultSchedulerName } from './framework/profile.ts';
 export type { ObjectReader, ReservedObject } from './framework/reserved-objects.ts';
 export { decide } from './framework/schedule.ts';
 export { maxScore, normalizeByMax } from './framework/scores.ts';
-export { createSnapshot, type Snapshot, withNode, withNomination, withPod } from './framework/snapshot.ts';
+export {
+  createSnapshot,
+  matchingPods,
+  type Snapshot,
+  withNode,
+  withNomination,
+  withPod,
+} from './framework/snapshot.ts';
 export { defaultPlugins } from './plugins/registry.ts';

@@ -7,7 +7,19 @@ import { podKey } from './framework/pod-index.ts';
 import { type Profile, profileOf } from './framework/profile.ts';
 import { createSnapshot, type Snapshot } from './framework/snapshot.ts';
 import { createHints, noPlugin } from './retry-hints.ts';
-import { createWaitingPods } from './waiting-pods.ts';
+
+/** The keys of refused pods, by the plugins that refused them, so that a change is compared with few pods. */
+interface WaitingPods {
+  /** The pod waits for changes that help with one of the plugins. */
+  set(key: string, plugins: Iterable<string>): void;
+  get(key: string): ReadonlySet<string>;
+  delete(key: string): void;
+  plugins(): readonly string[];
+  /** A copy, so that pods may start and stop waiting meanwhile. */
+  refusedBy(plugin: string): readonly string[];
+}
+
+const none: ReadonlySet<string> = new Set();
 
 /**
  * The pods that wait for a node. A refused pod waits until a change may help it, by the hints of the plugins that refused it, or
@@ -227,5 +239,26 @@ function createEntries(
       for (const { state } of entries.values()) if (state !== 'taken') counts[state]++;
       return counts;
     },
+  };
+}
+
+function createWaitingPods(): WaitingPods {
+  const plugins = new Map<string, ReadonlySet<string>>();
+  const keys = new Map<string, Set<string>>();
+  const remove = (key: string): void => {
+    for (const plugin of plugins.get(key) ?? none) keys.get(plugin)?.delete(key);
+    plugins.delete(key);
+  };
+  return {
+    set(key, names) {
+      remove(key);
+      const set = new Set(names);
+      plugins.set(key, set);
+      for (const name of set) keys.set(name, (keys.get(name) ?? new Set()).add(key));
+    },
+    get: (key) => plugins.get(key) ?? none,
+    delete: remove,
+    plugins: () => [...keys.keys()],
+    refusedBy: (plugin) => [...(keys.get(plugin) ?? none)],
   };
 }

@@ -20,6 +20,7 @@ import {
   hideToken,
   memberKubeconfig,
   memberProcessTable,
+  readMemberRecord,
   writeNextStart,
 } from '@trireme/membership/node';
 import { randomSuffix } from '@trireme/ports';
@@ -33,6 +34,7 @@ import { readSchedulerSetup } from './controllers/read-scheduler-setup.ts';
 import { serveEtcdApi } from './etcd-api.ts';
 import { readFlowControl } from './flow-control.ts';
 import { type Identity, identify } from './identify.ts';
+import { inspectDirectory } from './member/data-directory.ts';
 import { followEncryptionFile } from './member/encryption-file.ts';
 import { keepKubeconfig } from './member/keep-kubeconfig.ts';
 import { keepVirtualAddress } from './member/keep-virtual-address.ts';
@@ -41,8 +43,10 @@ import { type Address, type MemberAddresses, memberAddresses, ownUrlOf } from '.
 import { serveApi } from './serve-api.ts';
 import type { ServerOptions } from './server-options.ts';
 import { type DiskMember, startDiskMember } from './start-disk-member.ts';
-import { chooseStore } from './store/choose-store.ts';
 import { checkStoreOptions } from './store/etcd-options.ts';
+import { connectEtcd } from './store/etcd-store.ts';
+import { raftStore } from './store/raft-store.ts';
+import type { ServerStore } from './store/server-store.ts';
 
 const endMs = 5000;
 
@@ -220,4 +224,20 @@ function keepControlLoops(world: World, options: ServerOptions, { record }: Iden
     logFile: join(dataDir, 'logs', 'controllers.log'),
   });
   return supervisor;
+}
+
+/** Throws if the data directory is of the other kind. Changes nothing. */
+async function chooseStore(world: World, options: ServerOptions): Promise<ServerStore> {
+  const { dataDir, etcdServers } = options;
+  const record = readMemberRecord(dataDir);
+  const refuse = (why: string): never => {
+    throw new CodedError('wrong-store', `start the member in ${dataDir}: ${why}, or use another --data-dir`);
+  };
+  if (!etcdServers)
+    return record?.usesEtcd
+      ? refuse('its data is in an etcd. Give --etcd-servers as before')
+      : raftStore(world, options);
+  if (!record?.usesEtcd && (record || (await inspectDirectory(dataDir)).hasLog))
+    refuse("it holds a member of Trireme's own store. Leave out --etcd-servers");
+  return connectEtcd(world, { ...options, etcdServers }, record !== undefined);
 }

@@ -1,11 +1,21 @@
 import { readFileSync } from 'node:fs';
+import { rm, statfs } from 'node:fs/promises';
 import { join } from 'node:path';
-import { createRemoteConnector, startTls } from '@trireme/adapter-http';
+import { createNodeDisk } from '@trireme/adapter-disk';
+import { type ClientTls, createHttpsTransport, createRemoteConnector, startTls } from '@trireme/adapter-http';
 import { programRoot, thisProgram, thisVersion } from '@trireme/adapter-supervisor';
-import { addProcessMetrics, askWorker, systemCiphers, verifySignature, type World } from '@trireme/adapter-system';
-import type { AdmissionControl, FlowControlOptions, NodeDialer } from '@trireme/apiserver';
+import {
+  addProcessMetrics,
+  askWorker,
+  httpsUrl,
+  systemCiphers,
+  verifySignature,
+  type World,
+} from '@trireme/adapter-system';
+import type { AdmissionControl, FlowControlOptions, HistoryOptions, NodeDialer } from '@trireme/apiserver';
 import { messageOf } from '@trireme/base';
 import { createMetrics, type Metrics } from '@trireme/base/metrics';
+import { zlibCodec } from '@trireme/history-recorder/node';
 import { type RunningMember, startMember, subjects } from '@trireme/member';
 import { caBundle } from '@trireme/membership';
 import {
@@ -17,13 +27,13 @@ import {
 } from '@trireme/membership/host';
 import { certificateIssuer, createRsaTokenSigner, readNextStart } from '@trireme/membership/node';
 import type { Describe } from '@trireme/schema';
+import { defaults } from '@trireme/settings';
 import { addVersionMetric, type ClusterFormat, finalizeFormat, isFinalized } from '@trireme/upgrade-api/node';
 import { memberAccess } from './access/member-access.ts';
 import { openAudit } from './audit/open-audit.ts';
 import type { Identity } from './identify.ts';
 import { connectKeyService } from './member/connect-key-service.ts';
 import { readEncryptionFile } from './member/encryption-file.ts';
-import { openHistoryFiles } from './member/history-files.ts';
 import { createNodeDialer } from './member/node-dialer.ts';
 import type { Address } from './member-addresses.ts';
 import type { AccessOptions, AuditOptions, HistoryFlags } from './server-options.ts';
@@ -189,4 +199,32 @@ function askThread<Question, Answer>(
   purpose: string,
 ): (question: Question) => Promise<Answer> {
   return askWorker({ program: thisProgram().args.at(-1) ?? '', argv: [checkObjectsCommand, ...flags], purpose });
+}
+
+/** Opens the directory of a member's history. `tls`: an administrator's, for the other members. Undefined if history is off. */
+async function openHistoryFiles(
+  dataDirectory: string,
+  {
+    historyMaxAge: maxAgeMs = defaults.historyMaxAge,
+    historyMaxSize: maxBytes = defaults.historyMaxSize,
+  }: HistoryFlags,
+  tls: () => ClientTls,
+): Promise<HistoryOptions | undefined> {
+  const directory = join(dataDirectory, 'history');
+  const isOff = maxBytes === 0 || maxAgeMs === 0;
+  // The files that a new member finds may be those of another cluster.
+  const isNewMember = ['found', 'join'].includes(readNextStart(dataDirectory)?.type ?? '');
+  if (isOff || isNewMember) await rm(directory, { recursive: true, force: true });
+  if (isOff) return undefined;
+  return {
+    disk: await createNodeDisk(directory),
+    codec: zlibCodec,
+    async freeBytes() {
+      const { bavail, bsize } = await statfs(directory);
+      return bavail * bsize;
+    },
+    limits: { maxAgeMs, maxBytes },
+    connectMember: ({ ip, port, ownUrl }) =>
+      createHttpsTransport({ endpoints: [ownUrl ?? httpsUrl({ host: ip, port })], tls }),
+  };
 }

@@ -19,7 +19,6 @@ export { type NextRun, RetryLoop } from './retry-loop.ts';
 export { Semaphore } from './semaphore.ts';
 export { TaskGroup } from './task-group.ts';
 export { TtlCache } from './ttl-cache.ts';
-export { unlessAborted } from './unless-aborted.ts';
-export { untilAborted } from './until-aborted.ts';
+export { unlessAborted, untilAborted } from './unless-aborted.ts';
 export { resolveReference, urlAt } from './urls.ts';
 export { withTimeout } from './with-timeout.ts';

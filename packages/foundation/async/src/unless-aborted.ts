@@ -12,3 +12,11 @@ export function unlessAborted<T>(call: Promise<T>, signal: CancelSignal): Promis
     call.then(resolve, reject).finally(() => signal.removeEventListener('abort', onAbort));
   });
 }
+
+/** Resolves when `signal` has aborted. */
+export function untilAborted(signal: CancelSignal): Promise<void> {
+  return new Promise((resolve) => {
+    if (signal.aborted) return resolve();
+    signal.addEventListener('abort', resolve);
+  });
+}

@@ -1,6 +1,7 @@
 import { invariant } from '@trireme/base';
 import {
   type Destination,
+  guardsIn,
   type HostPattern,
   type HttpListener,
   type HttpRule,
@@ -14,9 +15,9 @@ import { clientCertificateOf } from './certificates.ts';
 import { bySpecificity, covers } from './hosts.ts';
 import type { StreamRoute } from './kinds/routes.ts';
 import { endsTls, type ListenerLookup, type ListenerState } from './listeners.ts';
+import { backendOf, destination, failing, isProblem } from './routes/backends.ts';
 import { byRank } from './routes/match-order.ts';
 import { type AnyRoute, type RankedRule, routeRules } from './routes/route-rules.ts';
-import { streamDestinations } from './routes/stream-destinations.ts';
 
 /** A route at one host of one listener. */
 interface Binding {
@@ -139,4 +140,15 @@ function withClientCertificate(
     const pair = clientCertificateOf(view, gateway);
     return pair && 'key' in pair ? { ...each, tls: { ...each.tls, pair } } : each;
   });
+}
+
+/** The destinations of a TLSRoute, a TCPRoute or a UDPRoute. The share of a reference with a problem is closed. */
+function streamDestinations(view: RoutingView, route: StreamRoute, isPassthrough: boolean): readonly Destination[] {
+  if (guardsIn(route.metadata.annotations).length > 0) return [];
+  return (route.spec.rules ?? [])
+    .flatMap(({ backendRefs = [] }) => backendRefs)
+    .map((reference) => {
+      const found = backendOf(view, route, reference, isPassthrough);
+      return isProblem(found) ? failing(route, reference.weight) : destination(route, found, reference.weight, []);
+    });
 }

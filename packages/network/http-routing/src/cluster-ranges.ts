@@ -1,4 +1,4 @@
-import { ipFamilyOf, parseIp } from '@trireme/base';
+import { cidrContains, ipFamilyOf, parseCidr, parseIp } from '@trireme/base';
 import { nodes, services } from '@trireme/schema/resources';
 import type { HttpRouting } from './routing.ts';
 import type { RoutingView } from './routing-source.ts';
@@ -16,4 +16,13 @@ export function withClusterRanges(routing: HttpRouting, view: RoutingView): Http
     .filter((address) => parseIp(address))
     .map((address) => `${address}/${ipFamilyOf(address) === 'IPv6' ? 128 : 32}`);
   return { ...routing, clusterRanges: [...ofPods, ...ofServices].sort() };
+}
+
+/** Returns a test for addresses. Its result is undefined for a text that is no address. */
+export function compileRanges(ranges: readonly string[]): (address: string) => boolean | undefined {
+  const cidrs = ranges.map(parseCidr);
+  return (address) => {
+    const ip = parseIp(address);
+    return ip && cidrs.some((cidr) => cidrContains(cidr, ip));
+  };
 }

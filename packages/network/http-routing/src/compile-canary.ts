@@ -1,5 +1,4 @@
-import { compileSearch, type RequestFacts } from './compile-rule.ts';
-import { cookieOf } from './cookie-of.ts';
+import { compileSearch, cookieOf, type RequestFacts } from './compile-rule.ts';
 import type { CanaryChoice } from './routing.ts';
 
 const wishOf = (value: string | undefined): boolean | undefined =>

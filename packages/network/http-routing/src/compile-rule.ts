@@ -182,3 +182,12 @@ function withGroups(target: string, path: string, match: PathMatch | undefined):
   });
   return changed.startsWith('/') ? changed : `/${changed}`;
 }
+
+/** The value of the first cookie with this name. */
+export function cookieOf(request: Pick<RequestFacts, 'header'>, name: string): string | undefined {
+  return request
+    .header('cookie')
+    ?.split(/[;,]\s*/)
+    .find((each) => each.startsWith(`${name}=`))
+    ?.slice(name.length + 1);
+}

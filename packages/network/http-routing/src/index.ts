@@ -17,25 +17,23 @@ export {
   hashFormatOf,
   type Trust,
 } from './access-policy.ts';
-export { compileRanges } from './address-ranges.ts';
 export { balancerWarnings, guardsIn, unmetAnnotations } from './annotation-table.ts';
 export { climbsUp, withoutDotSegments } from './canonical-path.ts';
 export { chooseDestination } from './choose-destination.ts';
-export { withClusterRanges } from './cluster-ranges.ts';
+export { compileRanges, withClusterRanges } from './cluster-ranges.ts';
 export { compileCanary } from './compile-canary.ts';
 export {
   type CompiledRule,
   compileRule,
   compileSearch,
+  cookieOf,
   findRule,
   isPattern,
   type RequestFacts,
   withQuery,
 } from './compile-rule.ts';
-export { cookieOf } from './cookie-of.ts';
 export { corsChanges, isPreflight } from './cors.ts';
 export { createHostTable, type HostTable } from './host-table.ts';
-export { hostText } from './host-text.ts';
 export { type HttpBackend, type HttpEndpoint, needsTls } from './http-backend.ts';
 export type { HttpDataPath, PortState } from './http-data-path.ts';
 export { pathsStartingLike } from './ingress/ingress-paths.ts';
@@ -75,6 +73,7 @@ export type {
   ValueMatch,
   VirtualHost,
 } from './routing.ts';
+export { hostText } from './routing.ts';
 export type { RoutingSource, RoutingView } from './routing-source.ts';
 export { type ServicePort, servicePortKey } from './service-port.ts';
 export { type RequestVariables, withVariables } from './variables.ts';

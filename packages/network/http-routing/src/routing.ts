@@ -229,3 +229,9 @@ export interface HttpTimeouts {
   /** From the end of the request until the answer begins, and between two parts of the answer. */
   readonly readSilenceMs?: number | undefined;
 }
+
+/** '' for all hosts. Equal patterns have equal texts. */
+export function hostText(host: HostPattern): string {
+  if (host.type === 'any') return '';
+  return host.type === 'exact' ? host.name : `*.${host.domain}`;
+}

@@ -11,8 +11,7 @@ export { forceNewCluster, type RecoverOptions, recoverFromLastMember, recoverSto
 export { withDownload } from './repository-backups.ts';
 export { restoreBackup } from './restore-backup.ts';
 export { restoreFromSnapshot } from './restore-from-snapshot.ts';
-export { runBackupJob } from './run-job.ts';
-export { type BackupFacts, requestSnapshot, verifyBackup } from './save-backup.ts';
+export { type BackupFacts, requestSnapshot, runBackupJob, verifyBackup } from './save-backup.ts';
 export { writeSnapshotFile } from './save-file.ts';
 export { withSnapshotFile } from './snapshot-disk-file.ts';
 export {

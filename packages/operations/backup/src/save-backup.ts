@@ -1,7 +1,11 @@
 import { statSync } from 'node:fs';
+import { readKubeconfig } from '@trireme/adapter-credentials';
+import { createHttpsTransport } from '@trireme/adapter-http';
 import { type Bytes, CodedError, emptyBytes, fromUtf8 } from '@trireme/base';
 import { snapshotPath } from '@trireme/membership';
+import { memberKubeconfig } from '@trireme/membership/node';
 import { type HttpResponse, type HttpTransport, readBody } from '@trireme/ports';
+import type { BackupJob } from '@trireme/server';
 import { type BackupContents, backupPaths } from '@trireme/server';
 import { type BackupSource, type OpenedBackup, withBackup } from './archive/open-backup.ts';
 import { type SizedStream, writeArchive } from './archive/write-archive.ts';
@@ -60,4 +64,15 @@ async function post(transport: HttpTransport, path: string): Promise<HttpRespons
   const reason = fromUtf8((await readBody(response.body, 4096)) ?? emptyBytes).trim();
   const hint = response.status === 404 ? '. It runs an older release: use ./trireme store snapshot save' : '';
   throw new CodedError('refused', `copy from the server: it answered ${response.status}: ${reason}${hint}`);
+}
+
+/** Saves a scheduled backup, in the process that its server has started for it. */
+export async function runBackupJob({ dataDir, clusterName, server, file, passphrase }: BackupJob): Promise<void> {
+  const { server: _, ...tls } = readKubeconfig(memberKubeconfig(dataDir), clusterName);
+  const transport = createHttpsTransport({ endpoints: [server], tls });
+  try {
+    await saveBackup(transport, { file, passphrase, scratchDirectory: dataDir });
+  } finally {
+    await transport.close?.();
+  }
 }

@@ -4,9 +4,9 @@ import type { Progress } from '@trireme/adapter-terminal';
 import type { AgentOptions } from '@trireme/agent';
 import { CodedError } from '@trireme/base';
 import { memberAddresses, type ServerOptions } from '@trireme/server';
-import { checkHost } from './host-check/check-host.ts';
 import { formatFindings } from './host-check/finding.ts';
 import { type HostNeeds, portsOfRoles } from './host-check/host-needs.ts';
+import { checkHost } from './host-check/judge-machine.ts';
 import { checkContainerHost, installPackages } from './host-check/system-packages.ts';
 import { partIn } from './machine-parts.ts';
 

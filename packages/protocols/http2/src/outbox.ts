@@ -10,7 +10,16 @@ import {
   writeFrameHeader,
 } from './frames.ts';
 import { emptyTable, type HeaderBlock } from './hpack/header-encoder.ts';
-import { returnBuffer, takeBuffer } from './write-buffers.ts';
+
+/** Fits an answer of usual size. */
+const smallBytes = 16 * 1024;
+/** Fits the largest regular write: see `maxPieceBytes` of the outbox. */
+const largeBytes = 288 * 1024;
+
+const small: Buffer[] = [];
+const large: Buffer[] = [];
+const mostSmall = 128;
+const mostLarge = 8;
 
 /** The destination of sent bytes. */
 export interface Wire {
@@ -199,4 +208,20 @@ export function grownWindow(window: number, bytes: number): number {
   if (window + bytes > largestWindowBytes)
     throw new ConnectionError(errorCodes.flowControlError, 'a window is larger than a window may be');
   return window + bytes;
+}
+
+/**
+ * Returns a buffer of at least `sizeBytes`. Buffers are used again, because V8 collects the whole heap each time when new ones
+ * have taken 64 MB. Large answers would cause that several times a second.
+ */
+function takeBuffer(sizeBytes: number): Buffer {
+  if (sizeBytes <= smallBytes) return small.pop() ?? Buffer.allocUnsafeSlow(smallBytes);
+  if (sizeBytes <= largeBytes) return large.pop() ?? Buffer.allocUnsafeSlow(largeBytes);
+  return Buffer.allocUnsafeSlow(sizeBytes * 2);
+}
+
+/** Must be called at most once, and only when nothing refers to the buffer. */
+function returnBuffer(buffer: Buffer): void {
+  if (buffer.length === smallBytes && small.length < mostSmall) small.push(buffer);
+  else if (buffer.length === largeBytes && large.length < mostLarge) large.push(buffer);
 }

@@ -1,4 +1,3 @@
-import { AnnouncedLength } from './announced-length.ts';
 import { type ErrorCode, errorCodes, needs, sizeError } from './errors.ts';
 import type { Frame } from './frame-reader.ts';
 import {
@@ -14,7 +13,7 @@ import { encodeHeaders } from './hpack/header-encoder.ts';
 import type { ConnectionOptions } from './options.ts';
 import { grownWindow, type Outbox } from './outbox.ts';
 import { ReceiveWindow } from './receive-window.ts';
-import { areTrailers, requestHead } from './request-head.ts';
+import { AnnouncedLength, areTrailers, requestHead } from './request-head.ts';
 import {
   type Http2Request,
   type RequestListener,

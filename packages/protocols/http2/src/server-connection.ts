@@ -1,12 +1,30 @@
 import { ConnectionError, type ErrorCode, errorCodes, needs, protocolError, sizeError } from './errors.ts';
 import { type Frame, FrameReader } from './frame-reader.ts';
-import { flags, frameOf, frameTypes, goAwayFrame, preface, settingIds, settingsAck, settingsFrame } from './frames.ts';
+import {
+  flags,
+  frameOf,
+  frameTypes,
+  goAwayFrame,
+  largestWindowBytes,
+  maxFrameBytes,
+  preface,
+  settingIds,
+  settingsAck,
+  settingsFrame,
+} from './frames.ts';
 import { HeaderBlocks, needsOtherParent } from './header-blocks.ts';
 import type { ConnectionOptions } from './options.ts';
 import { Outbox, type Wire } from './outbox.ts';
-import { readSettings } from './peer-settings.ts';
 import { RequestTable } from './request-table.ts';
 import type { Http2Request, RequestListener } from './server-stream.ts';
+
+/** The settings of the peer that affect this server. It sends small frames, uses no dynamic table and does not push. */
+interface PeerSettings {
+  readonly streamWindowBytes: number | undefined;
+  readonly setsTable: boolean;
+}
+
+const largestFrameBytes = 2 ** 24 - 1;
 
 /** Limits events to a rate, and allows a burst. */
 class TokenBucket {
@@ -250,4 +268,29 @@ export class ServerConnection {
     if (!this.#idle.take(this.#events.nowMs()))
       throw new ConnectionError(errorCodes.enhanceYourCalm, 'too many frames that ask for nothing');
   }
+}
+
+/** Throws a `ConnectionError` for invalid values (RFC 9113, 6.5.2). */
+function readSettings(payload: Buffer): PeerSettings {
+  if (payload.length % 6 !== 0) throw new ConnectionError(errorCodes.frameSizeError, 'a setting is cut off');
+  let streamWindowBytes: number | undefined;
+  let setsTable = false;
+  for (let at = 0; at < payload.length; at += 6) {
+    const id = payload.readUInt16BE(at);
+    const value = payload.readUInt32BE(at + 2);
+    if (id === settingIds.headerTableSize) setsTable = true;
+    else if (id === settingIds.enablePush && value > 1) throw invalid('SETTINGS_ENABLE_PUSH', value);
+    else if (id === settingIds.maxFrameSize && (value < maxFrameBytes || value > largestFrameBytes))
+      throw invalid('SETTINGS_MAX_FRAME_SIZE', value);
+    else if (id === settingIds.initialWindowSize) {
+      if (value > largestWindowBytes)
+        throw new ConnectionError(errorCodes.flowControlError, `SETTINGS_INITIAL_WINDOW_SIZE cannot be ${value}`);
+      streamWindowBytes = value;
+    }
+  }
+  return { streamWindowBytes, setsTable };
+}
+
+function invalid(name: string, value: number): ConnectionError {
+  return new ConnectionError(errorCodes.protocolError, `${name} cannot be ${value}`);
 }

@@ -1,9 +1,9 @@
-import { AnnouncedLength } from './announced-length.ts';
 import type { ErrorCode } from './errors.ts';
 import type { HeaderBlock } from './hpack/header-encoder.ts';
 import type { Outbox } from './outbox.ts';
 import type { ReceiveWindow } from './receive-window.ts';
 import type { RequestHead } from './request-head.ts';
+import { AnnouncedLength } from './request-head.ts';
 import { Sender } from './sender.ts';
 
 /**

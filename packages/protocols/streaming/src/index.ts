@@ -25,9 +25,8 @@ export { type RemoteCommand, serveRemoteCommand } from './remote-command/serve-r
 export { createWebSocketChannels } from './remote-command/websocket-channels.ts';
 export { createSpdyConnection } from './spdy/connection.ts';
 export type { SpdyStream } from './spdy/spdy-stream.ts';
-export { acceptTcpTunnel, tcpTunnelUpgrade } from './tcp-tunnel.ts';
 export { answerUpgrade, wantedUpgrade } from './upgrade.ts';
 export { type Message, serveMessages } from './websocket/serve-messages.ts';
 export { acceptKey, createWebSocketConnection } from './websocket/websocket-connection.ts';
 export { createFrameDecoder, encodeFrame, opcodes } from './websocket/websocket-frames.ts';
-export { createWebSocketTunnel } from './websocket/websocket-tunnel.ts';
+export { acceptTcpTunnel, createWebSocketTunnel, tcpTunnelUpgrade } from './websocket/websocket-tunnel.ts';

@@ -1,4 +1,4 @@
-import { createWriteStream, mkdirSync } from 'node:fs';
+import { createWriteStream, mkdirSync, readFileSync } from 'node:fs';
 import { thisProgram } from '@trireme/adapter-supervisor';
 import {
   createLineLogger,
@@ -7,13 +7,21 @@ import {
   createSystemTime,
   type World,
 } from '@trireme/adapter-system';
-import { readUserConfiguration } from '@trireme/adapter-terminal';
+import { readUserConfiguration, readUserText } from '@trireme/adapter-terminal';
 import { withTimeout } from '@trireme/async';
 import { CodedError, isJsonObject, messageOf } from '@trireme/base';
-import { createEtcdPages, createEtcdServer, type EtcdServerTls, runAutoCompaction } from '@trireme/etcd-api';
+import {
+  createEtcdPages,
+  createEtcdServer,
+  createJwtTokens,
+  durationMs,
+  type EtcdServerTls,
+  runAutoCompaction,
+  type SignedTokens,
+} from '@trireme/etcd-api';
+import type { Clock } from '@trireme/ports';
 import { sleep } from '@trireme/ports';
 import type { Member } from '@trireme/store';
-import { signedTokensOf } from './auth-token.ts';
 import { identifyMember } from './identify-member.ts';
 import { createWorkerPasswords } from './passwords/worker-passwords.ts';
 import { readFlags } from './read-flags.ts';
@@ -27,6 +35,8 @@ import { explainFullDisk } from './store/full-disk.ts';
 import { publishMember } from './store/publish-member.ts';
 import { logDirectory, memberDirectory, readStoreRecord, writeStoreRecord } from './store-record.ts';
 import { clientTls, peerTls } from './tls-files.ts';
+
+const defaultTtlMs = 300_000;
 
 /** The version of etcd whose API is served. */
 const etcdVersion = '3.6.0';
@@ -186,4 +196,32 @@ function logOutput(outputs: readonly string[]): (line: string) => void {
   return (line) => {
     for (const writer of writers) writer?.write(line);
   };
+}
+
+/** Reads etcd's --auth-token. Undefined for simple tokens, which the members remember. */
+function signedTokensOf(flag: string, clock: Pick<Clock, 'now'>): SignedTokens | undefined {
+  const [type, ...pairs] = flag.split(',');
+  if (type === 'simple' || type === '') return undefined;
+  const settings = new Map(pairs.map((pair) => pair.split('=') as [string, string]));
+  if (type !== 'jwt' || settings.size < pairs.length || pairs.some((pair) => pair.split('=').length !== 2))
+    throw wrong(`'${flag}' is neither 'simple' nor 'jwt,sign-method=METHOD,priv-key=FILE'`);
+  const signMethod = settings.get('sign-method') ?? '';
+  const read = (name: string): Buffer | undefined => {
+    const file = settings.get(name);
+    if (!file) return undefined;
+    // Every byte of an HMAC secret counts. The other keys are PEM text.
+    return signMethod.startsWith('HS') ? readFileSync(file) : Buffer.from(readUserText(file));
+  };
+  const ttl = settings.get('ttl');
+  const ttlMs = ttl ? durationMs(ttl) : defaultTtlMs;
+  if (!ttlMs) throw wrong(`the ttl '${ttl}' is not a duration like 5m`);
+  try {
+    return createJwtTokens({ signMethod, publicKey: read('pub-key'), privateKey: read('priv-key'), ttlMs }, clock);
+  } catch (cause) {
+    throw wrong(messageOf(cause), cause);
+  }
+}
+
+function wrong(why: string, cause?: unknown): CodedError<'bad-flag'> {
+  return new CodedError('bad-flag', `store serve: --auth-token: ${why}`, { cause });
 }

@@ -7,3 +7,11 @@ export function hasPrograms(what: string, ...programs: readonly string[]): boole
   console.error(`\n*** SKIPPED: ${what}. It needs ${missing.join(', ')}: install them. ***\n`);
   return false;
 }
+
+/** Whether real nodes can run here. If not, it prints which tests are skipped and why. */
+export function canRunContainers(what: string): boolean {
+  if (process.platform === 'linux' && process.getuid?.() === 0)
+    return hasPrograms(what, 'containerd', 'runc', 'nft', 'ip');
+  console.error(`\n*** SKIPPED: ${what}. It needs Linux and root. ***\n`);
+  return false;
+}

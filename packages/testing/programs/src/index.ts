@@ -11,11 +11,10 @@
  */
 
 export { bundledProgram } from './bundled-program.ts';
-export { canRunContainers } from './can-run-containers.ts';
 export { type EtcdProcess, startEtcd } from './etcd.ts';
 export { eventually, hangMs, waitLimit } from './eventually.ts';
 export { freePorts } from './free-ports.ts';
-export { hasPrograms } from './has-programs.ts';
+export { canRunContainers, hasPrograms } from './has-programs.ts';
 export { hasCommit, releasedProgram } from './released-program.ts';
 export { type Done, type Running, type RunOptions, run, start } from './run.ts';
 export { canUseS3, s3Credentials, s3ServerArgs } from './s3-server.ts';

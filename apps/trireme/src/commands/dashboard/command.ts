@@ -9,7 +9,7 @@ import {
   withParentOptions,
   withUserCluster,
 } from '../options/index.ts';
-import type { DashboardOptions, ExposeOptions } from './command-options.ts';
+import type { DashboardOptions, ExposeOptions } from './run-expose.ts';
 
 const load = () => import('./run-dashboard.ts');
 

@@ -1,7 +1,7 @@
 import { spawn } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { type ServeOptions, serveDashboard, startDashboard } from '@trireme/dashboard-host';
-import type { DashboardOptions } from './command-options.ts';
+import type { DashboardOptions } from './run-expose.ts';
 
 export { runExpose } from './run-expose.ts';
 

@@ -10,7 +10,23 @@ import type { ApiObject, ResourceRef } from '@trireme/schema';
 import { deployments, ingresses, namespaces, secrets, services } from '@trireme/schema/resources';
 import { formatYaml } from '@trireme/schema/yaml';
 import { accessOf, connect } from '@trireme/target';
-import type { ExposeOptions } from './command-options.ts';
+import type { ClusterOptions } from '../options/index.ts';
+
+export interface DashboardOptions extends ClusterOptions {
+  readonly open: boolean;
+  readonly port?: number;
+}
+
+export interface ExposeOptions extends ClusterOptions {
+  readonly host?: string;
+  readonly tlsSecret?: string;
+  readonly oidcIssuerUrl?: string;
+  readonly oidcClientId?: string;
+  readonly oidcClientSecretFile?: string;
+  readonly oidcScopes: string;
+  readonly oidcCaFile?: string;
+  readonly dryRun?: boolean;
+}
 
 const kinds: readonly ResourceRef<ApiObject>[] = [namespaces, secrets, deployments, services, ingresses];
 

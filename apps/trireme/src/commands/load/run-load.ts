@@ -1,12 +1,22 @@
+import { execFile } from 'node:child_process';
 import { statSync } from 'node:fs';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { join } from 'node:path';
+import { promisify } from 'node:util';
 import { createProgress } from '@trireme/adapter-terminal';
-import { CodedError, withDefaultTag } from '@trireme/base';
+import { CodedError, fullImageName, messageOf, withDefaultTag } from '@trireme/base';
 import type { ClusterOptions } from '../options/index.ts';
 import { imageNames, openArchive } from './image-archive.ts';
 import { type LoadTarget, loadTargets } from './load-targets.ts';
-import { saveLocalImage } from './local-image.ts';
+
+/** The arguments that write an image to an archive. */
+const engines: Readonly<Record<string, (image: string, file: string) => readonly string[]>> = {
+  docker: (image, file) => ['save', '--output', file, image],
+  // `podman save` would name the image `shop:1` as `localhost/shop:1`, which pods do not find by the name that the user gave.
+  podman: (image, file) => ['push', '--quiet', image, `docker-archive:${file}:${fullImageName(image)}`],
+};
+
+const run = promisify(execFile);
 
 export interface LoadOptions extends ClusterOptions {
   /** Empty: all nodes. */
@@ -68,4 +78,27 @@ function chooseNodes(
   if (down)
     throw new CodedError('no-node', `load images on ${down.name}: it is not Ready. Choose other nodes with --node`);
   return chosen;
+}
+
+/** Writes an image of this machine's Docker or Podman to an archive. `image` has a tag, or Docker would save all its tags. */
+async function saveLocalImage(image: string, file: string): Promise<void> {
+  const answers: string[] = [];
+  for (const [program, save] of Object.entries(engines)) {
+    try {
+      // The package podman-docker installs Podman under Docker's name.
+      if (program === 'docker' && /podman/i.test((await run(program, ['--version'])).stdout)) continue;
+      await run(program, save(image, file));
+      return;
+    } catch (error) {
+      const said = (error as { stderr?: string }).stderr?.trim().split('\n').at(-1) || messageOf(error);
+      answers.push(isMissing(error) ? `${program} is not installed` : `${program} says: ${said}`);
+    }
+  }
+  const user = process.env.SUDO_USER;
+  const hint = user ? `. Root does not see the images of ${user}'s Podman: give an archive of podman save` : '';
+  throw new CodedError('no-image', `find the image ${image}: no file has this name; ${answers.join('; ')}${hint}`);
+}
+
+function isMissing(error: unknown): boolean {
+  return (error as NodeJS.ErrnoException).code === 'ENOENT';
 }

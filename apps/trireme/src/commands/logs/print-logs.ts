@@ -1,17 +1,23 @@
 import { once } from 'node:events';
 import {
   type LogSource,
+  logQuery,
   type MemberPart,
+  memberLogsPath,
   memberParts,
   type NodePart,
+  nodeLogsRoot,
   nodeParts,
   openLog,
 } from '@trireme/adapter-installation/logs';
-import { type Bytes, CodedError, hasCode, messageOf } from '@trireme/base';
+import { type Bytes, CodedError, fromUtf8, hasCode, messageOf } from '@trireme/base';
 import { requireSpec } from '@trireme/dev-cluster';
+import { type HttpTransport, readBody } from '@trireme/ports';
+import { findMembers, listNodes } from '@trireme/status';
+import { connect, type Target } from '@trireme/target';
 import { type LogsOptions, logParts } from './command-options.ts';
 import { logOfOwnMember, logOfOwnNode, logOfUp } from './local-log.ts';
-import { logOfMember, logOfNode } from './remote-log.ts';
+import { pick } from './pick.ts';
 
 export async function printLogs(given: string, options: LogsOptions): Promise<void> {
   const name = given === 'apiserver' ? 'server' : given === 'kubelet' ? 'agent' : given;
@@ -49,4 +55,40 @@ function notOpened(clusterName: string, cause: unknown): never {
   if (!hasCode(cause, 'no-log')) throw cause;
   const next = `Is the cluster up? See ./trireme status --name ${clusterName}`;
   throw new CodedError('no-log', `logs: ${messageOf(cause)}. ${next}`, { cause });
+}
+
+async function* logOfMember(cluster: Target, part: MemberPart, options: LogsOptions): AsyncGenerator<Bytes> {
+  const { members } = await findMembers(cluster);
+  const own = cluster.members[0]?.name;
+  const { name, address } = pick(
+    members,
+    options.member ?? own ?? members.find(({ state }) => state !== 'silent')?.name,
+    'member',
+  );
+  const transport = connect(cluster, [`https://${address}`]);
+  yield* stream(transport, 'POST', `${memberLogsPath}${part}${logQuery(options)}`, `logs ${part} of ${name}`);
+}
+
+async function* logOfNode(cluster: Target, part: NodePart, options: LogsOptions): AsyncGenerator<Bytes> {
+  const nodes = (await listNodes(cluster)).map(({ metadata }) => ({ name: metadata.name ?? '' }));
+  const { name } = pick(nodes, options.node, 'node');
+  const path = `/api/v1/nodes/${name}/proxy/${nodeLogsRoot}/${part}${logQuery(options)}`;
+  yield* stream(connect(cluster), 'GET', path, `logs ${part} of ${name}`);
+}
+
+async function* stream(transport: HttpTransport, method: string, path: string, what: string): AsyncGenerator<Bytes> {
+  const there = 'Run ./trireme logs on that machine';
+  try {
+    const { status, body } = await transport.request({ method, path, headers: {} }).catch((cause: unknown) => {
+      throw new CodedError('no-log', `${what}: ${messageOf(cause)}. ${there}, or journalctl`, { cause });
+    });
+    if (status === 200) return yield* body instanceof Uint8Array ? [body] : body;
+    const text = fromUtf8((await readBody(body, 64 * 1024)) ?? new Uint8Array()).trim();
+    const why = text.startsWith('{') ? (JSON.parse(text) as { message?: string }).message : text;
+    if (status === 404)
+      throw new CodedError('no-log', `${what}: its release does not serve logs. Read them on its machine`);
+    throw new CodedError('no-log', `${what}: ${why}${status >= 500 ? `. ${there}` : ''}`);
+  } finally {
+    await transport.close?.();
+  }
 }

@@ -1,6 +1,6 @@
 import { type Command, Option } from 'commander';
 import { examples, integerIn, nonEmpty, repeatable, timeout } from '../options/index.ts';
-import type { SimulateFlags, StepFlag } from './command-options.ts';
+import type { SimulateFlags, StepFlag } from './run-simulate.ts';
 
 export function registerSimulate(program: Command): void {
   // The order of the steps is that of two different flags.

@@ -1,6 +1,6 @@
 import type { Command } from 'commander';
 import { examples, integerIn, repeatable } from '../options/index.ts';
-import type { TestClusterFlags } from './command-options.ts';
+import type { TestClusterFlags } from './run-test-cluster.ts';
 
 export function registerTestCluster(program: Command): void {
   program

@@ -5,7 +5,14 @@ import { join } from 'node:path';
 import { startUserProgram } from '@trireme/adapter-system';
 import { createCluster } from '@trireme/cluster/node';
 import { readManifestFiles } from '../options/manifest-files.ts';
-import type { TestClusterFlags } from './command-options.ts';
+
+export interface TestClusterFlags {
+  readonly members: number;
+  readonly nodes: number;
+  readonly port?: number;
+  readonly filename: readonly string[];
+  readonly recursive?: boolean;
+}
 
 const endSignals = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 

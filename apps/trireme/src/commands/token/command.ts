@@ -1,6 +1,6 @@
 import { type Command, Option } from 'commander';
 import { type ClusterOptions, duration, examples, memberAddress, nonEmpty, withCluster } from '../options/index.ts';
-import type { CreateTokenOptions, ListTokenOptions, TokenOptions } from './command-options.ts';
+import type { CreateTokenOptions, ListTokenOptions, TokenOptions } from './token-client.ts';
 
 const ttl = (): Option =>
   new Option('--ttl <duration>', 'how long machines can join with the token')

@@ -1,7 +1,7 @@
 import { formatDuration, formatTable } from '@trireme/adapter-terminal';
 import type { ListedToken } from '@trireme/membership';
 import type { ClusterOptions } from '../options/index.ts';
-import type { CreateTokenOptions, ListTokenOptions } from './command-options.ts';
+import type { CreateTokenOptions, ListTokenOptions } from './token-client.ts';
 import { createToken, listTokens, revokeToken } from './token-client.ts';
 
 export async function runCreate({ role, ttl, description, ...options }: CreateTokenOptions): Promise<void> {

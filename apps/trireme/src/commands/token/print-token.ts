@@ -6,7 +6,7 @@ import { bareHost, CodedError } from '@trireme/base';
 import { requireSpec } from '@trireme/dev-cluster';
 import type { JoinRole } from '@trireme/membership';
 import { serverOf, type Target } from '@trireme/target';
-import type { TokenOptions } from './command-options.ts';
+import type { TokenOptions } from './token-client.ts';
 import { createToken, listTokens } from './token-client.ts';
 
 /** Creates a token for each role, and prints a command line with it that keeps it out of the arguments of processes. */

@@ -1,5 +1,25 @@
+import type { JoinRole } from '@trireme/membership';
 import { type CreateTokenRequest, type ListedToken, tokensPath } from '@trireme/membership';
 import { askCluster, type Target } from '@trireme/target';
+import type { ClusterOptions } from '../options/index.ts';
+
+interface NewTokenOptions extends ClusterOptions {
+  /** In milliseconds. */
+  readonly ttl: number;
+}
+
+export interface TokenOptions extends NewTokenOptions {
+  readonly address?: string;
+}
+
+export interface CreateTokenOptions extends NewTokenOptions {
+  readonly role: JoinRole;
+  readonly description?: string;
+}
+
+export interface ListTokenOptions extends ClusterOptions {
+  readonly output: 'text' | 'json';
+}
 
 export async function createToken(cluster: Target, body: CreateTokenRequest): Promise<string> {
   const request = { what: 'create a token', method: 'POST', path: tokensPath, body } as const;

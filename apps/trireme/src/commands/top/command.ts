@@ -1,6 +1,6 @@
 import { type Command, Option } from 'commander';
 import { examples, withPodChoice, withUserCluster } from '../options/index.ts';
-import type { TopOptions } from './command-options.ts';
+import type { TopOptions } from './format-usage.ts';
 
 export function registerTop(program: Command): void {
   const command = program

@@ -1,7 +1,14 @@
 import { formatDuration, formatTable } from '@trireme/adapter-terminal';
 import type { Usage, UsageSeries } from '@trireme/telemetry';
 import { meanOf, peakOf, type Suggestion, sparkline } from '@trireme/telemetry/client';
-import type { TopOptions } from './command-options.ts';
+import type { PodChoiceOptions } from '../options/index.ts';
+
+export interface TopOptions extends PodChoiceOptions {
+  readonly allNamespaces?: boolean;
+  readonly containers?: boolean;
+  readonly sortBy: 'name' | 'cpu' | 'memory';
+  readonly output: 'text' | 'json';
+}
 
 type Column = readonly [title: string, cell: (series: UsageSeries) => string];
 

@@ -5,7 +5,7 @@ import { nodes } from '@trireme/schema/resources';
 import type { Usage, UsageQuery } from '@trireme/telemetry';
 import { type ReaderDeps, readUsage, type Suggestion, suggestRequests } from '@trireme/telemetry/client';
 import { withPods } from '../logs/with-pods.ts';
-import type { TopOptions } from './command-options.ts';
+import type { TopOptions } from './format-usage.ts';
 import { formatSuggestions, formatUsage } from './format-usage.ts';
 
 /** `object`: 'pods', 'nodes' or 'KIND/NAME'. */

@@ -1,6 +1,6 @@
 import { Argument, type Command, InvalidArgumentError, Option } from 'commander';
 import { examples, newFile, nonEmpty, repeatable, withUserCluster } from '../options/index.ts';
-import type { WhatIfOptions } from './command-options.ts';
+import type { WhatIfOptions } from './read-change.ts';
 
 export function registerWhatIf(program: Command): void {
   withUserCluster(

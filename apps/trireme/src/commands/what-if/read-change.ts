@@ -1,7 +1,18 @@
 import { CodedError } from '@trireme/base';
 import type { Change } from '@trireme/what-if';
+import type { ClusterOptions } from '../options/index.ts';
 import { readManifestFiles } from '../options/manifest-files.ts';
-import type { WhatIfOptions } from './command-options.ts';
+
+export interface WhatIfOptions extends ClusterOptions {
+  readonly filename: readonly string[];
+  readonly recursive?: boolean;
+  readonly namespace?: string;
+  readonly nodes?: number;
+  readonly like?: string;
+  readonly kill: readonly string[];
+  readonly save?: string;
+  readonly output: 'text' | 'json';
+}
 
 /** Checks the arguments and reads the manifests. `drain` is undefined without that word. */
 export async function readChange(

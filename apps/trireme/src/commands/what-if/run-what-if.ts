@@ -3,8 +3,8 @@ import { createSystemTime } from '@trireme/adapter-system';
 import { takeSnapshot, whatIf } from '@trireme/cluster/node';
 import { formatJson } from '@trireme/schema';
 import { accessOf, withTransport } from '@trireme/target';
-import type { WhatIfOptions } from './command-options.ts';
 import { formatOutcome } from './format-outcome.ts';
+import type { WhatIfOptions } from './read-change.ts';
 import { readChange } from './read-change.ts';
 
 export async function runWhatIf(drain: readonly string[] | undefined, options: WhatIfOptions): Promise<void> {

@@ -1,3 +1,5 @@
+import { mustRun } from '@trireme/adapter-system';
+import type { IpFamily } from '@trireme/base';
 import {
   type Cidr,
   CodedError,
@@ -79,4 +81,12 @@ export function routeDestinations(json: string): readonly string[] {
   return routes.flatMap(({ dst }: { dst?: unknown }) =>
     typeof dst === 'string' && parseIp(dst.replace(/\/\d+$/, '')) ? [dst] : [],
   );
+}
+
+/** The destinations of the host's routes, for `chooseRanges`. */
+export async function hostRouteDestinations(families: readonly IpFamily[] = ['IPv4']): Promise<readonly string[]> {
+  const listings = families.map((family) =>
+    mustRun('ip', ['-json', family === 'IPv4' ? '-4' : '-6', 'route', 'show', 'table', 'all']),
+  );
+  return (await Promise.all(listings)).flatMap(routeDestinations);
 }

@@ -10,7 +10,7 @@ import {
   splitRanges,
 } from '@trireme/base';
 import { familyKeywords } from '../firewall/cluster-rules.ts';
-import { forwardingSteps, routerSteps } from './forwarding-steps.ts';
+import { forwardingSteps, routerSteps } from './forwarding.ts';
 import { machineFilter } from './machine-filter.ts';
 import type { NetworkStep } from './network-step.ts';
 

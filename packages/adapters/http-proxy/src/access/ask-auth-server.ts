@@ -1,9 +1,45 @@
+import type { Socket } from 'node:net';
 import type { ForwardAuth } from '@trireme/http-routing';
+import type { Fields } from '@trireme/http1';
 import type { Forward } from '../action.ts';
-import type { ClientPlace, ClientStream } from '../client/client-stream.ts';
+import type { Answer, ClientPlace, ClientRequest, ClientStream } from '../client/client-stream.ts';
+import { limits } from '../limits.ts';
 import { askOutside, type MayReach } from './ask-outside.ts';
 import type { AuthAnswer, AuthRequest } from './auth-request.ts';
-import { InnerClient } from './inner-client.ts';
+
+/** The client of a request that the data path sends through its own rules or backends. It takes only the head of the answer. */
+class InnerClient implements ClientStream {
+  readonly request: ClientRequest;
+  readonly place: ClientPlace;
+  readonly respond: (answer: Answer) => void;
+  readonly #cancel: () => void;
+  #bodyBytes = 0;
+
+  constructor(request: ClientRequest, place: ClientPlace, onAnswer: (answer: Answer) => void, cancel: () => void) {
+    this.#cancel = cancel;
+    this.request = request;
+    this.place = place;
+    this.respond = onAnswer;
+  }
+
+  write({ length }: Buffer): boolean {
+    this.#bodyBytes += length;
+    if (this.#bodyBytes > limits.authBodyBytes) this.#cancel();
+    return true;
+  }
+
+  end(): void {}
+
+  breakOff(): void {}
+
+  pause(): void {}
+
+  resume(): void {}
+
+  switchProtocol(_fields: Fields, endpoint: Socket): void {
+    endpoint.destroy();
+  }
+}
 
 export interface AuthServerDeps {
   /** Undefined while egress is off. */

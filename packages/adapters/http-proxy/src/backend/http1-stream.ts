@@ -1,5 +1,7 @@
 import type { Socket } from 'node:net';
+import { connect } from 'node:net';
 import type { ConnectionOptions } from 'node:tls';
+import { connect as connectTls } from 'node:tls';
 import { messageOf } from '@trireme/base';
 import type { HttpEndpoint } from '@trireme/http-routing';
 import { BodyReader, fieldLines, HeadReader, parseResponseHead, type ResponseHead } from '@trireme/http1';
@@ -8,7 +10,9 @@ import type { Deadlines, Limited } from '../deadlines.ts';
 import { limits } from '../limits.ts';
 import { SocketWriter } from '../socket-writer.ts';
 import type { BackendFailure, BackendListener, BackendRequest, BackendStream } from './backend-stream.ts';
-import { connectEndpoint } from './connect-endpoint.ts';
+
+/** All sockets read into this buffer. Otherwise Node.js would allocate 64 KiB for each read. */
+const received = Buffer.allocUnsafeSlow(64 * 1024);
 
 export interface Http1ConnectionOwner {
   readonly deadlines: Deadlines;
@@ -193,4 +197,30 @@ export class Http1BackendConnection implements BackendStream, Limited {
     this.#owner.onClose(this);
     listener?.onFailure({ type, message });
   }
+}
+
+/**
+ * Opens a connection that passes its data to `onData` and emits no 'data' events. `onData` gets a copy, which it may
+ * keep. If it returns false, the socket stops reading until `resume` or `read`.
+ */
+function connectEndpoint(
+  { address, port, source }: HttpEndpoint,
+  tls: ConnectionOptions | undefined,
+  onData: (bytes: Buffer) => boolean,
+): Socket {
+  const callback = (length: number): boolean => {
+    const bytes = Buffer.allocUnsafe(length);
+    received.copy(bytes, 0, 0, length);
+    return onData(bytes);
+  };
+  const options = {
+    host: address,
+    port,
+    ...(source && { localAddress: source }),
+    noDelay: true,
+    keepAlive: true,
+    keepAliveInitialDelay: 30_000,
+    onread: { buffer: received, callback },
+  };
+  return tls ? connectTls({ ...options, ...tls }).setNoDelay(true) : connect(options);
 }

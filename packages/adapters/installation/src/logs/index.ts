@@ -8,6 +8,13 @@
  */
 
 export { answerLogRequest, logQuery, memberLogsPath, nodeLogsRoot } from './log-request.ts';
-export { type LogSource, ownLog } from './log-source.ts';
+export {
+  type LogSource,
+  logFileIn,
+  type MemberPart,
+  memberParts,
+  type NodePart,
+  nodeParts,
+  ownLog,
+} from './log-source.ts';
 export { mostLines, openLog } from './open-log.ts';
-export { logFileIn, type MemberPart, memberParts, type NodePart, nodeParts } from './parts.ts';

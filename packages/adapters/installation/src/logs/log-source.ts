@@ -1,4 +1,11 @@
 import { fstatSync, readFileSync, readlinkSync } from 'node:fs';
+import { join } from 'node:path';
+
+export const memberParts = ['server', 'audit', 'controllers'] as const;
+export const nodeParts = ['agent', 'proxy', 'http-proxy', 'containerd'] as const;
+
+export type MemberPart = (typeof memberParts)[number];
+export type NodePart = (typeof nodeParts)[number];
 
 export type LogSource =
   | { readonly type: 'file'; readonly path: string }
@@ -27,4 +34,9 @@ export function ownLog(): LogSource {
 /** The system service of a process, from its /proc/PID/cgroup. */
 export function unitOf(cgroups: string): string | undefined {
   return /^\d+:(?:name=systemd)?:\/system\.slice\/(?:[^/\n]+\.slice\/)*([^/\n]+\.service)(?:\/|$)/m.exec(cgroups)?.[1];
+}
+
+/** The file of a part in the directory of its member or node. Servers and agents themselves write to standard error. */
+export function logFileIn(directory: string, part: Exclude<MemberPart | NodePart, 'server' | 'agent'>): LogSource {
+  return { type: 'file', path: join(directory, 'logs', `${part}.log`) };
 }

@@ -1,18 +1,25 @@
-import { equalJson, type JsonObject, type Pausable } from '@trireme/base';
+import { equalJson, isJsonObject, type JsonObject, type Pausable } from '@trireme/base';
 import type { ApiObject } from '@trireme/schema';
-import { builtInManager } from './built-in-manager.ts';
+import { parseExactJson } from '@trireme/schema';
+import type { StatusCause } from '@trireme/schema/types/meta/v1';
+import { goQuote } from '../errors/go-quote.ts';
+import type { StatusError } from '../errors/status-error.ts';
+import { statusErrors } from '../errors/status-errors.ts';
+import { canonicalJson } from '../object/template-hash.ts';
 import type { Comparison } from './compare.ts';
-import { type Conflict, conflictError } from './conflicts.ts';
+import { compareValues } from './compare.ts';
 import type { FieldSet } from './field-set.ts';
 import {
   emptyFieldSet,
+  fieldPathsOf,
   intersectFieldSets,
   isEmptyFieldSet,
   subtractFieldSets,
   subtractFieldSetsDeep,
   unionFieldSets,
 } from './field-set.ts';
-import { allowedByLastApplied, withLastApplied } from './last-applied.ts';
+import { fieldPathText } from './fields-v1.ts';
+import type { Managed } from './managers.ts';
 import {
   decodeManagedFields,
   encodeManagedFields,
@@ -34,6 +41,18 @@ import {
   unownedFields,
   withManagedFields,
 } from './tracking.ts';
+
+/** The annotation in which client-side apply keeps the configuration that it applied last. */
+const lastAppliedAnnotation = 'kubectl.kubernetes.io/last-applied-configuration';
+
+/** The fields of an applied configuration that another manager owns. */
+interface Conflict {
+  readonly owner: Managed;
+  readonly set: FieldSet;
+}
+
+/** The field manager of the CustomResourceDefinitions that a cluster creates itself. Any apply takes its fields without a conflict. */
+export const builtInManager = 'gateway-definitions-controller';
 
 /** The managers before an apply. All fields of an object without managers get the manager `before-first-apply`. */
 function managersForApply(live: ApiObject | undefined, tracking: FieldTracking): Managers {
@@ -133,4 +152,70 @@ function prune(merged: JsonObject, managers: Managers, last: FieldSet, shape: Sh
   // Also keep fields without a manager, except those that the applier itself owned.
   const gone = intersectFieldSets(subtractFieldSets(all, setOf(restored)), lastNamed);
   return without(gone);
+}
+
+/** True until another manager writes the versions of a definition that the cluster has created. */
+export function isBuiltInDefinition({ metadata }: ApiObject): boolean {
+  const owners = (metadata.managedFields ?? []).filter(({ fieldsV1 }) => {
+    const { 'f:spec': spec = {} } = (fieldsV1 ?? {}) as { readonly 'f:spec'?: object };
+    return 'f:versions' in spec;
+  });
+  return owners.length > 0 && owners.every(({ manager }) => manager === builtInManager);
+}
+
+function ownerText({ manager, operation, apiVersion, subresource }: Managed): string {
+  const named = subresource === '' ? goQuote(manager) : `${goQuote(manager)} with subresource ${goQuote(subresource)}`;
+  return operation === 'Update' ? `${named} using ${apiVersion}` : named;
+}
+
+/** The Status 409 of server-side apply, with a cause for each field. */
+function conflictError(conflicts: readonly Conflict[]): StatusError {
+  const found = conflicts
+    .map(({ owner, set }) => ({ owner: ownerText(owner), fields: [...fieldPathsOf(set)].map(fieldPathText) }))
+    .sort((a, b) => (a.owner < b.owner ? -1 : a.owner > b.owner ? 1 : 0));
+  const causes: readonly StatusCause[] = found.flatMap(({ owner, fields }) =>
+    fields.map((field) => ({ reason: 'FieldManagerConflict', message: `conflict with ${owner}`, field })),
+  );
+  const [first] = found;
+  const message =
+    causes.length === 1 && first
+      ? `Apply failed with 1 conflict: conflict with ${first.owner}: ${first.fields.join()}`
+      : `Apply failed with ${causes.length} conflicts: ${found
+          .flatMap(({ owner, fields }) => [`conflicts with ${owner}:`, ...fields.map((field) => `- ${field}`)])
+          .join('\n')}`;
+  return statusErrors.applyConflict(causes, message);
+}
+
+function lastAppliedOf(live: ApiObject): JsonObject | undefined {
+  const text = live.metadata.annotations?.[lastAppliedAnnotation];
+  if (text === undefined) return undefined;
+  try {
+    const value = parseExactJson(text);
+    return isJsonObject(value) && value.apiVersion === live.apiVersion ? value : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+/**
+ * The fields whose values are still those of the last client-side apply. They cause no conflicts when a user changes
+ * from client-side to server-side apply.
+ */
+function allowedByLastApplied(live: ApiObject, shape: Shape): FieldSet {
+  const last = lastAppliedOf(live);
+  if (!last) return emptyFieldSet;
+  const { added, removed, modified } = compareValues(last, live as unknown as JsonObject, shape);
+  return [added, removed, modified].reduce(subtractFieldSets, toFieldSet(last, shape));
+}
+
+/** Updates the annotation when kubectl uses server-side apply, so that users can return to client-side apply. */
+function withLastApplied(object: ApiObject, config: ApiObject, manager: string): ApiObject {
+  if (manager !== 'kubectl' || !object.metadata.annotations?.[lastAppliedAnnotation]) return object;
+  const { annotations, ...metadata } = config.metadata;
+  const { [lastAppliedAnnotation]: _own, ...others } = annotations ?? {};
+  const text = `${canonicalJson({ ...config, metadata: annotations ? { ...metadata, annotations: others } : metadata })}\n`;
+  return {
+    ...object,
+    metadata: { ...object.metadata, annotations: { ...object.metadata.annotations, [lastAppliedAnnotation]: text } },
+  };
 }

@@ -1,10 +1,18 @@
-import { failedDeletePrecondition, joinObjectKey, StatusError, statusErrors } from '@trireme/api-machinery';
-import { cloneJson, equalJson } from '@trireme/base';
-import type { Clock, Random } from '@trireme/ports';
+import {
+  failedDeletePrecondition,
+  joinObjectKey,
+  parseFieldSelector,
+  parseLabelSelector,
+  StatusError,
+  statusErrors,
+} from '@trireme/api-machinery';
+import { cloneJson, equalJson, utf8 } from '@trireme/base';
+import type { Clock, HttpRequest, HttpResponse, Random } from '@trireme/ports';
 import {
   type ApiObject,
   apiVersionOf,
   builtinResources,
+  contentHash,
   type ObjectList,
   type ResourceRef,
   type ServedResource,
@@ -20,10 +28,8 @@ import type {
   WatchOptions,
   WriteOptions,
 } from '../api-client.ts';
-import { answerDiscovery } from './fake-discovery.ts';
 import { isRemovable, prepareCreate, prepareDelete, prepareUpdate } from './fake-lifecycle.ts';
 import { applyFakePatch } from './fake-patch.ts';
-import { isSelected } from './fake-selector.ts';
 import { createFakeStore, type FakeStore } from './fake-store.ts';
 
 /** A request as an interceptor sees it, before it takes effect. */
@@ -221,4 +227,45 @@ function expiredStatus(from: number) {
     code: 410,
     message,
   } as const;
+}
+
+/** Aggregated discovery at /api and /apis, with an ETag. Throws for any other request. */
+function answerDiscovery(served: readonly ServedResource[], { path, headers }: HttpRequest): HttpResponse {
+  if (path !== '/api' && path !== '/apis') throw new TypeError(`the fake API does not answer GET ${path}`);
+  const listed = served.filter(({ group }) => (group === '') === (path === '/api'));
+  const groups = [...new Set(listed.map(({ group }) => group))];
+  const items = groups.map((name) => ({ metadata: { name }, versions: versionsOf(listed, name) }));
+  const body = JSON.stringify({ kind: 'APIGroupDiscoveryList', apiVersion: 'apidiscovery.k8s.io/v2', items });
+  const etag = contentHash(body);
+  if (headers['if-none-match'] === etag) return { status: 304, headers: { etag }, body: new Uint8Array(0) };
+  return { status: 200, headers: { etag }, body: utf8(body) };
+}
+
+function versionsOf(served: readonly ServedResource[], group: string): readonly object[] {
+  const inGroup = served.filter((resource) => resource.group === group);
+  return [...new Set(inGroup.map(({ version }) => version))].map((version) => ({
+    version,
+    resources: inGroup
+      .filter((resource) => resource.version === version)
+      .map(({ resource, kind, namespaced, verbs }) => ({
+        resource,
+        responseKind: kind,
+        scope: namespaced ? 'Namespaced' : 'Cluster',
+        verbs,
+      })),
+  }));
+}
+
+/** True if a list or watch with these options includes the object. Every field can be selected. */
+function isSelected(object: ApiObject, options: ListOptions): boolean {
+  if (options.namespace && object.metadata.namespace !== options.namespace) return false;
+  if (options.labelSelector && !parseLabelSelector(options.labelSelector).matches(object.metadata.labels)) return false;
+  if (!options.fieldSelector) return true;
+  return parseFieldSelector(options.fieldSelector).matches((field) => String(valueAt(object, field) ?? ''));
+}
+
+function valueAt(object: unknown, path: string): unknown {
+  let value = object;
+  for (const key of path.split('.')) value = (value as Record<string, unknown> | undefined)?.[key];
+  return value;
 }

@@ -1,5 +1,9 @@
-import type { MatchResources } from '@trireme/schema/types/admissionregistration/v1';
-import { chain, each, fillAbsent, over } from '../fill.ts';
+import type {
+  MatchResources,
+  MutatingWebhook,
+  ValidatingWebhook,
+} from '@trireme/schema/types/admissionregistration/v1';
+import { chain, each, fill, fillAbsent, over } from '../fill.ts';
 
 /** A rule matches namespaced and cluster-scoped resources unless it says otherwise. */
 export const defaultRules: <R extends { readonly scope?: string | undefined }>(rules: readonly R[]) => readonly R[] =
@@ -20,3 +24,13 @@ export const defaultMatchResources: (resources: MatchResources) => MatchResource
   (resources) => over(resources, 'resourceRules', defaultRules),
   (resources) => over(resources, 'excludeResourceRules', defaultRules),
 );
+
+/** The defaults that mutating and validating webhooks share. */
+export function defaultWebhook<W extends MutatingWebhook | ValidatingWebhook>(webhook: W): W {
+  const matching = defaultMatching<MutatingWebhook | ValidatingWebhook>(webhook);
+  const defaulted = fillAbsent(matching, { failurePolicy: 'Fail', timeoutSeconds: 10 });
+  const ruled = over(defaulted, 'rules', defaultRules);
+  return over(ruled, 'clientConfig', (config) =>
+    over(config, 'service', (service) => fill(service, { port: 443 })),
+  ) as W;
+}

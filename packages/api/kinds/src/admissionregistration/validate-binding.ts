@@ -12,7 +12,7 @@ import type {
   ValidatingAdmissionPolicyBindingSpec,
 } from '@trireme/schema/types/admissionregistration/v1';
 import { type Findings, mustBeOneOf, mustBeSetAndFit, mustFitIfSet } from '../field-rules.ts';
-import { validateMatchResources } from './validate-match-resources.ts';
+import { validateMatchResources } from './validate-rules.ts';
 
 function* validateParamRef({ name, selector, parameterNotFoundAction }: ParamRef, path: FieldPath): Findings {
   const exclusive = 'name and selector are mutually exclusive';

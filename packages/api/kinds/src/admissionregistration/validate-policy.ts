@@ -13,8 +13,7 @@ import type {
   Variable,
 } from '@trireme/schema/types/admissionregistration/v1';
 import { type Findings, mustBeOneOfIfSet } from '../field-rules.ts';
-import { validateMatchConditions } from './validate-match-conditions.ts';
-import { validateMatchResources } from './validate-match-resources.ts';
+import { validateMatchConditions, validateMatchResources } from './validate-rules.ts';
 
 function* validateParamKind({ apiVersion = '', kind = '' }: ParamKind, path: FieldPath): Findings {
   const versionPath = path.child('apiVersion');

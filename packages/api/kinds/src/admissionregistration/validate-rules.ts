@@ -1,6 +1,19 @@
-import { type FieldPath, fieldErrors, pathSegmentErrors } from '@trireme/api-machinery';
-import type { NamedRuleWithOperations, RuleWithOperations } from '@trireme/schema/types/admissionregistration/v1';
-import { type Findings, mustBeOneOfIfSet, mustFit } from '../field-rules.ts';
+import {
+  type FieldPath,
+  fieldErrors,
+  pathSegmentErrors,
+  qualifiedNameErrors,
+  validateLabelSelector,
+} from '@trireme/api-machinery';
+import type {
+  MatchCondition,
+  MatchResources,
+  NamedRuleWithOperations,
+  RuleWithOperations,
+} from '@trireme/schema/types/admissionregistration/v1';
+import { type Findings, mustBeOneOfIfSet, mustBeSetAndFit, mustFit } from '../field-rules.ts';
+
+const maxConditions = 64;
 
 const operationNames = ['*', 'CONNECT', 'CREATE', 'DELETE', 'UPDATE'];
 
@@ -73,5 +86,27 @@ export function* mustNotMutateDeletes(rules: readonly NamedRuleWithOperations[] 
   const supported = operationNames.filter((operation) => operation !== 'DELETE');
   for (const operation of rules.flatMap(({ operations = [] }) => operations)) {
     yield* mustBeOneOfIfSet(path.child('resourceRules', 'operations'), operation, supported);
+  }
+}
+
+/** Checks all but the syntax of the expressions. */
+export function* validateMatchConditions(conditions: readonly MatchCondition[] = [], path: FieldPath): Findings {
+  if (conditions.length > maxConditions) yield fieldErrors.tooMany(path, conditions.length, maxConditions);
+  const names = conditions.map(({ name }) => name);
+  for (const [i, { name, expression }] of conditions.entries()) {
+    if (expression.trim() === '') yield fieldErrors.required(path.index(i).child('expression'));
+    yield* mustBeSetAndFit(qualifiedNameErrors, path.index(i).child('name'), name);
+    if (name && names.indexOf(name) < i) yield fieldErrors.duplicate(path.index(i).child('name'), name);
+  }
+}
+
+export function* validateMatchResources(match: MatchResources | undefined, path: FieldPath): Findings {
+  if (!match) return;
+  yield* mustBeOneOfIfSet(path.child('matchPolicy'), match.matchPolicy, ['Equivalent', 'Exact']);
+  for (const name of ['namespaceSelector', 'objectSelector'] as const) {
+    yield* validateLabelSelector(match[name], path.child(name));
+  }
+  for (const name of ['resourceRules', 'excludeResourceRules'] as const) {
+    for (const [i, rule] of (match[name] ?? []).entries()) yield* validateNamedRule(rule, path.child(name).index(i));
   }
 }

@@ -14,8 +14,7 @@ import type {
 } from '@trireme/schema/types/admissionregistration/v1';
 import { type Findings, mustBeOneOfIfSet, mustFit } from '../field-rules.ts';
 import { serviceErrors, urlErrors } from '../webhook-rules.ts';
-import { validateMatchConditions } from './validate-match-conditions.ts';
-import { validateRule } from './validate-rules.ts';
+import { validateMatchConditions, validateRule } from './validate-rules.ts';
 
 type Webhook = ValidatingWebhook | MutatingWebhook;
 type Webhooks = readonly Webhook[];

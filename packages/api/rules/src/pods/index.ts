@@ -18,8 +18,7 @@ export { disruptionAllowedCondition, withAllowedDisruptions } from './disruption
 export { hostPortKeys, hostPortsOf, isHostPortUsed } from './host-ports.ts';
 export { defaultPullPolicy, pullPolicyOf } from './image-pull-policy.ts';
 export type { PodListener, PodListenerList } from './listeners.ts';
-export { isMirrorPod, mirrorPodAnnotation } from './mirror-pod.ts';
-export { podReferences } from './pod-references.ts';
+export { claimNameOf, claimNamesOf, podReferences } from './pod-references.ts';
 export {
   containerLimits,
   containerRequests,
@@ -30,6 +29,13 @@ export {
   podLimits,
   podRequests,
 } from './pod-resources.ts';
-export { isPodActive, isPodAvailable, isPodReady, isPodTerminal, readySinceMs } from './pod-state.ts';
+export {
+  isMirrorPod,
+  isPodActive,
+  isPodAvailable,
+  isPodReady,
+  isPodTerminal,
+  mirrorPodAnnotation,
+  readySinceMs,
+} from './pod-state.ts';
 export { type QosClass, qosClassOf, storedQosClass } from './qos-class.ts';
-export { claimNameOf, claimNamesOf } from './volume-claims.ts';

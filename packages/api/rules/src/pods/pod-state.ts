@@ -1,6 +1,9 @@
 import { getCondition, isConditionTrue, parseTime } from '@trireme/api-machinery';
 import type { Pod } from '@trireme/schema/types/core/v1';
 
+/** Marks the API's copy of a static pod, which a kubelet runs from a file of its node. */
+export const mirrorPodAnnotation = 'kubernetes.io/config.mirror';
+
 /**
  * True if the pod's phase is Succeeded or Failed: its containers have ended and none starts again. The object still
  * exists, but the pod uses no resources of its node.
@@ -30,4 +33,8 @@ export function isPodAvailable(pod: Pick<Pod, 'status'>, minReadySeconds: number
   if (minReadySeconds === 0) return true;
   const sinceMs = readySinceMs(pod);
   return sinceMs !== undefined && sinceMs + minReadySeconds * 1000 <= nowMs;
+}
+
+export function isMirrorPod({ metadata }: Pick<Pod, 'metadata'>): boolean {
+  return metadata.annotations?.[mirrorPodAnnotation] !== undefined;
 }

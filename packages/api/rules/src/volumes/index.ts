@@ -4,15 +4,13 @@
  */
 
 export { attachmentName, attachmentVolumeName, hexHash } from './attachment-name.ts';
-export { bindingAnnotations } from './binding-annotations.ts';
 export { awaitsNodeResize, failedResizeStatus, pendingResizeStatus, resizedStatus } from './claim-resize.ts';
 export { findVolume, hasSameMode, isUsableOn, storageOf, volumeMismatch } from './find-volume.ts';
-export { isDefaultStorageClass } from './is-default-storage-class.ts';
 export {
   enforceSizeAnnotation,
   localPathProvisioner,
   sizeEnforcedCondition,
   volumesDirectoryAnnotation,
 } from './local-path.ts';
-export { isReservedFor, reserveVolume } from './reserve-volume.ts';
-export { betaClassAnnotation, storageClassName } from './storage-class-name.ts';
+export { bindingAnnotations, isReservedFor, reserveVolume } from './reserve-volume.ts';
+export { betaClassAnnotation, isDefaultStorageClass, storageClassName } from './storage-class-name.ts';

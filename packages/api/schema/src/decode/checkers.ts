@@ -1,10 +1,18 @@
 import { isJsonObject, isShared, setOwn, shareValue } from '@trireme/base';
 import { compilePerTable } from '../compile-per-table.ts';
-import type { FieldType, TypeData, TypeExpr, TypeTable } from '../type-table.ts';
+import type { FieldType, Scalar, TypeData, TypeExpr, TypeTable } from '../type-table.ts';
 import { unsetValue } from '../unset-value.ts';
 import { type Check, checkAny, checkIntOrString, checkQuantity, scalarCheck, timeCheck } from './check-scalars.ts';
 import type { DecodeContext } from './decode-context.ts';
-import { goElementName, goTypeName, goTypeNameOfField } from './go-type-name.ts';
+
+const scalarNames: Readonly<Record<Scalar, string>> = {
+  string: 'string',
+  'string:byte': '[]uint8',
+  int32: 'int32',
+  int64: 'int64',
+  number: 'float64',
+  boolean: 'bool',
+};
 
 const group = 'apiextensions-apiserver.pkg.apis.apiextensions.v1';
 
@@ -239,4 +247,29 @@ function nullItem(table: TypeTable, type: TypeExpr): unknown {
             : null;
     }
   }
+}
+
+/** 'api.core.v1.Pod' -> 'v1.Pod', as Go's reflection prints it. */
+function goTypeName(type: TypeExpr): string {
+  switch (type.kind) {
+    case 'scalar':
+      return scalarNames[type.scalar];
+    case 'list':
+      return `[]${goTypeName(type.of)}`;
+    case 'map':
+      return `map[string]${goTypeName(type.of)}`;
+    case 'named':
+      return type.typeId.split('.').slice(-2).join('.');
+  }
+}
+
+function goTypeNameOfField(field: FieldType): string {
+  return field.goType ?? goTypeName(field.type);
+}
+
+/** The name of the element type of a list or map. The list or map may be a named type in Go. */
+function goElementName(listName: string, element: TypeExpr): string {
+  if (listName.startsWith('[]')) return listName.slice(2);
+  if (listName.startsWith('map[string]')) return listName.slice(11);
+  return goTypeName(element);
 }

@@ -1,8 +1,20 @@
+import { CodedError } from '@trireme/base';
 import type { JsonPath } from '../json/json-path.ts';
 import { formatJsonPath } from '../json/json-path.ts';
 import { quoteGo } from '../json/quote.ts';
-import { DecodeError } from './decode-error.ts';
 import { conversionError, type GoKind, isNumber, jsonKind } from './go-kind.ts';
+
+/**
+ * A body that does not fit its type. The message is that of Kubernetes without its first part, which names the object:
+ * see `cannotBeHandled`.
+ */
+export class DecodeError extends CodedError<'bad-object'> {
+  override readonly name = 'DecodeError';
+
+  constructor(message: string, options?: { readonly cause?: unknown }) {
+    super('bad-object', message, options);
+  }
+}
 
 /** As upstream, which limits the size of the answer to an invalid body. */
 const maxStrictErrors = 100;

@@ -5,8 +5,7 @@ import type { GroupVersionKind } from '../object.ts';
 import type { TypeTable } from '../type-table.ts';
 import { placeAt } from '../typed-path.ts';
 import { checkOfType } from './checkers.ts';
-import { DecodeContext } from './decode-context.ts';
-import { DecodeError } from './decode-error.ts';
+import { DecodeContext, DecodeError } from './decode-context.ts';
 import type { Decoded, DecodeOptions } from './decoded.ts';
 
 /**

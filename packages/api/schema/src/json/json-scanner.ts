@@ -1,7 +1,15 @@
-import { getOwn } from '@trireme/base';
+import { CodedError, getOwn } from '@trireme/base';
 import type { JsonPath } from './json-path.ts';
-import { JsonSyntaxError } from './json-syntax-error.ts';
 import { quoteGoCharacter } from './quote.ts';
+
+/** Text that is not JSON. The message is that of Go's decoder, which clients show and match. */
+export class JsonSyntaxError extends CodedError<'bad-json'> {
+  override readonly name = 'JsonSyntaxError';
+
+  constructor(message: string) {
+    super('bad-json', message);
+  }
+}
 
 /**
  * A slow JSON reader that reports syntax errors in the words of Go's decoder, and finds repeated keys. It runs only if

@@ -1,8 +1,7 @@
 import { type Bytes, fromUtf8, type JsonValue } from '@trireme/base';
 import { parseExactJson } from './exact-json.ts';
 import type { JsonPath } from './json-path.ts';
-import { scanJson } from './json-scanner.ts';
-import { JsonSyntaxError } from './json-syntax-error.ts';
+import { JsonSyntaxError, scanJson } from './json-scanner.ts';
 
 export interface ParseJsonOptions {
   /** True: find repeated keys, of which the last one wins. Doubles the cost. */

@@ -1,12 +1,15 @@
 import { type FieldError, type FieldPath, fieldErrors } from '@trireme/api-machinery';
 import { countSteps, isJsonObject } from '@trireme/base';
-import type { JSONSchemaProps } from '@trireme/schema/types/apiextensions/v1';
+import type { JSONSchemaProps, ValidationRule } from '@trireme/schema/types/apiextensions/v1';
+import { resolveFieldPath } from '../field-path.ts';
 import { type Occurrences, occurrencesWithin, RuleCosts } from '../rules/rule-costs.ts';
 import { headerFields } from './header-problem.ts';
 import { keyErrors, listErrors } from './list-errors.ts';
 import { ruleErrors } from './rule-errors.ts';
 import { schemaAt } from './subschemas.ts';
-import { validationErrors } from './validation-errors.ts';
+
+const reasons = ['FieldValueDuplicate', 'FieldValueForbidden', 'FieldValueInvalid', 'FieldValueRequired'];
+const lineBreak = /[\n\r]/;
 
 type Errors = Iterable<FieldError>;
 
@@ -192,5 +195,37 @@ function* extensionErrors(schema: JSONSchemaProps, at: FieldPath): Errors {
   }
   if (mapType !== 'atomic' && mapType !== 'granular') {
     yield fieldErrors.notSupported(at.child('x-kubernetes-map-type'), mapType, ['atomic', 'granular']);
+  }
+}
+
+/** The rules for the texts of x-kubernetes-validations. The expressions are compiled elsewhere. */
+function* validationErrors(schema: JSONSchemaProps, at: FieldPath): Iterable<FieldError> {
+  for (const [i, rule] of (schema['x-kubernetes-validations'] ?? []).entries()) {
+    const path = at.child('x-kubernetes-validations').index(i);
+    yield* messageErrors(rule, path);
+    const { messageExpression = '', reason, fieldPath = '' } = rule;
+    if (messageExpression !== '' && messageExpression.trim() === '') {
+      const detail = 'messageExpression must be non-empty if specified';
+      yield fieldErrors.required(path.child('messageExpression'), detail);
+    }
+    if (reason !== undefined && !reasons.includes(reason)) {
+      yield fieldErrors.notSupported(path.child('reason'), reason, reasons);
+    }
+    if (fieldPath === '') continue;
+    const invalid = (detail: string): FieldError => fieldErrors.invalid(path.child('fieldPath'), fieldPath, detail);
+    if (fieldPath.trim() === '') yield invalid('must be non-empty if specified');
+    if (lineBreak.test(fieldPath)) yield invalid('must not contain line breaks');
+    if ('error' in resolveFieldPath(fieldPath, schema)) yield invalid('must be a valid path');
+  }
+}
+
+function* messageErrors({ rule = '', message = '' }: ValidationRule, path: FieldPath): Iterable<FieldError> {
+  const text = message.trim();
+  const invalid = (detail: string): FieldError => fieldErrors.invalid(path.child('message'), message, detail);
+  if (rule.trim() === '') yield fieldErrors.required(path.child('rule'), 'rule is not specified');
+  else if (message !== '' && text === '') yield invalid('must be non-empty if specified');
+  else if (lineBreak.test(text)) yield invalid('must not contain line breaks');
+  else if (lineBreak.test(rule.trim()) && text === '') {
+    yield fieldErrors.required(path.child('message'), 'message must be specified if rule contains line breaks');
   }
 }

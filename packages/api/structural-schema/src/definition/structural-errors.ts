@@ -2,7 +2,7 @@ import { type FieldError, type FieldPath, fieldErrorMessage, fieldErrors } from 
 import { equalJson, getOwn } from '@trireme/base';
 import { compilePattern, Failure } from '@trireme/cel';
 import type { JSONSchemaProps } from '@trireme/schema/types/apiextensions/v1';
-import { intOrString } from './int-or-string.ts';
+import { intOrString } from '../schema-node.ts';
 import { schemaAt, someSchema } from './subschemas.ts';
 
 type Errors = Iterable<FieldError>;

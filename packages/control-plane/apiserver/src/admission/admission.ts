@@ -1,7 +1,7 @@
 import type { FieldError } from '@trireme/api-machinery';
 import type { JsonObject } from '@trireme/base';
 import type { Kind } from '@trireme/kinds';
-import type { ApiObject, GroupVersionKind } from '@trireme/schema';
+import type { ApiObject, GroupVersionKind, ResourceRef } from '@trireme/schema';
 import { shareSpec } from '@trireme/schema';
 import type { UserInfo } from '../auth/user-info.ts';
 import type { GuardedWrites } from '../store/guarded-writes.ts';
@@ -129,4 +129,13 @@ export function createAdmission(plugins: readonly AdmissionPlugin[]): Admission 
       }
     },
   };
+}
+
+/** Selects writes of a resource with one of these operations. Writes of its subresources are not included. */
+export function writesOf(
+  { group, resource }: Pick<ResourceRef, 'group' | 'resource'>,
+  ...operations: readonly AdmissionRequest['operation'][]
+): AdmissionPlugin['handles'] {
+  return ({ kind, operation, subresource }) =>
+    subresource === '' && kind.ref.resource === resource && kind.ref.group === group && operations.includes(operation);
 }

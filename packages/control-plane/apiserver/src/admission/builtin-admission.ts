@@ -1,11 +1,16 @@
 import type { Random } from '@trireme/ports';
+import {
+  defaultPodSecurity,
+  type PodSecurityConfiguration,
+  parsePodSecurityConfiguration,
+} from '@trireme/rules/pod-security';
+import { type LimitedResource, parseLimitedResources } from '@trireme/rules/quota';
 import type { Rbac } from '../authz/rbac.ts';
 import type { ApiCatalogue } from '../catalogue/api-catalogue.ts';
 import { terminatingAdmission } from '../custom-resources/terminating-admission.ts';
 import type { ObjectStore } from '../store/object-store.ts';
 import type { AdmissionPlugin } from './admission.ts';
 import { type AdmissionControl, selectPlugins } from './admission-control.ts';
-import { parsePluginConfigurations } from './plugin-configurations.ts';
 import { alwaysDeny } from './plugins/always-deny.ts';
 import { alwaysPullImages } from './plugins/always-pull-images.ts';
 import { type CertificateAdmissionDeps, certificateAdmission } from './plugins/certificates/certificate-admission.ts';
@@ -14,6 +19,7 @@ import { defaultStorageClass } from './plugins/default-storage-class.ts';
 import { defaultTolerationSeconds } from './plugins/default-toleration-seconds.ts';
 import { denyServiceExternalIps } from './plugins/deny-service-external-ips.ts';
 import { deviceAccess } from './plugins/device-access.ts';
+import { type EventLimit, parseEventLimits } from './plugins/event-rate-limit/event-limits.ts';
 import { eventRateLimit } from './plugins/event-rate-limit/event-rate-limit.ts';
 import { extendedResourceToleration } from './plugins/extended-resource-toleration.ts';
 import { limitPodHardAntiAffinityTopology } from './plugins/limit-pod-hard-anti-affinity-topology.ts';
@@ -42,6 +48,12 @@ import type { PolicyMetrics } from './policies/policy-metrics.ts';
 import { validatingPolicies } from './policies/validating-policies.ts';
 import { mutatingWebhooks } from './webhooks/mutating-webhooks.ts';
 import { validatingWebhooks, type WebhookDeps } from './webhooks/validating-webhooks.ts';
+
+interface PluginConfigurations {
+  readonly podSecurity: PodSecurityConfiguration;
+  readonly eventLimits: readonly EventLimit[];
+  readonly limitedResources: readonly LimitedResource[];
+}
 
 export interface BuiltinAdmissionDeps extends CertificateAdmissionDeps {
   readonly store: ObjectStore;
@@ -99,4 +111,14 @@ export function builtinAdmission(
     alwaysDeny,
   ];
   return selectPlugins(plugins, control);
+}
+
+/** Reads the configurations of plugins. Throws an error with the field that is wrong or missing. */
+export function parsePluginConfigurations({ enable, configurations = {} }: AdmissionControl): PluginConfigurations {
+  const { EventRateLimit, PodSecurity, ResourceQuota } = configurations;
+  return {
+    podSecurity: PodSecurity ? parsePodSecurityConfiguration(PodSecurity) : defaultPodSecurity,
+    eventLimits: enable?.includes('EventRateLimit') ? parseEventLimits(EventRateLimit) : [],
+    limitedResources: parseLimitedResources(ResourceQuota),
+  };
 }

@@ -1,12 +1,13 @@
+import type { Metrics } from '@trireme/base/metrics';
 import { sleep } from '@trireme/ports';
 import { apiservices, endpointslices, services } from '@trireme/schema/resources';
-import type { APIService } from '@trireme/schema/types/apiregistration/v1';
+import type { APIService, APIServiceCondition } from '@trireme/schema/types/apiregistration/v1';
 import { createKeyedWorker } from '../keyed-worker.ts';
 import type { ServerCore } from '../server-core.ts';
 import { followCache } from '../store/follow-cache.ts';
+import type { ResourceCache } from '../store/resource-cache.ts';
 import { checkServer } from './check-server.ts';
 import type { FrontProxy } from './front-proxy.ts';
-import { observeAvailability } from './observe-availability.ts';
 import { createRemoteGroups } from './remote-groups.ts';
 
 const checkEveryMs = 30_000;
@@ -49,4 +50,33 @@ export function aggregateServers(core: ServerCore, frontProxy: FrontProxy | unde
       check(() => true);
     }
   });
+}
+
+/** Shows the condition Available of all APIServices in the metrics that the usual alerts read. */
+function observeAvailability(metrics: Metrics, apiServices: ResourceCache): void {
+  const available = new Map<string, boolean>();
+  metrics.reading(
+    'aggregator_unavailable_apiservice',
+    '1 for each APIService that is unavailable, else 0.',
+    'gauge',
+    () => [...available].map(([name, is]) => [is ? 0 : 1, { name }]),
+  );
+  const outages = metrics.counter(
+    'aggregator_unavailable_apiservice_total',
+    'Times that an APIService became unavailable.',
+    ['name', 'reason'],
+  );
+  followCache(apiServices, {
+    changed({ object }) {
+      const { name = '' } = object.metadata;
+      const { status, reason = 'UnknownReason' } = availabilityOf(object as APIService) ?? {};
+      if (available.get(name) && status !== 'True') outages.of(name, reason).add(1);
+      available.set(name, status === 'True');
+    },
+    removed: (key) => void available.delete(key.slice(apiServices.prefix.length)),
+  });
+}
+
+function availabilityOf({ status }: APIService): APIServiceCondition | undefined {
+  return status?.conditions?.find(({ type }) => type === 'Available');
 }

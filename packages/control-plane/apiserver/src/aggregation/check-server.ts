@@ -1,15 +1,23 @@
 import { goQuote, isStatus, setCondition, timeText } from '@trireme/api-machinery';
 import type { ApiObject } from '@trireme/schema';
-import { apiservices, services } from '@trireme/schema/resources';
+import { apiservices, endpointslices, services } from '@trireme/schema/resources';
 import type { APIService, APIServiceCondition } from '@trireme/schema/types/apiregistration/v1';
 import type { Service } from '@trireme/schema/types/core/v1';
+import type { EndpointSlice } from '@trireme/schema/types/discovery/v1';
 import { bootstrapContext } from '../bootstrap/bootstrap.ts';
 import type { ServerCore } from '../server-core.ts';
+import type { ObjectStore } from '../store/object-store.ts';
 import { explainFailure } from '../webhook/call-failures.ts';
 import { readServerDocuments } from './read-server-documents.ts';
+import type { RemoteService } from './remote-group-version.ts';
 import { remotePath, serviceOf } from './remote-group-version.ts';
 import type { RemoteGroup, RemoteGroups } from './remote-groups.ts';
-import { serviceProblem } from './service-problem.ts';
+
+/** Why a Service cannot answer, with upstream's reason and message for the condition of an APIService. */
+interface ServiceProblem {
+  readonly reason: string;
+  readonly message: string;
+}
 
 type CheckDeps = Pick<ServerCore, 'catalogue' | 'registry' | 'store' | 'time'>;
 
@@ -64,4 +72,32 @@ async function writeAvailable(
     // Deleted during the check.
     if (!isStatus(error, 'NotFound')) throw error;
   }
+}
+
+/** Checks whether a Service has ready endpoints for a port. Undefined if it has. */
+function serviceProblem(store: ObjectStore, { namespace, name, port }: RemoteService): ServiceProblem | undefined {
+  const service = store.cached(services, namespace, name)?.object as Service | undefined;
+  const place = `service/${name} in "${namespace}"`;
+  if (!service) return { reason: 'ServiceNotFound', message: `${place} is not present` };
+  const { type = 'ClusterIP', ports = [] } = service.spec;
+  if (type !== 'ClusterIP') return undefined;
+  const found = ports.find((each) => each.port === port);
+  if (!found) return { reason: 'ServicePortError', message: `${place} is not listening on port ${port}` };
+  const slices = slicesOf(store, namespace, name);
+  if (slices.length === 0) return { reason: 'EndpointsNotFound', message: `cannot find endpointslices for ${place}` };
+  const portName = found.name ?? '';
+  const isReady = slices.some(
+    ({ endpoints = [], ports: own = [] }) =>
+      endpoints.some(({ conditions }) => conditions?.ready !== false) &&
+      own.some((each) => (each.name ?? '') === portName && each.port !== undefined),
+  );
+  if (isReady) return undefined;
+  const message = `endpointslices for ${place} have no addresses with port name "${portName}"`;
+  return { reason: 'MissingEndpoints', message };
+}
+
+function slicesOf({ feed }: ObjectStore, namespace: string, service: string): readonly EndpointSlice[] {
+  const cache = feed.cache(endpointslices);
+  const slices = cache.list(`${cache.prefix}${namespace}/`).map(({ object }) => object as EndpointSlice);
+  return slices.filter(({ metadata }) => metadata.labels?.['kubernetes.io/service-name'] === service);
 }

@@ -1,13 +1,23 @@
 import { goQuote, microTimeText } from '@trireme/api-machinery';
+import { withTimeout } from '@trireme/async';
 import type { Bytes } from '@trireme/base';
 import type { Metrics } from '@trireme/base/metrics';
 import type { HttpResponse, Time } from '@trireme/ports';
 import type { TypeTable } from '@trireme/schema';
 import type { UserInfo } from '../auth/user-info.ts';
-import type { AuditSink } from './audit-event.ts';
+import { requestTimeoutMs } from '../flow-control/passage.ts';
+import type { AuditEvent, AuditSink } from './audit-event.ts';
 import { type AuditPolicy, findAuditRule } from './audit-policy.ts';
 import { type AuditRecord, type ReceivedRequest, startRecord } from './audit-record.ts';
-import { type BlockingWrites, createBlockingWrites } from './blocking-writes.ts';
+
+/** The events of one request on their way to a sink that blocks. */
+interface BlockingWrites {
+  write(event: AuditEvent): void;
+  /** Resolves with false if the event of the stage 'RequestReceived' is lost. The sink then gets no further events. */
+  received(): Promise<boolean>;
+  /** Resolves when the events so far are written or lost, and at the latest at the time limit of the request. */
+  written(): Promise<void>;
+}
 
 /** Which requests a server records, and where. */
 export interface Audit {
@@ -153,4 +163,23 @@ async function holdAnswer(response: HttpResponse, written: () => Promise<void>):
     };
   };
   return { ...response, body: { [Symbol.asyncIterator]: held } };
+}
+
+function createBlockingWrites(time: Time, sink: AuditSink): BlockingWrites {
+  const dueMs = time.monotonic() + requestTimeoutMs;
+  let pending: Promise<unknown> = Promise.resolve();
+  let isRefused = false;
+  return {
+    write(event) {
+      if (isRefused) return;
+      const writing = Promise.resolve(sink.write(event)).catch(() => {
+        isRefused ||= event.stage === 'RequestReceived';
+      });
+      pending = Promise.all([pending, writing]);
+    },
+    received: () => pending.then(() => !isRefused),
+    async written() {
+      await withTimeout(time, Math.max(0, dueMs - time.monotonic()), pending, () => undefined);
+    },
+  };
 }

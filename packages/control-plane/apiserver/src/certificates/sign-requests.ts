@@ -1,18 +1,20 @@
 import { getCondition, timeText } from '@trireme/api-machinery';
 import { toBase64, utf8 } from '@trireme/base';
-import type { CertificateIssuer } from '@trireme/ports';
+import type { CertificateIssuer, CertificateRequest } from '@trireme/ports';
 import type { ApiObject } from '@trireme/schema';
 import { certificatesigningrequests } from '@trireme/schema/resources';
 import type {
   CertificateSigningRequest,
   CertificateSigningRequestCondition,
 } from '@trireme/schema/types/certificates/v1';
+import type { Authorizer } from '../authz/authorizer.ts';
 import { bootstrapContext } from '../bootstrap/bootstrap.ts';
 import { createKeyedWorker } from '../keyed-worker.ts';
 import type { ServerCore } from '../server-core.ts';
 import { followCache } from '../store/follow-cache.ts';
-import { nodeApproval } from './node-approval.ts';
 import { requestPem, signers } from './signers.ts';
+
+const kubeletSigner = 'kubernetes.io/kube-apiserver-client-kubelet';
 
 const longestSeconds = 365 * 86_400;
 const shortestSeconds = 600;
@@ -96,4 +98,34 @@ async function write(
     return { ...current, status: { ...status, ...conditions, ...(certificate && { certificate }) } } as ApiObject;
   };
   await registry.update({ kind, namespace: '', name, uid, subresource, context: bootstrapContext(), change });
+}
+
+/**
+ * The approval of a kubelet's request for a client certificate, if its author may create such requests: 'selfnodeclient'
+ * for the same node, or 'nodeclient' for any. All other requests wait for a person.
+ */
+async function nodeApproval(
+  authorizer: Authorizer,
+  { spec }: CertificateSigningRequest,
+  request: CertificateRequest,
+  nowMs: number,
+): Promise<CertificateSigningRequestCondition | undefined> {
+  const { signerName, usages = [], username = '', groups = [], uid, extra } = spec;
+  if (signerName !== kubeletSigner || signers.get(signerName)?.problem(request, usages) !== undefined) return undefined;
+  const user = { name: username, groups, uid, extra };
+  const mayCreate = async (subresource: string): Promise<boolean> => {
+    const place = { group: 'certificates.k8s.io', resource: 'certificatesigningrequests', namespace: '', name: '' };
+    return (await authorizer.authorize({ user, verb: 'create', resource: { ...place, subresource } })).allowed;
+  };
+  const isOwn = request.commonName === username && (await mayCreate('selfnodeclient'));
+  if (!isOwn && !(await mayCreate('nodeclient'))) return undefined;
+  const nowIso = timeText(nowMs);
+  return {
+    type: 'Approved',
+    status: 'True',
+    reason: 'AutoApproved',
+    message: `Auto approving ${isOwn ? 'self ' : ''}kubelet client certificate after SubjectAccessReview.`,
+    lastUpdateTime: nowIso,
+    lastTransitionTime: nowIso,
+  };
 }

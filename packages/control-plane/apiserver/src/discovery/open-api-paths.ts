@@ -1,5 +1,5 @@
-import { type Bytes, messageOf, utf8 } from '@trireme/base';
-import type { HttpResponse, Logger, Time } from '@trireme/ports';
+import { type Bytes, isJsonObject, type JsonObject, messageOf, utf8 } from '@trireme/base';
+import type { HttpRequest, HttpResponse, Logger, Time } from '@trireme/ports';
 import {
   contentHash,
   type Describe,
@@ -13,7 +13,8 @@ import {
   type TypeTable,
 } from '@trireme/schema';
 import type { RemoteGroupVersion } from '../aggregation/remote-group-version.ts';
-import { askForOpenApi, remoteOpenApiV2 } from '../aggregation/remote-open-api.ts';
+import { remotePath } from '../aggregation/remote-group-version.ts';
+import { aggregatorUser, userHeaders } from '../aggregation/user-headers.ts';
 import type { ApiCatalogue } from '../catalogue/api-catalogue.ts';
 import { derive } from '../catalogue/derive.ts';
 import { createPause } from '../handlers/pause.ts';
@@ -162,4 +163,23 @@ function servedOf(types: TypeTable, { group, version }: GroupVersion, entry: Res
     })),
   };
   return [served];
+}
+
+/** The part of a server's OpenAPI version 2 document that describes the group version. */
+function remoteOpenApiV2(remote: RemoteGroupVersion): JsonObject {
+  const prefix = `${remotePath(remote)}/`;
+  const document = remote.documents?.openApiV2 ?? {};
+  const own = Object.entries(objectAt(document, 'paths')).filter(([path]) => path.startsWith(prefix));
+  return { paths: Object.fromEntries(own), definitions: objectAt(document, 'definitions') };
+}
+
+function objectAt(document: JsonObject, key: string): JsonObject {
+  const value = document[key];
+  return isJsonObject(value) ? value : {};
+}
+
+/** Asks the server of a group version for its OpenAPI version 3 document. */
+function askForOpenApi({ connect }: RemoteGroupVersion, { path, headers }: HttpRequest): Promise<HttpResponse> {
+  const { accept = 'application/json' } = headers;
+  return connect().request({ method: 'GET', path, headers: { accept, ...userHeaders(aggregatorUser) } });
 }

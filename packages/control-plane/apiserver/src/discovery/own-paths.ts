@@ -1,11 +1,12 @@
 import { kubernetesMinor, kubernetesVersion } from '@trireme/base/kubernetes-release';
+import { createMetrics, type Reading } from '@trireme/base/metrics';
 import type { HttpResponse } from '@trireme/ports';
 import type { ApiServerOptions } from '../api-server.ts';
 import type { TokenSigner } from '../auth/token-signer.ts';
 import { respondJson } from '../request/respond.ts';
 import type { ServerCore } from '../server-core.ts';
 import { quorumCheck } from './quorum-check.ts';
-import type { ServerPathsOptions } from './server-paths.ts';
+import type { HealthCheck, ServerPathsOptions } from './server-paths.ts';
 
 /** The content of /version: Kubernetes' version, which clients compare, and our own build. */
 export function versionInfo({ build = {} }: ApiServerOptions): Readonly<Record<string, string>> {
@@ -72,4 +73,18 @@ export function issuerPaths(issuer: string, signer: TokenSigner | undefined): re
     ['/.well-known/openid-configuration', () => respondJson(configuration)],
     [keys, () => respondJson({ keys: signer.publicKeys() }, 'application/jwk-set+json')],
   ];
+}
+
+/** The answer of /metrics/slis: the health checks as numbers, from which monitors compute the availability. */
+export async function healthMetricsText(health: Readonly<Record<string, readonly HealthCheck[]>>): Promise<string> {
+  const readings: Reading[] = [];
+  for (const [type, checks] of Object.entries(health)) {
+    for (const { name, check } of checks) {
+      readings.push([(await check()) === undefined ? 1 : 0, { name, type }]);
+    }
+  }
+  const metrics = createMetrics();
+  const help = '[STABLE] This metric records the result of a single healthcheck.';
+  metrics.reading('kubernetes_healthcheck', help, 'gauge', () => readings);
+  return metrics.text();
 }

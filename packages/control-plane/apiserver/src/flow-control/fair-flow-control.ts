@@ -2,17 +2,26 @@ import type { Metrics } from '@trireme/base/metrics';
 import { sleep, type Time } from '@trireme/ports';
 import type { FlowSchema, PriorityLevelConfiguration } from '@trireme/schema/types/flowcontrol/v1';
 import type { ApiCatalogue } from '../catalogue/api-catalogue.ts';
+import { derive } from '../catalogue/derive.ts';
 import { type Flow, PriorityLevels } from '../fair-queuing/priority-levels.ts';
 import { createTicket, type Refusal, seatsOf, type Ticket } from '../fair-queuing/queue-set.ts';
 import { estimateWork, type RequestSize } from '../fair-queuing/work-estimate.ts';
+import { storageRef } from '../registry/stored-form.ts';
+import { isTrue } from '../request/query-values.ts';
+import type { RequestInfo } from '../request/request-info.ts';
 import { resourcePrefix } from '../store/keys.ts';
 import type { ObjectFeed } from '../store/object-feed.ts';
 import type { ResourceCache } from '../store/resource-cache.ts';
 import type { Entry, FlowControl, FlowControlOptions, SeatDecision, SeatGrant, SeatRefusal } from './flow-control.ts';
 import { createFlowMetrics, type FlowSeries } from './flow-metrics.ts';
-import { createRequestSizes } from './request-size.ts';
 import { createUseSampler } from './sample-use.ts';
 import { WatchCounts } from './watch-counts.ts';
+
+interface SizeDeps {
+  readonly catalogue: ApiCatalogue;
+  readonly feed: ObjectFeed;
+  readonly watches: WatchCounts;
+}
 
 export interface FairFlowControlDeps {
   readonly feed: ObjectFeed;
@@ -191,4 +200,35 @@ function headersOf({ schema, level }: Flow): Readonly<Record<string, string>> {
     'x-kubernetes-pf-flowschema-uid': schema.metadata.uid ?? '',
     'x-kubernetes-pf-prioritylevel-uid': level.config.metadata.uid ?? '',
   };
+}
+
+/** Returns a function that measures requests by the caches and by the open watches. */
+function createRequestSizes({ catalogue, feed, watches }: SizeDeps): (entry: Entry) => RequestSize {
+  const refs = derive(
+    catalogue,
+    () => new Map(catalogue.kinds.map((kind) => [`${kind.ref.group}/${kind.ref.resource}`, storageRef(kind)])),
+  );
+  /** An unknown resource has no cache: its name comes from the client. */
+  const answerBytes = (info: RequestInfo, query: URLSearchParams): number => {
+    const ref = refs().get(`${info.group}/${info.resource}`);
+    if (!ref) return 0;
+    const cache = feed.cache(ref);
+    if (cache.size === 0) return 0;
+    const found = info.name === '' ? cache.count(resourcePrefix(ref) + (info.namespace && `${info.namespace}/`)) : 1;
+    const limit = Number(query.get('limit') ?? 0);
+    return (cache.sizeBytes / cache.size) * (limit > 0 ? Math.min(limit, found) : found);
+  };
+  return ({ info, query, request }) => ({
+    verb: info.verb,
+    bodyBytes: Number(request.headers['content-length'] ?? 0) || 0,
+    answerBytes: () => (info.verb === 'watch' && !sendsObjects(query) ? 0 : answerBytes(info, query)),
+    // A new token changes no object.
+    watches: () => (info.subresource === 'token' ? 0 : watches.receiving(info)),
+  });
+}
+
+/** True if a watch begins with the present objects. */
+function sendsObjects(query: URLSearchParams): boolean {
+  if (query.has('sendInitialEvents')) return isTrue(query.get('sendInitialEvents'));
+  return (query.get('resourceVersion') ?? '0') === '0';
 }

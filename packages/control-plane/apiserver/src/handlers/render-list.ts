@@ -1,5 +1,5 @@
 import type { Bytes, JsonObject } from '@trireme/base';
-import type { Kind } from '@trireme/kinds';
+import type { Cell, Kind, Row, TimedCell } from '@trireme/kinds';
 import type { Body } from '@trireme/ports';
 import { apiVersionOf, formatJson, protobufListFrame, protobufListItem } from '@trireme/schema';
 import type { ListMeta } from '@trireme/schema/types/meta/v1';
@@ -10,8 +10,10 @@ import { PieceWriter } from './piece-writer.ts';
 import { encodedObject, partialOf } from './render-object.ts';
 import type { RenderOptions } from './render-options.ts';
 import { tableOf } from './table.ts';
-import { writeCells } from './table-rows.ts';
 import { textFrameOf } from './text-frame.ts';
+
+/** The JSON of a row's cells, to be joined: text, and the cells that change with time. */
+type RowParts = readonly (string | TimedCell)[];
 
 /**
  * Renders a list. It is sent in pieces with pauses in between, so a list of any length takes little memory and does not
@@ -144,4 +146,31 @@ async function* protobufList(
   yield* inPieces(options, protobufListFrame(types, header, size), items, (writer, stored) =>
     writer.bytes(protobufListItem(encodedObject(options, stored))),
   );
+}
+
+/** Writes `"cells":[...]` of a table row. An object is decoded for its first row only. */
+function writeCells(options: RenderOptions, writer: PieceWriter, stored: StoredObject): void {
+  const { kind, form, table } = options;
+  const make = (): RowParts => rowParts(kind.row(fromStored(kind, stored)));
+  // A changed custom resource may have other columns for the same object.
+  const parts = kind.isCustom ? make() : stored.encoded(`${form}:cells`, make, sizeOf);
+  for (const part of parts) writer.text(typeof part === 'string' ? part : formatJson(part(table.now())));
+}
+
+function rowParts(row: Row): RowParts {
+  const parts: (string | TimedCell)[] = [];
+  let text = '"cells":[';
+  for (const [i, cell] of row.entries()) {
+    if (i > 0) text += ',';
+    if (typeof cell === 'function') {
+      parts.push(text, cell);
+      text = '';
+    } else text += formatJson(cell satisfies Cell);
+  }
+  return [...parts, `${text}]`];
+}
+
+/** An estimate in bytes: each part, text or function, has an overhead of about 64. */
+function sizeOf(parts: RowParts): number {
+  return parts.reduce((sum, part) => sum + 64 + part.length, 0);
 }

@@ -1,5 +1,5 @@
 import { goQuote, statusErrors } from '@trireme/api-machinery';
-import { type Bytes, fromUtf8, type JsonObject } from '@trireme/base';
+import { type Bytes, fromUtf8, isJsonObject, type JsonObject } from '@trireme/base';
 import type { Activity, Change, ChangeList } from '@trireme/history-client/wire';
 import type { Beginning, ChangeFilter, FoundChange, History } from '@trireme/history-recorder';
 import { parseExactJson } from '@trireme/schema';
@@ -16,8 +16,10 @@ import {
   timeParameter,
   timeTextOf,
 } from './history-query.ts';
-import { maskSecret } from './mask-secret.ts';
 import { namespaceBeginning } from './namespace-beginning.ts';
+
+/** kubectl and other tools keep a copy of the applied object in an annotation. */
+const copyOfValues = /"(data|stringData)"\s*:/;
 
 type ChangesDeps = Pick<ServerCore, 'authorizer' | 'catalogue' | 'kv' | 'time'> & { readonly history: History };
 
@@ -144,4 +146,38 @@ function objectOf(json: Bytes | undefined, revision: number | undefined): JsonOb
   if (!json) return undefined;
   const object = parseExactJson(fromUtf8(json)) as JsonObject;
   return { ...object, metadata: { ...(object.metadata as JsonObject), resourceVersion: String(revision) } };
+}
+
+/** Replaces the values of two versions of a Secret as `kubectl diff` does: the masks differ where the values do. */
+function maskSecret(
+  before: JsonObject | undefined,
+  after: JsonObject | undefined,
+): [JsonObject | undefined, JsonObject | undefined] {
+  return [before && masked(before, after, 'before'), after && masked(after, before, 'after')];
+}
+
+function masked(secret: JsonObject, other: JsonObject | undefined, side: string): JsonObject {
+  const mask = (values: JsonObject, others: JsonObject, isSecret: (value: unknown) => boolean): JsonObject =>
+    Object.fromEntries(
+      Object.entries(values).map(([name, value]) => {
+        const differs = Object.hasOwn(others, name) && others[name] !== value;
+        return [name, isSecret(value) ? (differs ? `*** (${side})` : '***') : value];
+      }),
+    );
+  const metadata = objectAt(secret, 'metadata');
+  const annotations = mask(
+    objectAt(metadata, 'annotations'),
+    objectAt(objectAt(other, 'metadata'), 'annotations'),
+    (value) => copyOfValues.test(String(value)),
+  );
+  return {
+    ...secret,
+    metadata: { ...metadata, ...(metadata.annotations !== undefined && { annotations }) },
+    ...(secret.data !== undefined && { data: mask(objectAt(secret, 'data'), objectAt(other, 'data'), () => true) }),
+  };
+}
+
+function objectAt(parent: JsonObject | undefined, name: string): JsonObject {
+  const value = parent?.[name];
+  return isJsonObject(value) ? value : {};
 }

@@ -1,8 +1,13 @@
 import { getOwn, TupleMap } from '@trireme/base';
 import type { Counter, Family, Gauge, Histogram, Metrics } from '@trireme/base/metrics';
 import { exponentialBuckets } from '@trireme/base/metrics';
-import { createPeak } from './peak.ts';
 import { type Labels, labelsOf, type RequestFacts } from './request-labels.ts';
+
+/** A gauge that also keeps its highest value of the last second. */
+interface Peak {
+  add(difference: number): void;
+  read(): number;
+}
 
 /** Measures a request from its arrival to the last byte of its answer. */
 export interface MeasuredRequest {
@@ -149,6 +154,31 @@ function createSeries(families: Families, labels: Labels): Series {
       const counter = families.total.of(...labels, String(code));
       byCode.set(code, counter);
       return counter;
+    },
+  };
+}
+
+export function createPeak(monotonic: () => number): Peak {
+  let value = 0;
+  let second = 0;
+  let highest = 0;
+  let highestBefore = 0;
+  const rotate = (): void => {
+    const now = Math.floor(monotonic() / 1000);
+    if (now === second) return;
+    highestBefore = now === second + 1 ? highest : value;
+    highest = value;
+    second = now;
+  };
+  return {
+    add(difference) {
+      rotate();
+      value += difference;
+      if (value > highest) highest = value;
+    },
+    read() {
+      rotate();
+      return Math.max(highest, highestBefore);
     },
   };
 }

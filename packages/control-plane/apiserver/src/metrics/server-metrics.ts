@@ -1,12 +1,26 @@
 import { createMetrics, exponentialBuckets, type Metrics } from '@trireme/base/metrics';
 import { createWorkQueueMetrics } from '@trireme/client';
-import type { Peer, Time } from '@trireme/ports';
+import type { HttpResponse, Kv, Peer, Time } from '@trireme/ports';
 import type { AdmissionPlugin } from '../admission/admission.ts';
 import type { UserInfo } from '../auth/user-info.ts';
 import type { RequestInfo } from '../request/request-info.ts';
+import { respondText } from '../request/respond.ts';
 import { measurePlugins } from './admission-metrics.ts';
-import { type CountList, createListMetrics } from './list-metrics.ts';
 import { createRequestMetrics, type RequestMetrics } from './request-metrics.ts';
+
+export const metricsType = 'text/plain; version=0.0.4; charset=utf-8';
+
+/** The work for one page of a list. */
+interface ListWork {
+  readonly source: 'cache' | 'store';
+  /** Objects that were read. */
+  readonly fetched: number;
+  /** Objects that were compared with the selectors. */
+  readonly evaluated: number;
+  readonly returned: number;
+}
+
+type CountList = (ref: { readonly group: string; readonly resource: string }, work: ListWork) => void;
 
 /** The metrics of an API server. They have Kubernetes' names, so its alerts and dashboards work. */
 export interface ServerMetrics {
@@ -118,4 +132,42 @@ const namedUsers = new Set(['admin', 'client', 'kube_proxy', 'kubelet', 'system:
 function kindOfUser({ name }: UserInfo): string {
   if (namedUsers.has(name)) return name;
   return name.includes('@') ? 'email_id' : 'other';
+}
+
+/** Shows expensive lists: those that read many more objects than they return. */
+function createListMetrics(metrics: Metrics): CountList {
+  const familiesOf = (prefix: string, source: string) => {
+    const counter = (name: string, help: string) => metrics.counter(`${prefix}_${name}`, help, ['group', 'resource']);
+    return {
+      total: counter('total', `Lists that were read from the ${source}.`),
+      fetched: counter('fetched_objects_total', `Objects that lists read from the ${source}.`),
+      evaluated: counter('evaluated_objects_total', `Objects of the ${source} that were compared with selectors.`),
+      returned: counter('returned_objects_total', `Objects of the ${source} that lists returned.`),
+    };
+  };
+  const bySource = {
+    cache: familiesOf('apiserver_cache_list', 'cache'),
+    store: familiesOf('apiserver_storage_list', 'store'),
+  };
+  return ({ group, resource }, work) => {
+    const families = bySource[work.source];
+    families.total.of(group, resource).add(1);
+    for (const name of ['fetched', 'evaluated', 'returned'] as const)
+      families[name].of(group, resource).add(work[name]);
+  };
+}
+
+/** Answers /metrics. Asks the store for its size each time. */
+export function createMetricsPath(metrics: Metrics, kv: Kv): () => Promise<HttpResponse> {
+  let storeBytes: number | undefined;
+  metrics.reading('apiserver_storage_size_bytes', 'Size of the store on disk in bytes.', 'gauge', () =>
+    storeBytes === undefined ? [] : [[storeBytes, { storage_cluster_id: 'etcd-0' }]],
+  );
+  return async () => {
+    storeBytes = await kv.status().then(
+      ({ dbSizeBytes }) => dbSizeBytes,
+      () => undefined,
+    );
+    return respondText(200, metrics.text(), metricsType);
+  };
 }

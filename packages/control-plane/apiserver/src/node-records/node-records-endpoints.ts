@@ -1,8 +1,10 @@
-import { parseLabelSelector, statusErrors } from '@trireme/api-machinery';
-import { type Bytes, utf8 } from '@trireme/base';
+import { parseLabelSelector, statusErrors, timeText } from '@trireme/api-machinery';
+import { type Bytes, messageOf, utf8 } from '@trireme/base';
 import type { CancelSignal, HttpResponse } from '@trireme/ports';
 import { namespaces, nodes } from '@trireme/schema/resources';
 import type { Node } from '@trireme/schema/types/core/v1';
+import type { Unread } from '@trireme/telemetry';
+import type { NodeUsageItem, UsageGrid } from '@trireme/telemetry/queries';
 import {
   gridOf,
   jsonLines,
@@ -18,9 +20,12 @@ import type { RequestContext } from '../request/context.ts';
 import { nodeRecordsRoute, type RequestInfo } from '../request/request-info.ts';
 import type { ServerCore } from '../server-core.ts';
 import { objectKey } from '../store/keys.ts';
+import type { NodeAnswer } from './ask-node.ts';
 import { askNode } from './ask-node.ts';
 import { mergedLogs } from './merged-logs.ts';
-import { mergedUsage } from './merged-usage.ts';
+
+/** The nodes that work on a query at the same time. */
+const nodesAhead = 32;
 
 type Deps = Pick<ServerCore, 'dialNode' | 'feed' | 'kv' | 'store' | 'tasks' | 'time'>;
 
@@ -155,4 +160,35 @@ async function podQuery(
 function nodesOf({ feed }: Deps): readonly Node[] {
   const cache = feed.cache(nodes);
   return cache.list(cache.prefix).map(({ object }) => object as Node);
+}
+
+/** Writes a `Usage` as JSON. A series passes through as its node wrote it, so the server holds only a few. */
+async function* mergedUsage(grid: UsageGrid, nodes: readonly (() => NodeAnswer)[]): AsyncGenerator<Bytes> {
+  const unread: Unread[] = [];
+  const asked = nodes.slice(0, nodesAhead).map((ask) => ask());
+  let separator = '';
+  yield utf8(`{"start":"${timeText(grid.startSeconds * 1000)}","stepSeconds":${grid.stepSeconds},"series":[`);
+  for (const [position, answer] of asked.entries()) {
+    try {
+      for (let hasEnded = false; !hasEnded; ) {
+        const lines = await answer.next();
+        const isSeries = (line: string): boolean => line.startsWith('{"namespace"');
+        for (const item of lines.filter((line) => !isSeries(line)).map((line) => JSON.parse(line) as NodeUsageItem)) {
+          if ('unread' in item) unread.push({ ...item.unread, node: answer.node });
+          hasEnded ||= 'end' in item;
+        }
+        const series = lines.filter(isSeries).join(',');
+        if (series === '') continue;
+        yield utf8(`${separator}${series}`);
+        separator = ',';
+      }
+    } catch (error) {
+      unread.push({ node: answer.node, message: messageOf(error) });
+    } finally {
+      answer.close();
+    }
+    const following = nodes[position + nodesAhead];
+    if (following) asked.push(following());
+  }
+  yield utf8(`],"unread":${JSON.stringify(unread)}}\n`);
 }

@@ -1,6 +1,17 @@
-import { objectKey, splitObjectKey } from '@trireme/api-machinery';
-import { equalJson, type JsonObject, type JsonValue, setOwn } from '@trireme/base';
-import type { ResourceRef } from '@trireme/schema';
+import { sha256 } from '@noble/hashes/sha2.js';
+import { canonicalJson, objectKey, splitObjectKey } from '@trireme/api-machinery';
+import {
+  equalJson,
+  fromBase64,
+  fromUtf8,
+  isJsonObject,
+  type JsonObject,
+  type JsonValue,
+  setOwn,
+  toBase64,
+  utf8,
+} from '@trireme/base';
+import type { ApiObject, ResourceRef } from '@trireme/schema';
 import { configmaps, daemonsets, deployments, secrets, statefulsets } from '@trireme/schema/resources';
 import type { DaemonSet, Deployment, StatefulSet } from '@trireme/schema/types/apps/v1';
 import type { ConfigMap, Secret } from '@trireme/schema/types/core/v1';
@@ -8,7 +19,12 @@ import { createAction, eventAction, inOrder, targetOf, updateAction } from '../a
 import { type Action, type Controller, nothing, type Plan, type View, watchFacts, watchOf } from '../controller.ts';
 import { invalidOptInEvents, optsIn } from '../workload/opt-in.ts';
 import { type ConfigUse, configUses } from './config-uses.ts';
-import { digestOf, digestsData, digestsName, digestsType, readDigests } from './digests.ts';
+
+/**
+ * A digest allows guessing a weak password, so the digests of a workload are in a Secret and not on the workload. There they also
+ * survive `kubectl replace` and `kubectl rollout undo`, which overwrite annotations.
+ */
+const digestsType = 'trireme.dev/config-digests';
 
 type Workload = Deployment | StatefulSet | DaemonSet;
 
@@ -141,4 +157,30 @@ function emptyDigests({ kind }: ResourceRef<Workload>, workload: Workload): Secr
     metadata: { name: digestsName(workload), namespace, ownerReferences: [{ apiVersion: 'apps/v1', kind, name, uid }] },
     type: digestsType,
   };
+}
+
+function digestsName({ metadata }: ApiObject): string {
+  return `config-digests-${metadata.uid}`;
+}
+
+/** Undefined if a pod cannot start with this state: a required object or key is missing. */
+function digestOf({ key, optional }: ConfigUse, source: ConfigMap | Secret | undefined): string | undefined {
+  const all = new Map(Object.entries({ ...source?.data, ...(source && 'binaryData' in source && source.binaryData) }));
+  if (!optional && (!source || (key !== undefined && !all.has(key)))) return undefined;
+  const used = [...all].filter(([name]) => key === undefined || name === key);
+  return toBase64(sha256(utf8(canonicalJson(Object.fromEntries(used)))));
+}
+
+/** Damaged digests count as absent, and are written again. */
+function readDigests(secret: Secret | undefined): JsonObject {
+  try {
+    const digests: unknown = JSON.parse(fromUtf8(fromBase64(secret?.data?.digests ?? '') ?? new Uint8Array()));
+    return isJsonObject(digests) ? digests : {};
+  } catch {
+    return {};
+  }
+}
+
+function digestsData(digests: JsonObject): Readonly<Record<string, string>> {
+  return { digests: toBase64(utf8(canonicalJson(digests))) };
 }

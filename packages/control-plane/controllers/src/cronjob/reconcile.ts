@@ -1,3 +1,4 @@
+import type { Schedule } from '@trireme/api-machinery';
 import {
   boundedSeconds,
   equalAsType,
@@ -19,7 +20,15 @@ import { after, createAction, eventAction, targetOf, updateStatusAction } from '
 import { type Action, type Controller, type Failure, nothing, type Plan, type View, watchSelf } from '../controller.ts';
 import { isJobFinished } from '../job/reconcile.ts';
 import { watchOwned } from '../workload/watch-owned.ts';
-import { startTimesOf } from './start-time.ts';
+
+/** More missed times than this cause a warning. */
+const manyTimes = 100;
+
+interface StartTimes {
+  /** The latest time that has come since the last job; undefined if none has. */
+  readonly dueMs: number | undefined;
+  readonly missedMany: boolean;
+}
 
 /** Starts a little after the scheduled time, so that clocks that differ slightly agree that it has come. */
 const delayMs = 100;
@@ -203,4 +212,23 @@ function expiredJobs({ spec }: CronJob, children: readonly Job[]): readonly Job[
     ...beyond(finished('Complete'), spec.successfulJobsHistoryLimit),
     ...beyond(finished('Failed'), spec.failedJobsHistoryLimit),
   ];
+}
+
+/** Finds the latest time of the schedule up to now. Jobs for all earlier ones are skipped. */
+function startTimesOf(cronJob: CronJob, schedule: Schedule, zone: string, nowMs: number): StartTimes {
+  const { metadata, spec, status } = cronJob;
+  const lastMs = parseTime(status?.lastScheduleTime ?? metadata.creationTimestamp) ?? nowMs;
+  const { startingDeadlineSeconds: deadline } = spec;
+  const earliestMs = deadline === undefined ? lastMs : Math.max(lastMs, nowMs - boundedSeconds(deadline) * 1000);
+  const next = (afterMs: number): number => nextScheduleTime(schedule, afterMs, zone) ?? Number.POSITIVE_INFINITY;
+  const firstMs = next(earliestMs);
+  if (firstMs > nowMs) return { dueMs: undefined, missedMany: false };
+  const secondMs = next(firstMs);
+  if (secondMs > nowMs) return { dueMs: firstMs, missedMany: false };
+  // Skips most of a long absence, with the distance between the first times as an estimate.
+  const stepMs = secondMs - firstMs;
+  const count = Math.floor((nowMs - firstMs) / stepMs) + 1;
+  let dueMs: number | undefined;
+  for (let timeMs = next(firstMs + (count - 2) * stepMs); timeMs <= nowMs; timeMs = next(timeMs)) dueMs = timeMs;
+  return { dueMs, missedMany: count > manyTimes };
 }

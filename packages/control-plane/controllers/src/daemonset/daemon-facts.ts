@@ -1,8 +1,7 @@
 import { scaledValue } from '@trireme/api-machinery';
 import type { DaemonSet } from '@trireme/schema/types/apps/v1';
 import type { Node, Pod } from '@trireme/schema/types/core/v1';
-import { hashLabel, nodeNameOf } from './daemon-pod.ts';
-import { type Placement, placementOf } from './placement.ts';
+import { hashLabel, nodeNameOf, type Placement, placementOf } from './daemon-pod.ts';
 
 /** The state that all decisions about a set's pods read. */
 export interface DaemonFacts {

@@ -1,9 +1,12 @@
-import { selectorOf } from '@trireme/api-machinery';
+import { nodeMatchesPod, selectorOf, untoleratedTaint } from '@trireme/api-machinery';
 import { daemonsets } from '@trireme/schema/resources';
 import type { DaemonSet } from '@trireme/schema/types/apps/v1';
-import type { Affinity, Pod, PodSpec, Toleration } from '@trireme/schema/types/core/v1';
+import type { Affinity, Node, Pod, PodSpec, Toleration } from '@trireme/schema/types/core/v1';
 import type { OwnerKind } from '../workload/owner-kind.ts';
 import { podFromTemplate } from '../workload/pods.ts';
+
+/** 'run': the node needs a pod. 'keep': it gets no pod, but a running pod stays. 'leave': it must have no pod. */
+export type Placement = 'run' | 'keep' | 'leave';
 
 export const daemonSetKind: OwnerKind<DaemonSet> = {
   ref: daemonsets,
@@ -72,4 +75,17 @@ function tolerationOf(problem: string, effect: 'NoExecute' | 'NoSchedule'): Tole
 
 function isSameToleration(a: Toleration, b: Toleration): boolean {
   return a.key === b.key && a.operator === b.operator && a.effect === b.effect && !a.value;
+}
+
+/** Decides for each node whether it runs a pod of the set. */
+export function placementOf(set: DaemonSet): (node: Node) => Placement {
+  const pod = daemonPod(set);
+  const { nodeName } = pod.spec;
+  return (node) => {
+    if (nodeName && nodeName !== node.metadata.name) return 'leave';
+    if (!nodeMatchesPod(pod, node)) return 'leave';
+    const taints = node.spec?.taints;
+    if (untoleratedTaint(pod, taints, ['NoExecute'])) return 'leave';
+    return untoleratedTaint(pod, taints, ['NoSchedule']) ? 'keep' : 'run';
+  };
 }

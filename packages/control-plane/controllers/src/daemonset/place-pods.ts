@@ -3,8 +3,8 @@ import type { Pod } from '@trireme/schema/types/core/v1';
 import { eventAction } from '../actions.ts';
 import type { Action } from '../controller.ts';
 import { type DaemonFacts, isUpdated } from './daemon-facts.ts';
+import type { Placement } from './daemon-pod.ts';
 import { compareDaemonPods } from './daemon-pod.ts';
-import type { Placement } from './placement.ts';
 
 export interface PodChanges {
   /** The names of the nodes that need a pod. */

@@ -1,5 +1,7 @@
 import { objectKey, semanticEqual, splitObjectKey } from '@trireme/api-machinery';
+import { isPodAvailable, isPodReady } from '@trireme/rules/pods';
 import { controllerrevisions, daemonsets, nodes, pods } from '@trireme/schema/resources';
+import type { DaemonSetStatus } from '@trireme/schema/types/apps/v1';
 import type { Pod } from '@trireme/schema/types/core/v1';
 import { after, updateStatusAction } from '../actions.ts';
 import { type Action, type Controller, nothing, type Plan, type View, watchOf, watchSelf } from '../controller.ts';
@@ -8,13 +10,19 @@ import { claim, claimFirst } from '../workload/claim.ts';
 import { createPod, deletePod, podFailureEvents } from '../workload/pods.ts';
 import { expiredRevisions, type RevisionHistory, revisionCreation, revisionHistory } from '../workload/revisions.ts';
 import { watchOwned } from '../workload/watch-owned.ts';
-import { type DaemonFacts, daemonFacts } from './daemon-facts.ts';
-import { daemonPod, daemonSetKind, hashLabel, nodeNameOf, withNode } from './daemon-pod.ts';
+import { type DaemonFacts, daemonFacts, isUpdated } from './daemon-facts.ts';
+import {
+  compareDaemonPods,
+  daemonPod,
+  daemonSetKind,
+  hashLabel,
+  nodeNameOf,
+  placementOf,
+  withNode,
+} from './daemon-pod.ts';
 import { createFailureBackoff, type FailureBackoff } from './failure-backoff.ts';
 import { placePods } from './place-pods.ts';
-import { placementOf } from './placement.ts';
 import { rollingUpdate } from './rolling-update.ts';
-import { daemonSetStatus } from './status.ts';
 
 /** Limits the pods that one plan creates, and those that it deletes. */
 const maxPodChanges = 250;
@@ -101,4 +109,29 @@ function surplusRevisions({ set, podsByNode }: DaemonFacts, history: RevisionHis
   const used = history.former.filter(({ metadata }) => hashes.has(metadata.labels?.[hashLabel]));
   const limit = Math.max((set.spec.revisionHistoryLimit ?? 10) - used.length, 0);
   return expiredRevisions(history, new Set(used.map(({ metadata }) => metadata.name)), limit);
+}
+
+/** The status of the set. Of several pods on a node, the oldest counts. */
+function daemonSetStatus(facts: DaemonFacts, collisionCount: number | undefined): DaemonSetStatus {
+  const { set, placements, podsByNode, nowMs } = facts;
+  const firstPods = (placed: boolean) =>
+    [...placements]
+      .filter(([, placement]) => (placement === 'run') === placed)
+      .flatMap(([name]) => podsByNode.get(name)?.toSorted(compareDaemonPods).slice(0, 1) ?? []);
+  const scheduled = firstPods(true);
+  const desired = [...placements.values()].filter((placement) => placement === 'run').length;
+  const { minReadySeconds = 0 } = set.spec;
+  const available = scheduled.filter((pod) => isPodAvailable(pod, minReadySeconds, nowMs)).length;
+  return {
+    ...set.status,
+    currentNumberScheduled: scheduled.length,
+    numberMisscheduled: firstPods(false).length,
+    desiredNumberScheduled: desired,
+    numberReady: scheduled.filter(isPodReady).length,
+    observedGeneration: set.metadata.generation,
+    updatedNumberScheduled: scheduled.filter((pod) => isUpdated(pod, facts)).length || undefined,
+    numberAvailable: available || undefined,
+    numberUnavailable: desired - available || undefined,
+    collisionCount,
+  };
 }

@@ -1,4 +1,4 @@
-import { objectKey, splitObjectKey } from '@trireme/api-machinery';
+import { objectKey, parseLabelSelector, splitObjectKey } from '@trireme/api-machinery';
 import { equalJson } from '@trireme/base';
 import { horizontalpodautoscalers, pods } from '@trireme/schema/resources';
 import type { Scale } from '@trireme/schema/types/autoscaling/v1';
@@ -12,10 +12,16 @@ import {
   resourceIn,
 } from '../resource-names.ts';
 import { compare } from './compare.ts';
-import { createAutoscalerMemory } from './memory.ts';
 import { customMetricsRequest, needsCustomMetrics } from './metric-request.ts';
 import { createReport } from './report.ts';
-import type { ScaleTarget, Sync } from './sync.ts';
+import { type ScalingHistory, startHistory } from './scaling-history.ts';
+import type { Memory, ScaleTarget, Sync } from './sync.ts';
+
+/** The recent decisions of all autoscalers. They are kept in memory, because the API does not store them. */
+interface AutoscalerMemory {
+  of(key: string, nowMs: number): Memory;
+  forget(key: string): void;
+}
 
 /** The interval in which each autoscaler compares its metrics with their targets. Upstream's default. */
 const syncPeriodMs = 15_000;
@@ -114,4 +120,30 @@ function failedGetScale({ report }: Sync, why: string): readonly Action[] {
     message: `the HPA controller was unable to get the target's current scale: ${why}`,
   });
   return report.actions({});
+}
+
+function createAutoscalerMemory(): AutoscalerMemory {
+  const histories = new Map<string, ScalingHistory>();
+  const selectors = new Map<string, string>();
+  return {
+    of(key, nowMs) {
+      const { namespace } = splitObjectKey(key);
+      return {
+        history: (currentReplicas) => histories.get(key) ?? startHistory(currentReplicas, nowMs),
+        remember: (history) => void histories.set(key, history),
+        selecting(selector, pods) {
+          selectors.set(key, selector);
+          const others = [...selectors].filter(([other]) => splitObjectKey(other).namespace === namespace);
+          return others.flatMap(([other, text]) => {
+            const { matches } = parseLabelSelector(text);
+            return pods.some(({ metadata }) => matches(metadata.labels)) ? [splitObjectKey(other).name] : [];
+          });
+        },
+      };
+    },
+    forget(key) {
+      histories.delete(key);
+      selectors.delete(key);
+    },
+  };
 }

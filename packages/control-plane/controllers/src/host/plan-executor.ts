@@ -1,15 +1,18 @@
 import { isStatus, StatusError, type StatusReason } from '@trireme/api-machinery';
-import { invariant, messageOf } from '@trireme/base';
+import { fromUtf8, invariant, type JsonObject, messageOf, utf8 } from '@trireme/base';
 import type { ApiClient, EventRecorder } from '@trireme/client';
+import { errorOfResponse } from '@trireme/client';
 import type { Logger } from '@trireme/ports';
+import { readBody } from '@trireme/ports';
 import type { ApiObject } from '@trireme/schema';
-import type { Action, ActionTarget, Failure, Plan } from '../controller.ts';
-import { askServer } from './ask-server.ts';
+import type { Action, ActionTarget, ApiAnswer, ApiRequest, Failure, Plan } from '../controller.ts';
 import type { CloudCaller } from './cloud-caller.ts';
 import { resourceKey } from './informer-view.ts';
 import type { OwnWrite } from './own-writes.ts';
 import { performWrite, type WriteAction } from './perform-write.ts';
 import type { ServedResources } from './served-resources.ts';
+
+const maxAnswerBytes = 64 << 20;
 
 export interface PlanOutcome {
   readonly writes: readonly OwnWrite[];
@@ -239,4 +242,31 @@ function describe(action: WriteAction): string {
   if (action.type === 'delete-collection') return `delete all ${action.ref.resource} in ${action.namespace}`;
   const { name, namespace } = 'object' in action ? action.object.metadata : action.target;
   return `${action.type} ${action.ref.resource} ${namespace ? `${namespace}/` : ''}${name}`;
+}
+
+/** Sends a request of a plan. Never throws: errors are answers. */
+async function askServer(
+  { client, fieldManager }: { readonly client: ApiClient; readonly fieldManager: string },
+  { path, put, patch }: ApiRequest,
+): Promise<ApiAnswer> {
+  const content = put ?? patch;
+  const request = content
+    ? {
+        method: put ? 'PUT' : 'PATCH',
+        path: `${path}?fieldManager=${encodeURIComponent(fieldManager)}`,
+        headers: {
+          accept: 'application/json',
+          'content-type': put ? 'application/json' : 'application/merge-patch+json',
+        },
+        body: utf8(JSON.stringify(content)),
+      }
+    : { method: 'GET', path, headers: { accept: 'application/json' } };
+  try {
+    const response = await client.raw(request);
+    const body = (await readBody(response.body, maxAnswerBytes)) ?? new Uint8Array();
+    if (response.status >= 400) throw errorOfResponse(response.status, body, request);
+    return { ok: true, body: JSON.parse(fromUtf8(body)) as JsonObject };
+  } catch (error) {
+    return { ok: false, reason: error instanceof StatusError ? error.code : 'Unknown', message: messageOf(error) };
+  }
 }

@@ -3,8 +3,7 @@ import type { Node } from '@trireme/schema/types/core/v1';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { createView, describePlan } from '../testing/index.ts';
-import { firstFree } from './first-free.ts';
-import { createNodeIpamController } from './reconcile.ts';
+import { createNodeIpamController, firstFree } from './reconcile.ts';
 
 const node = (name: string, ...podCIDRs: readonly string[]): Node => ({
   apiVersion: 'v1',

@@ -1,9 +1,8 @@
-import { type Cidr, formatCidr, parseCidr } from '@trireme/base';
+import { type Cidr, cidrsOverlap, formatCidr, parseCidr } from '@trireme/base';
 import { nodes } from '@trireme/schema/resources';
 import type { Node } from '@trireme/schema/types/core/v1';
 import { eventAction, unchangedTargetOf } from '../actions.ts';
 import { type Action, type Controller, type Plan, type View, watchOf } from '../controller.ts';
-import { firstFree } from './first-free.ts';
 
 export interface NodeIpamOptions {
   /** One range, or one for each address family. */
@@ -70,4 +69,19 @@ function cidrsOf({ spec }: Node): readonly string[] {
 function assign(node: Node, podCIDRs: readonly string[]): Action {
   const patch = { spec: { podCIDR: podCIDRs[0] ?? '', podCIDRs } };
   return { type: 'patch', ref: nodes, target: unchangedTargetOf(node), patch };
+}
+
+/** The first block of this size in `range` that overlaps no taken block, or undefined. */
+export function firstFree(range: Cidr, prefix: number, taken: readonly Cidr[]): Cidr | undefined {
+  const step = 1n << BigInt(range.bits - prefix);
+  const end = range.base + (1n << BigInt(range.bits - range.prefix));
+  // One pass over the sorted blocks, which stays fast with thousands of nodes.
+  const relevant = taken.filter((each) => cidrsOverlap(each, range)).toSorted((a, b) => (a.base < b.base ? -1 : 1));
+  let base = range.base;
+  for (const each of relevant) {
+    if (base + step <= each.base) break;
+    const after = each.base + (1n << BigInt(each.bits - each.prefix));
+    if (after > base) base = ((after - range.base + step - 1n) / step) * step + range.base;
+  }
+  return base + step <= end ? { base, prefix, bits: range.bits } : undefined;
 }

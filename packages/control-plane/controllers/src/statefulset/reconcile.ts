@@ -1,5 +1,8 @@
 import { objectKey, semanticEqual, splitObjectKey } from '@trireme/api-machinery';
+import { isPodAvailable, isPodReady } from '@trireme/rules/pods';
 import { controllerrevisions, persistentvolumeclaims, pods, statefulsets } from '@trireme/schema/resources';
+import type { StatefulSetStatus } from '@trireme/schema/types/apps/v1';
+import type { Pod } from '@trireme/schema/types/core/v1';
 import { after, updateStatusAction } from '../actions.ts';
 import { type Action, type Controller, nothing, type Plan, type View, watchOf, watchSelf } from '../controller.ts';
 import { availabilityRequeueMs } from '../workload/availability.ts';
@@ -12,7 +15,6 @@ import { ordinalOf, revisionOf, statefulSetKind } from './identity.ts';
 import { correctIdentities, managePods } from './manage-pods.ts';
 import { retentionChanges } from './retention.ts';
 import { partitionPods, type SetFacts } from './set-facts.ts';
-import { statefulSetStatus } from './status.ts';
 
 /** Keeps pods with stable names and volumes for each StatefulSet. */
 export function createStatefulSetController(): Controller {
@@ -79,4 +81,31 @@ function reconcileStatefulSet(key: string, view: View, nowMs: number): Plan {
       ...(failures.some(({ action }) => saving.includes(action)) ? report(set.status?.observedGeneration ?? 0) : []),
     ],
   });
+}
+
+function statefulSetStatus(
+  { set, current, updated, nowMs }: SetFacts,
+  pods: readonly Pod[],
+  collisionCount = 0,
+): StatefulSetStatus {
+  const { replicas = 1, minReadySeconds = 0, updateStrategy } = set.spec;
+  const ready = pods.filter((pod) => pod.status?.phase === 'Running' && isPodReady(pod));
+  const countOf = (revision: string): number =>
+    pods.filter((pod) => !pod.metadata.deletionTimestamp && revisionOf(pod) === revision).length;
+  const updatedReplicas = countOf(updated.metadata.name);
+  const isComplete =
+    updateStrategy?.type !== 'OnDelete' &&
+    [updatedReplicas, ready.length, pods.length].every((count) => count === replicas);
+  const currentRevision = (isComplete ? updated : current).metadata.name;
+  return {
+    observedGeneration: set.metadata.generation,
+    replicas: pods.length,
+    readyReplicas: ready.length || undefined,
+    availableReplicas: ready.filter((pod) => isPodAvailable(pod, minReadySeconds, nowMs)).length,
+    currentReplicas: countOf(currentRevision) || undefined,
+    updatedReplicas: updatedReplicas || undefined,
+    currentRevision,
+    updateRevision: updated.metadata.name,
+    collisionCount,
+  };
 }

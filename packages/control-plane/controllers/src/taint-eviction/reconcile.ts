@@ -1,11 +1,19 @@
-import { getCondition, objectKey, parseTime, setCondition, splitObjectKey, timeText } from '@trireme/api-machinery';
+import {
+  boundedSeconds,
+  getCondition,
+  objectKey,
+  parseTime,
+  setCondition,
+  splitObjectKey,
+  timeText,
+  tolerates,
+} from '@trireme/api-machinery';
 import type { JsonObject } from '@trireme/base';
 import { isPodTerminal } from '@trireme/rules/pods';
 import { nodes, pods } from '@trireme/schema/resources';
-import type { Pod, PodCondition } from '@trireme/schema/types/core/v1';
+import type { Pod, PodCondition, Taint, Toleration } from '@trireme/schema/types/core/v1';
 import { eventAction, targetOf } from '../actions.ts';
 import { type Action, type Controller, type Gone, nothing, type Plan, type View, watchOf } from '../controller.ts';
-import { evictionTimeMs } from './tolerations.ts';
 
 /** Deletes pods from nodes with NoExecute taints once their tolerations have expired. */
 export function createTaintEvictionController(): Controller {
@@ -68,4 +76,27 @@ export function markDisrupted(
   const conditions = setCondition(pod.status?.conditions, condition, timeText(nowMs));
   const status: JsonObject = { phase, conditions: conditions as unknown as readonly JsonObject[] };
   return { type: 'patch', ref: pods, target: targetOf(pod), patch: { status }, subresource: 'status', onlyIfGone };
+}
+
+/**
+ * When a pod must leave a node with these NoExecute taints, in milliseconds since the epoch; undefined if it may stay. A taint
+ * that the pod does not tolerate gives `nowMs`. A toleration counts from the taint, or from `arrivedMs` if the pod came later.
+ */
+export function evictionTimeMs(
+  taints: readonly Taint[],
+  tolerations: readonly Toleration[],
+  nowMs: number,
+  arrivedMs = 0,
+): number | undefined {
+  let dueMs: number | undefined;
+  for (const taint of taints) {
+    const matching = tolerations.filter((toleration) => tolerates(toleration, taint));
+    if (matching.length === 0) return nowMs;
+    const limits = matching.map(({ tolerationSeconds }) => tolerationSeconds).filter((each) => each !== undefined);
+    if (limits.length === 0) continue;
+    const sinceMs = Math.max(parseTime(taint.timeAdded) ?? nowMs, arrivedMs);
+    const untilMs = sinceMs + Math.max(0, Math.min(...limits.map(boundedSeconds))) * 1000;
+    dueMs = dueMs === undefined ? untilMs : Math.min(dueMs, untilMs);
+  }
+  return dueMs;
 }

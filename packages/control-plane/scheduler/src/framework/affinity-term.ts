@@ -1,7 +1,6 @@
 import { everything, type LabelSelector, nothing, selectorOf } from '@trireme/api-machinery';
 import { getOwn } from '@trireme/base';
 import type { Pod, PodAffinityTerm } from '@trireme/schema/types/core/v1';
-import { selectorKey } from './selector-key.ts';
 
 /** A term of a pod's affinity or anti-affinity to other pods, with compiled selectors. */
 export interface AffinityTerm {
@@ -86,4 +85,9 @@ export function coversNamespace(term: AffinityTerm, namespace: string, labels: N
   if (term.namespaces.includes(namespace)) return true;
   // An unknown namespace has no labels, but everything includes it.
   return term.namespaceSelector === everything || term.namespaceSelector.matches(labels);
+}
+
+/** Differs for different selectors. The text alone does not tell `nothing` from `everything`. */
+export function selectorKey(selector: LabelSelector): string | null {
+  return selector === nothing ? null : String(selector);
 }

@@ -1,8 +1,7 @@
-import { remember } from '@trireme/base';
+import { fullImageName, remember } from '@trireme/base';
 import { hostPortKeys } from '@trireme/rules/pods';
 import type { Node, Pod } from '@trireme/schema/types/core/v1';
 import { affinityTermsOf } from './affinity-term.ts';
-import { imageBytesOf } from './node-images.ts';
 import { type Amounts, addAmounts, amountsOf, noAmounts, requestsOfPod, scoredAmounts } from './resources.ts';
 
 /** A node with its pods and what they use. Immutable: a change gives a new object. */
@@ -72,4 +71,18 @@ function withPods(info: NodeInfo, pods: readonly Pod[], changed: Pod, factor: 1 
     scored: addAmounts(info.scored, scored, factor),
     usedPorts: hasPorts ? new Set(pods.flatMap(hostPortKeys)) : info.usedPorts,
   };
+}
+
+/** Sizes in bytes by the full names of the images that the node has. */
+function imageBytesOf({ status }: Node): ReadonlyMap<string, number> {
+  return new Map(
+    (status?.images ?? []).flatMap(({ names = [], sizeBytes = 0 }) =>
+      names.map((name) => [normalizedImageName(name), Number(sizeBytes)] as const),
+    ),
+  );
+}
+
+/** The full name, by which the images of pods and of nodes are compared. Nodes list a digest without its tag. */
+export function normalizedImageName(image: string): string {
+  return fullImageName(image).replace(/:[^:/@]*@/, '@');
 }

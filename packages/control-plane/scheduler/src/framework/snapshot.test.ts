@@ -2,9 +2,8 @@ import { selectorOf } from '@trireme/api-machinery';
 import type { Node, Pod } from '@trireme/schema/types/core/v1';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { matchingPods } from './matching-pods.ts';
 import { nodeInfoOf } from './node-info.ts';
-import { createSnapshot, type Snapshot, withNode, withoutNode, withoutPod, withPod } from './snapshot.ts';
+import { createSnapshot, matchingPods, type Snapshot, withNode, withoutNode, withoutPod, withPod } from './snapshot.ts';
 
 type Step =
   | { readonly type: 'node' | 'no-node'; readonly name: string }

@@ -1,3 +1,4 @@
+import { everything } from '@trireme/api-machinery';
 import type { Node, Pod } from '@trireme/schema/types/core/v1';
 import { createIndexes, type Indexes } from './indexes.ts';
 import { addPod, type NodeInfo, nodeInfoOf, removePod, withState } from './node-info.ts';
@@ -105,4 +106,15 @@ function positionOf(nodes: readonly NodeInfo[], name: string): number {
     else high = middle;
   }
   return low;
+}
+
+/** The placed pods of the namespace whose labels match. Looks at all pods, so it is for rare cases. */
+export function matchingPods(
+  { nodes }: Snapshot,
+  namespace: string | undefined,
+  selector = everything,
+): readonly Pod[] {
+  return nodes.flatMap(({ pods }) =>
+    pods.filter(({ metadata }) => metadata.namespace === namespace && selector.matches(metadata.labels)),
+  );
 }

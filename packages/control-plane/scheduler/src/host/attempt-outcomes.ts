@@ -1,11 +1,11 @@
-import { objectKey } from '@trireme/api-machinery';
+import { getCondition, objectKey, timeText } from '@trireme/api-machinery';
 import { messageOf } from '@trireme/base';
 import type { ApiClient, EventRecorder } from '@trireme/client';
 import { type Action, after, eventAction, inOrder, markDisrupted, targetOf } from '@trireme/controllers';
 import { createPlanExecutor, type InformerView, type OwnWrite, type PlanExecutor } from '@trireme/controllers/host';
 import type { Logger, Time } from '@trireme/ports';
 import { pods } from '@trireme/schema/resources';
-import type { Pod } from '@trireme/schema/types/core/v1';
+import type { Pod, PodCondition } from '@trireme/schema/types/core/v1';
 import type { ExtenderConfiguration } from '../config/configuration.ts';
 import { refusalMessage } from '../framework/explain.ts';
 import { bindingCall, type ExtenderAnswer, type ExtenderCall, errorOf, isInterested } from '../framework/extenders.ts';
@@ -18,8 +18,15 @@ import type { SchedulingQueue, TakenPod } from '../scheduling-queue.ts';
 import type { AttemptLoop } from './attempt-loop.ts';
 import { type BindingProgress, bindPod } from './bind-pod.ts';
 import type { ClusterState } from './cluster-state.ts';
-import { reportUnschedulable } from './report-unschedulable.ts';
 import type { AttemptResult, SchedulerMetrics } from './scheduler-metrics.ts';
+
+interface Unscheduled {
+  readonly message: string;
+  /** The node on which room is being made for the pod; '' if no longer. */
+  readonly nominatedNode?: string | undefined;
+  /** Default: 'Unschedulable'. */
+  readonly reason?: 'Unschedulable' | 'SchedulerError' | undefined;
+}
 
 interface Preemption {
   readonly victims: readonly Pod[];
@@ -167,4 +174,28 @@ async function whenInView(view: InformerView, writes: readonly OwnWrite[]): Prom
   await Promise.all(
     writes.map((write) => write.type === 'version' && view.informerOf(write.ref)?.whenAt(write.resourceVersion)),
   );
+}
+
+/** Writes into the pod's status why it waits, unless the status says so already. Throws the errors of the client. */
+async function reportUnschedulable(
+  client: ApiClient,
+  { metadata, status }: Pod,
+  { message, nominatedNode, reason = 'Unschedulable' }: Unscheduled,
+  nowMs: number,
+): Promise<void> {
+  const known = getCondition<PodCondition>(status?.conditions, 'PodScheduled');
+  const isNominated = nominatedNode === undefined || (status?.nominatedNodeName ?? '') === nominatedNode;
+  if (known?.status === 'False' && known.message === message && known.reason === reason && isNominated) return;
+  const condition = {
+    type: 'PodScheduled',
+    status: 'False',
+    reason,
+    message,
+    lastProbeTime: null,
+    lastTransitionTime: known?.status === 'False' ? (known.lastTransitionTime ?? null) : timeText(nowMs),
+  };
+  const { name, namespace, uid } = metadata;
+  const nominated = nominatedNode === undefined ? {} : { nominatedNodeName: nominatedNode || null };
+  const body = { metadata: { uid: uid ?? null }, status: { conditions: [condition], ...nominated } };
+  await client.resource(pods).patch({ name, namespace }, { type: 'strategic', body }, { subresource: 'status' });
 }

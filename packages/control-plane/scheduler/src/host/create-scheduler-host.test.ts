@@ -15,8 +15,8 @@ import {
 import type { Node, Pod } from '@trireme/schema/types/core/v1';
 import { createSeededRandom, createVirtualTime } from '@trireme/testkit';
 import { describe, expect, it } from 'vitest';
-import { matchingPods } from '../framework/matching-pods.ts';
 import { definePlugin, type Plugin } from '../framework/plugin.ts';
+import { matchingPods } from '../framework/snapshot.ts';
 import { gangScheduling } from '../plugins/gang-scheduling/plugin.ts';
 import { defaultPlugins, defaultProfile } from '../plugins/registry.ts';
 import { createSchedulerHost } from './create-scheduler-host.ts';

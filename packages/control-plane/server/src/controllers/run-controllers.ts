@@ -1,20 +1,53 @@
+import { hash } from 'node:crypto';
+import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
+import { request as requestHttp } from 'node:http';
+import { type RequestOptions, request as requestHttps } from 'node:https';
 import { join } from 'node:path';
+import { text } from 'node:stream/consumers';
 import { createHttpsTransport } from '@trireme/adapter-http';
-import { createProcessTasks, createSystemWorld, metricsSocket, serveMetrics } from '@trireme/adapter-system';
-import { CodedError } from '@trireme/base';
+import {
+  createProcessTasks,
+  createSystemWorld,
+  metricsSocket,
+  serveMetrics,
+  trustAnchors,
+} from '@trireme/adapter-system';
+import { readUserText } from '@trireme/adapter-terminal';
+import type { JsonValue } from '@trireme/base';
+import { CodedError, decodeText } from '@trireme/base';
 import { createMetrics } from '@trireme/base/metrics';
 import { createApiClient, createRequestMetrics } from '@trireme/client';
+import type { ManifestDirectory } from '@trireme/manifests/host';
 import { followManifests } from '@trireme/manifests/host';
 import { type ControlLoop, createControlLoops, subjects } from '@trireme/member';
 import { caBundle } from '@trireme/membership';
 import { followMembers, holdSecrets, renewedCertificate } from '@trireme/membership/host';
 import { certificateFiles, podCas, readMemberRecord, readSecrets, systemPki } from '@trireme/membership/node';
 import { type HttpTransport, randomSuffix, sleep, type Time } from '@trireme/ports';
+import type { CallExtender, ExtenderRequest } from '@trireme/scheduler/host';
+import { formatJson, parseExactJson } from '@trireme/schema';
 import type { ControllersOptions } from '../server-options.ts';
-import { callExtender } from './call-extender.ts';
 import { loadCloud } from './load-cloud.ts';
-import { manifestDirectory } from './manifest-directory.ts';
 import { readSchedulerSetup } from './read-scheduler-setup.ts';
+
+/** Calls a scheduler extender over HTTP or HTTPS. */
+const callExtender: CallExtender = ({ url, body, timeoutMs, tls }) =>
+  new Promise<JsonValue>((resolve, reject) => {
+    const send = url.startsWith('https:') ? requestHttps : requestHttp;
+    const signal = AbortSignal.timeout(timeoutMs);
+    const options = { method: 'POST', headers: { 'content-type': 'application/json' }, signal, ...tlsOptions(tls) };
+    const request = send(url, options, (response) => {
+      const { statusCode = 0 } = response;
+      text(response)
+        .then((answer) => {
+          if (statusCode === 200) resolve(answer === '' ? null : parseExactJson(answer));
+          else reject(new Error(`${url} answered with status ${statusCode}`));
+        })
+        .catch(reject);
+    });
+    request.on('error', reject);
+    request.end(formatJson(body));
+  });
 
 const casEveryMs = 5000;
 
@@ -106,4 +139,48 @@ export async function runControllers(options: ControllersOptions): Promise<void>
   logger.log('info', 'ending', { why: await Promise.race([tasks.untilEnd(), changed]) });
   await tasks.stop();
   process.exit();
+}
+
+function tlsOptions(tls: ExtenderRequest['tls'] = {}): RequestOptions {
+  const { insecure = false, serverName, certData, certFile, keyData, keyFile, caData, caFile } = tls;
+  const pem = (data: string | undefined, file: string | undefined): string | undefined =>
+    data ? decodeText(Buffer.from(data, 'base64')) : file ? readUserText(file) : undefined;
+  const given = {
+    servername: serverName,
+    cert: pem(certData, certFile),
+    key: pem(keyData, keyFile),
+    ...trustAnchors(pem(caData, caFile)?.toString()),
+  };
+  return { rejectUnauthorized: !insecure, ...Object.fromEntries(Object.entries(given).filter(([, value]) => value)) };
+}
+
+/** The .yaml, .yml and .json files in a directory and below it. Names that start with a dot are left out: editors and git use them. */
+function manifestDirectory(directory: string): ManifestDirectory {
+  const walk = (parent: string): readonly string[] =>
+    readdirSync(join(directory, parent), { withFileTypes: true })
+      .filter(({ name }) => !name.startsWith('.'))
+      // Links to directories are not followed, because they can form a loop.
+      .flatMap((entry) => (entry.isDirectory() ? walk(join(parent, entry.name)) : [join(parent, entry.name)]));
+  return {
+    list() {
+      const names = existsSync(directory) ? walk('').filter((name) => /\.(ya?ml|json)$/i.test(name)) : [];
+      return new Map(names.map((name) => [name, stampOf(join(directory, name))]));
+    },
+    read(name) {
+      const file = join(directory, name);
+      if (!statSync(file).isFile()) throw new Error('it is not a regular file');
+      const content = readFileSync(file);
+      return { content, version: hash('sha256', content).slice(0, 12) };
+    },
+  };
+}
+
+function stampOf(file: string): string {
+  try {
+    const { ino, size, ctimeMs } = statSync(file);
+    return `${ino} ${size} ${ctimeMs}`;
+  } catch {
+    // Reading the file reports the cause, such as a link without a target.
+    return '';
+  }
 }

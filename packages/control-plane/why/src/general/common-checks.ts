@@ -4,14 +4,23 @@ import { type ApiObject, isKind } from '@trireme/schema';
 import * as api from '@trireme/schema/resources';
 import type { Pod, PodSpec } from '@trireme/schema/types/core/v1';
 import { currentWarning } from '../events.ts';
-import { type Finding, failing, waiting } from '../finding.ts';
+import { distinct, type Finding, failing, waiting } from '../finding.ts';
 import type { Inquiry } from '../inquiry.ts';
+import { isNetworkError } from '../network/addresses-in.ts';
+import { unreachableDependencies } from '../network/dependencies.ts';
 import { egressNote } from '../network/policies.ts';
-import { loggedTrouble } from '../pod/logged-trouble.ts';
+import { deniedAccess } from '../pod/denied-access.ts';
+import { isErrorLine } from '../pod/log-lines.ts';
 import { brokenNeeds } from '../pod/pod-needs.ts';
+import { settingNotes } from '../pod/setting-notes.ts';
 import type { Reading } from '../reads.ts';
+import { logTail } from '../reads.ts';
 import { present } from '../wording.ts';
 import { selectedPods } from '../workloads/owned.ts';
+
+const maxContainers = 3;
+/** Earlier errors are likely to be over. */
+const recentLines = 10;
 
 /** Looks further if the rules of a built-in kind have found no fault: at what its pods need, at their logs, and at its warnings. */
 export function* withCommonChecks(object: ApiObject, finding: Finding, inquiry: Inquiry): Reading<Finding> {
@@ -53,4 +62,23 @@ function podSpecOf(object: ApiObject): PodSpec | undefined {
   const { template, volumeClaimTemplates = [] } = object.spec;
   const isReplaced = (name: string): boolean => volumeClaimTemplates.some(({ metadata }) => metadata?.name === name);
   return template.spec && { ...template.spec, volumes: template.spec.volumes?.filter(({ name }) => !isReplaced(name)) };
+}
+
+/** The errors at the end of the logs of a running pod, with notes on its settings, and the causes that the objects confirm. */
+function* loggedTrouble(
+  pod: Pod,
+  inquiry: Inquiry,
+): Reading<{ readonly details: readonly string[]; readonly causes: readonly Finding[] }> {
+  const details: string[] = [];
+  const causes: Finding[] = [];
+  for (const spec of pod.spec.containers.slice(0, maxContainers)) {
+    const log = (yield* logTail(pod, spec.name, false)).slice(-recentLines);
+    const last = log.findLast((line) => isErrorLine(line) || isNetworkError(line));
+    details.push(...(yield* settingNotes(pod, spec)));
+    if (!last) continue;
+    details.push(`log of "${spec.name}": ${last}`);
+    causes.push(...(yield* deniedAccess(log, inquiry)));
+    if (log.some(isNetworkError)) causes.push(...(yield* unreachableDependencies(pod, spec, log, inquiry)));
+  }
+  return { details, causes: distinct(causes) };
 }

@@ -8,8 +8,8 @@ import { get, listenersOf, type Reading } from '../reads.ts';
 import { kubectl, listed, present } from '../wording.ts';
 import { deniedAccess } from './denied-access.ts';
 import { missingFile } from './missing-file.ts';
-import { mountOf, pathsIn } from './mounts.ts';
 import type { PodContainer } from './pod-container.ts';
+import { mountOf, pathsIn } from './pod-container.ts';
 import { missingSubPaths } from './pod-needs.ts';
 
 /**

@@ -5,8 +5,8 @@ import { type Finding, failing } from '../finding.ts';
 import { keysOf } from '../missing.ts';
 import { get, type Reading } from '../reads.ts';
 import { listed, present } from '../wording.ts';
-import { mountOf, pathsIn } from './mounts.ts';
 import type { PodContainer } from './pod-container.ts';
+import { mountOf, pathsIn } from './pod-container.ts';
 
 const searchPath = ['/usr/local/sbin', '/usr/local/bin', '/usr/sbin', '/usr/bin', '/sbin', '/bin'];
 

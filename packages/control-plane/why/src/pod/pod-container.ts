@@ -1,6 +1,10 @@
-import type { Container, ContainerStatus, Event, Pod } from '@trireme/schema/types/core/v1';
+import type { Container, ContainerStatus, Event, Pod, VolumeMount } from '@trireme/schema/types/core/v1';
 import { eventsOf } from '../events.ts';
 import type { Reading } from '../reads.ts';
+
+/** The absolute paths in a line, without those of the runtime itself. */
+export const pathsIn = (line: string): readonly string[] =>
+  (line.match(/(?<![\w/.:])\/[\w.@+-][\w./@+-]*/g) ?? []).filter((path) => !/^\/(proc|bin\/(ba)?sh$)/.test(path));
 
 export interface PodContainer {
   readonly pod: Pod;
@@ -26,4 +30,11 @@ export function* containerEvent(
 export function simulationNote(statuses: readonly ContainerStatus[]): readonly string[] {
   if (!statuses.some(({ state, containerID }) => state?.running && containerID?.startsWith('simulated://'))) return [];
   return ['its node is simulated: only simple shell commands end, and any other program runs for ever'];
+}
+
+/** The innermost mount that has the path. */
+export function mountOf({ spec }: PodContainer, path: string): VolumeMount | undefined {
+  return (spec.volumeMounts ?? [])
+    .filter(({ mountPath }) => `${path}/`.startsWith(`${mountPath.replace(/\/$/, '')}/`))
+    .toSorted((a, b) => b.mountPath.length - a.mountPath.length)[0];
 }

@@ -1,15 +1,25 @@
-import { getCondition, parseTime } from '@trireme/api-machinery';
+import { getCondition, parseTime, resourceCount } from '@trireme/api-machinery';
 import { getOwn } from '@trireme/base';
-import { claimNamesOf, isPodTerminal } from '@trireme/rules/pods';
+import { deviceClaimsOf, extendedClaimOf, resourcesOfClasses } from '@trireme/rules/devices';
+import { claimNamesOf, isPodTerminal, podRequests } from '@trireme/rules/pods';
 import { defaultSchedulerName } from '@trireme/scheduler';
-import { nodes, persistentvolumeclaims, persistentvolumes, pods } from '@trireme/schema/resources';
+import {
+  deviceclasses,
+  nodes,
+  persistentvolumeclaims,
+  persistentvolumes,
+  pods,
+  resourceclaims,
+  resourceclaimtemplates,
+} from '@trireme/schema/resources';
 import type { Pod } from '@trireme/schema/types/core/v1';
 import { followDeleted } from '../deletion.ts';
+import { lastWarning } from '../events.ts';
 import { type Finding, failing, type RefusedNode, waiting } from '../finding.ts';
 import { followName, type Inquiry } from '../inquiry.ts';
+import { deviceShortage } from '../kinds/device-claim.ts';
 import { collect, get, list, type Reading } from '../reads.ts';
 import { listed, present } from '../wording.ts';
-import { awaitedDevices, missingClassDevices } from './awaited-devices.ts';
 import { adviceFor } from './refusals.ts';
 import { tryNodes } from './try-nodes.ts';
 
@@ -121,4 +131,34 @@ function strandedVolumes(pod: Pod, refusals: readonly RefusedNode[], inquiry: In
     const volumeName = typeof claim === 'object' && claim.spec.volumeName;
     return volumeName ? yield* followName(inquiry, persistentvolumes, volumeName) : [];
   });
+}
+
+/** A finding if one of its ResourceClaims keeps a pod from a node. */
+function* awaitedDevices(pod: Pod, inquiry: Inquiry): Reading<Finding | undefined> {
+  const { namespace } = pod.metadata;
+  const claims = deviceClaimsOf(pod).filter(({ entry }) => entry);
+  const causes = yield* collect(claims, ({ entry, name }) => {
+    if (name) return followName(inquiry, resourceclaims, name, namespace);
+    const template = pod.spec.resourceClaims?.find((each) => each.name === entry)?.resourceClaimTemplateName;
+    return followName(inquiry, resourceclaimtemplates, template ?? '', namespace);
+  });
+  const message = 'gets no node without its devices';
+  if (causes.length > 0) return waiting(pod, 'DevicesPending', message, { causes });
+  if (claims.every(({ name }) => name)) return undefined;
+  const refusal = yield* lastWarning(pod, 'FailedResourceClaimCreation');
+  if (!refusal) return waiting(pod, 'DevicesPending', 'waits for its ResourceClaims to be created');
+  return failing(pod, 'ClaimNotCreated', 'gets no ResourceClaim from its template', {
+    details: present(refusal.message),
+    next: 'Remove the cause of this refusal, such as a full ResourceQuota. The controller keeps trying.',
+  });
+}
+
+/** Why device classes have no devices for the extended resources of a pod. */
+function* missingClassDevices(pod: Pod): Reading<readonly Finding[]> {
+  const requests = podRequests(pod);
+  const names = [...requests.keys()].filter((name) => name.includes('/'));
+  const classes = names.length > 0 ? ((yield* list(deviceclasses)) ?? []) : [];
+  const wanted = resourcesOfClasses(new Map(names.map((name) => [name, resourceCount(requests, name)])), () => classes);
+  const shortage = wanted.size > 0 && (yield* deviceShortage(extendedClaimOf(pod, wanted).claim));
+  return shortage ? [shortage] : [];
 }

@@ -17,7 +17,6 @@
  * }
  */
 export { encodeFields, type Field, sizeOfFields } from './encode-fields.ts';
-export { ProtobufError } from './protobuf-error.ts';
-export { Reader } from './reader.ts';
+export { ProtobufError, Reader } from './reader.ts';
 export { ReverseWriter } from './reverse-writer.ts';
 export { sizeOfVarint, writeVarint } from './varint.ts';

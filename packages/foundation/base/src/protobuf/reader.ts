@@ -1,5 +1,14 @@
 import { type Bytes, fromUtf8 } from '../bytes.ts';
-import { ProtobufError } from './protobuf-error.ts';
+import { CodedError } from '../coded-error.ts';
+
+/** Thrown for bytes that are no valid message. Its texts are those of Kubernetes' decoder. */
+export class ProtobufError extends CodedError<'bad-protobuf'> {
+  override readonly name = 'ProtobufError';
+
+  constructor(message: string, options?: { readonly cause?: unknown }) {
+    super('bad-protobuf', message, options);
+  }
+}
 
 /** For texts of at most this many bytes, the fixed cost of TextDecoder is higher than that of a loop. */
 const shortText = 24;

@@ -1,9 +1,8 @@
 import { expect, it } from 'vitest';
-import { gatewayRouting } from '../gateway-routing.ts';
+import { createNodePortAllocator, gatewayRouting } from '../gateway-routing.ts';
 import { gateways } from '../kinds/resources.ts';
 import { createListenerLookup } from '../listeners.ts';
 import { createGatewayView, ourClass, ourGateway } from '../testing/index.ts';
-import { createNodePortAllocator } from './own-node-ports.ts';
 import { ownServiceName } from './own-service.ts';
 import { placeGateways } from './place-gateways.ts';
 

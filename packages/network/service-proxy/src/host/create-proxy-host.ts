@@ -15,7 +15,6 @@ import { followServiceTables } from './service-tables.ts';
 import { createSyncLoop } from './sync-loop.ts';
 import type { TunnelPorts } from './tunnel-keeper.ts';
 import type { WireGuardSetup } from './wireguard-keeper.ts';
-import { zoneOf } from './zone-of.ts';
 
 export interface ProxyHostDeps {
   readonly informers: InformerFactory;
@@ -158,4 +157,8 @@ function rangesOf(node: Node | undefined): string | undefined {
 /** The fields that rules depend on. Most updates of a node are heartbeats. */
 function ruleFacts(node: Node): unknown {
   return [rangesOf(node), zoneOf(node), (node.status?.addresses ?? []).map(({ address }) => address)];
+}
+
+export function zoneOf(node: Node | undefined): string | undefined {
+  return node?.metadata.labels?.['topology.kubernetes.io/zone'];
 }

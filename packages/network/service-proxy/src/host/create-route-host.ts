@@ -1,12 +1,11 @@
-import { createDeferred, equalJson, ipFamilyOf, splitRanges } from '@trireme/base';
+import { createDeferred, equalJson, ipFamilyOf, messageOf, splitRanges } from '@trireme/base';
 import type { InformerFactory } from '@trireme/client';
-import type { Logger, RouteTable, Time } from '@trireme/ports';
+import type { Logger, NodeRoute, RouteTable, Time } from '@trireme/ports';
 import { nodes } from '@trireme/schema/resources';
 import type { Node } from '@trireme/schema/types/core/v1';
 import { nodeLinkAnnotation } from '../between-nodes/node-link.ts';
 import { nodeRoutes, nodeTunnel } from '../between-nodes/node-routes.ts';
 import { nftFamily } from '../rule-set.ts';
-import { replaceRoutes } from './replace-routes.ts';
 import { createSyncLoop } from './sync-loop.ts';
 import { createTunnelKeeper, type TunnelPorts } from './tunnel-keeper.ts';
 import { createWireGuardKeeper, type WireGuardSetup } from './wireguard-keeper.ts';
@@ -90,4 +89,23 @@ export function createRouteHost(deps: RouteHostDeps, options: RouteHostOptions):
 /** The fields that routes depend on. Most updates of a node are heartbeats. */
 function routeFacts({ metadata, spec, status }: Node): unknown {
   return [metadata.annotations?.[nodeLinkAnnotation], spec?.podCIDR, spec?.podCIDRs, status?.addresses];
+}
+
+/** Makes the proxy's routes equal to `wanted`. Throws if some routes could not be made; the others are in place then. */
+async function replaceRoutes(routes: RouteTable, logger: Logger, wanted: readonly NodeRoute[]): Promise<void> {
+  const there = new Map((await routes.list()).map((route) => [route.cidr, route]));
+  let failed = 0;
+  for (const route of wanted) {
+    const known = there.get(route.cidr);
+    there.delete(route.cidr);
+    if (known?.via === route.via && known.device === route.device) continue;
+    // A failed route to one node must not cut off the other nodes.
+    await routes.replace(route).catch((error: unknown) => {
+      failed++;
+      const next = route.device ? '' : '. If it is in another network, start both agents with --node-routes auto';
+      logger.log('warn', `could not add the route to a node${next}`, { ...route, error: messageOf(error) });
+    });
+  }
+  for (const route of there.values()) await routes.remove(route);
+  if (failed > 0) throw new Error(`${failed} of ${wanted.length} routes to other nodes could not be added`);
 }

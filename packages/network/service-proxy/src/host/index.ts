@@ -11,8 +11,7 @@
 
 export { createAddressHost } from './create-address-host.ts';
 export { createPolicyHost, nodeFacts, podFacts } from './create-policy-host.ts';
-export { createProxyHost } from './create-proxy-host.ts';
+export { createProxyHost, zoneOf } from './create-proxy-host.ts';
 export type { OpenHealthPort } from './health/health-service.ts';
 export { followServiceSlices } from './service-slices.ts';
 export { createSyncLoop, type SyncLoop } from './sync-loop.ts';
-export { zoneOf } from './zone-of.ts';

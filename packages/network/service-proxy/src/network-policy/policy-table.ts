@@ -5,9 +5,36 @@ import type { Family, RuleSet } from '../rule-set.ts';
 import { createRuleTable, type RuleChange, type RuleTable } from '../rule-table.ts';
 import { type AddressedPod, addressedPod } from './addressed-pod.ts';
 import { type AllowedTraffic, allowedTraffic } from './allowed-traffic.ts';
-import { ByNamespace } from './by-namespace.ts';
 import { dataPathIdentity, dataPathPod } from './data-path-access.ts';
 import { forwardPart, localPodPart } from './policy-chains.ts';
+
+/** Values by the key 'namespace/name', which can be listed for one namespace. */
+class ByNamespace<T> {
+  readonly #all = new Map<string, Map<string, T>>();
+
+  get(key: string): T | undefined {
+    return this.#all.get(splitObjectKey(key).namespace)?.get(key);
+  }
+
+  /** Undefined removes the value. */
+  set(key: string, value: T | undefined): void {
+    const { namespace } = splitObjectKey(key);
+    const own = this.#all.get(namespace) ?? new Map<string, T>();
+    if (value === undefined) own.delete(key);
+    else own.set(key, value);
+    if (own.size > 0) this.#all.set(namespace, own);
+    else this.#all.delete(namespace);
+  }
+
+  in(namespace: string): ReadonlyMap<string, T> {
+    return this.#all.get(namespace) ?? new Map();
+  }
+
+  /** The namespaces that have a value. */
+  namespaces(): Iterable<string> {
+    return this.#all.keys();
+  }
+}
 
 export interface PolicyTableOptions {
   readonly nodeName: string;

@@ -2,8 +2,7 @@ import type { Container, Pod, PodSpec } from '@trireme/schema/types/core/v1';
 import { describe, expect, it } from 'vitest';
 import { classCgroupPlans, nodeCgroupPlan, podCgroupPlan, possiblePodCgroups } from '../sandbox/pod-cgroups.ts';
 import { makeContainer, makePod } from '../testing/pod-fixture.ts';
-import { linuxResources, sandboxResources } from './linux-resources.ts';
-import { oomScoreAdj } from './oom-score.ts';
+import { linuxResources, oomScoreAdj, sandboxResources } from './linux-resources.ts';
 
 type List = Record<string, string>;
 

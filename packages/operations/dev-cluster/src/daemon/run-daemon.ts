@@ -30,7 +30,6 @@ import { homeOf, requireSpec } from '../home.ts';
 import { keeperLockDescriptor, lockKeeper } from '../keeper-lock.ts';
 import { networkPlanOf } from '../node-plan.ts';
 import { readClusterSecrets, refreshAccess } from '../refresh-access.ts';
-import type { DaemonOptions } from './daemon-options.ts';
 import { startDnsRelay } from './dns-relay.ts';
 import { dropRemoved } from './drop-removed.ts';
 import { readLoopbackRegistries, withLoopbackRegistries } from './loopback-registries.ts';
@@ -38,6 +37,13 @@ import { writeMachineTokens } from './machine-tokens.ts';
 import { processSpecs } from './process-specs.ts';
 import { pullProxyPassword, startPullProxy } from './pull-proxy.ts';
 import { createRegistryDialer, type RegistryDialer, reservedRanges } from './registry-dialer.ts';
+
+export interface DaemonOptions {
+  readonly name: string;
+  readonly successor: boolean;
+  /** The descriptor of the keeper's lock, if another process has passed it on. Absent: the keeper takes the lock itself. */
+  readonly lockDescriptor?: number;
+}
 
 const pollMs = 2000;
 

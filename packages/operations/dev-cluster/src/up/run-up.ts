@@ -1,20 +1,22 @@
 import { existsSync } from 'node:fs';
 import { join, relative } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
 import { checkConfigAdditions } from '@trireme/adapter-containerd';
 import { applyNetworkPlan } from '@trireme/adapter-host-network';
 import { programRoot, thisProgram } from '@trireme/adapter-supervisor';
 import { createProgress, type Progress } from '@trireme/adapter-terminal';
 import { CodedError } from '@trireme/base';
 import { checkContainerHost } from '@trireme/machine/host-check';
-import { readSchedulerSetup } from '@trireme/server';
-import { defaults } from '@trireme/settings';
+import { checkBackupOptions, deliveryLimits, readAdmissionControl, readSchedulerSetup } from '@trireme/server';
+import { defaults, pickOptions, sectionOptions } from '@trireme/settings';
 import { defaultClusterName, diskWarning, freeDiskBytes } from '@trireme/target';
 import { withClusterLock, withPlacementLock } from '../cluster-lock.ts';
-import { type ClusterSpec, presentNodes } from '../cluster-spec.ts';
+import { type ClusterSpec, changeableByUp, type GivenSettings, nestedSections, presentNodes } from '../cluster-spec.ts';
 import { unpinPrograms } from '../daemon/pinned-programs.ts';
 import { homeOf, readSpec } from '../home.ts';
 import { hasKeeper } from '../keeper-lock.ts';
 import { networkPlanOf } from '../node-plan.ts';
+import { requireStopped } from '../stopped-cluster.ts';
 import { chooseRuntime, installMissing } from './choose-runtime.ts';
 import { planCluster } from './plan-cluster.ts';
 import { choosePorts, keepPorts } from './ports.ts';
@@ -22,7 +24,6 @@ import { prepareHome } from './prepare-home.ts';
 import { type Keeper, startKeeper } from './start-keeper.ts';
 import type { UpOptions } from './up-options.ts';
 import { waitUntilReady } from './wait-ready.ts';
-import { withSettings } from './with-settings.ts';
 
 /** Creates a cluster, or starts the existing one. Safe to repeat and to run concurrently. */
 export async function runUp(options: UpOptions): Promise<void> {
@@ -108,4 +109,30 @@ function refuseChanges(spec: ClusterSpec, options: UpOptions): void {
     'cluster-differs',
     `cluster "${spec.name}" exists and ${texts.join(', ')} would change it. Create another cluster with --name, or this one again after: ./trireme down --purge --name ${spec.name}`,
   );
+}
+
+/**
+ * Adds the settings that can change after a cluster was created. Its processes and its network read them at the start, so the
+ * cluster must be stopped.
+ */
+function withSettings(spec: ClusterSpec, options: UpOptions): ClusterSpec {
+  // Clusters of older versions lack some of them.
+  const present = { historyRetentionMs: 0, egress: 'on', ...spec } as const;
+  const { pointInTimeRetention: historyRetentionMs = present.historyRetentionMs, ...given } = options;
+  const flat = changeableByUp.filter(({ section }) => !nestedSections.some((nested) => nested === section));
+  const nested = nestedSections
+    .map((section) => [section, { ...spec[section], ...sectionOptions(section, given) }] as const)
+    .filter(([, values]) => Object.keys(values).length > 0);
+  const wanted: ClusterSpec = {
+    ...present,
+    ...pickOptions<GivenSettings>(given, flat),
+    ...Object.fromEntries(nested),
+    historyRetentionMs,
+  };
+  // Check files and limits now, so that a mistake ends this command instead of restarting the members for ever.
+  if (wanted.admission) readAdmissionControl(wanted.admission);
+  checkBackupOptions(wanted.backup ?? {});
+  for (const backend of ['log', 'webhook'] as const) deliveryLimits(backend, wanted.audit ?? {});
+  if (!isDeepStrictEqual(wanted, present)) requireStopped(homeOf(spec.name), spec.name);
+  return wanted;
 }

@@ -8,8 +8,8 @@
  * console.log(formatFindings(findings.filter(({ status }) => status === 'obstacle')));
  */
 
-export { checkHost } from './check-host.ts';
 export { type Finding, formatFindings } from './finding.ts';
 export { type HostNeeds, portsOfRoles } from './host-needs.ts';
 export { installRclone } from './install-rclone.ts';
+export { checkHost } from './judge-machine.ts';
 export { checkContainerHost, installPackages, installTestPackages } from './system-packages.ts';

@@ -6,6 +6,7 @@ import { wireGuard } from '@trireme/service-proxy';
 import type { CheckName, Finding } from './finding.ts';
 import type { HostNeeds } from './host-needs.ts';
 import type { KernelFeature, Listener, Measurements } from './measure-machine.ts';
+import { measureMachine } from './measure-machine.ts';
 
 type Result = Omit<Finding, 'check'>;
 type Judge = (facts: Measurements, needs: HostNeeds) => Result | readonly Result[];
@@ -222,4 +223,9 @@ function judgeRanges({ routes }: Measurements, { podCidr, serviceCidr }: HostNee
     return [inside ? obstacle(message, remedy) : warning(message, `${remedy}, if that network uses these addresses`)];
   });
   return collisions.length > 0 ? collisions : ok(`no route overlaps ${ranges.map(({ range }) => range).join(', ')}`);
+}
+
+/** Measures this machine and judges it. Changes no setting, but the kernel may load the modules that it is asked for. */
+export async function checkHost(needs: HostNeeds): Promise<readonly Finding[]> {
+  return judgeMachine(await measureMachine(needs), needs);
 }

@@ -1,10 +1,17 @@
 import { existsSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { createInterface } from 'node:readline/promises';
-import { removeNode } from '@trireme/adapter-containerd';
+import { containerdOf, removeNode, shimsOf, standardPaths } from '@trireme/adapter-containerd';
 import { closePorts } from '@trireme/adapter-host-network';
 import { defaultConfigFile, hasSystemd, removeService, serviceFiles, systemctl } from '@trireme/adapter-installation';
-import { removePodLogs } from '@trireme/adapter-node-os';
+import {
+  isMountPoint,
+  isSameFile,
+  listProcesses,
+  mountPoints,
+  readCgroupHierarchies,
+  removePodLogs,
+} from '@trireme/adapter-node-os';
 import { createSystemTime, pathsIn } from '@trireme/adapter-system';
 import { createProgress, type Progress } from '@trireme/adapter-terminal';
 import { readNodeIdentity } from '@trireme/agent';
@@ -13,8 +20,7 @@ import { writeNextStart } from '@trireme/membership/node';
 import type { FlagReader, UninstallOptions } from '../setup-request.ts';
 import { findInstallation, type Installation } from './find-installation.ts';
 import { type Departure, leaveCluster, readStanding, type Standing } from './leave-cluster.ts';
-import { findLeftovers } from './leftovers.ts';
-import { removeNodeNetwork } from './node-network.ts';
+import { networkItems, removeNodeNetwork } from './node-network.ts';
 import { dataPaths, programPaths, removeEmptyParents, removePaths } from './own-files.ts';
 import { endChildren, stopPart, stopPods } from './stop-parts.ts';
 
@@ -132,4 +138,36 @@ function forgetIdentities({ server, nodes }: Installation, { hasLeft }: Departur
   if (hasLeft.member) writeNextStart(server.dataDir, { type: 'outdated' });
   for (const { paths } of hasLeft.node ? nodes : [])
     for (const file of ['node.json', 'node.key']) rmSync(join(paths.root, file), { force: true });
+}
+
+/** Looks for units, processes, mounts, control groups and network settings of the installation, and names each that it finds. */
+async function findLeftovers({ server, agent, nodes }: Installation): Promise<readonly string[]> {
+  const directories = [server.dataDir, join(agent.dataDir, 'nodes'), ...nodes.map(({ paths }) => paths.state)];
+  const isInside = (path = ''): boolean => directories.some((each) => `${path}/`.startsWith(`${each}/`));
+  const all = await listProcesses();
+  const processes = [
+    ...all.filter(
+      ({ pid, argv }) =>
+        pid !== process.pid &&
+        !argv.includes('uninstall') &&
+        argv.some((flag, at) => /^--(data-dir|directory|file)$/.test(flag) && isInside(argv[at + 1])),
+    ),
+    ...nodes.flatMap(({ paths }) => [...containerdOf(all, paths), ...shimsOf(all, paths)]),
+  ];
+  const { mounts } = await readCgroupHierarchies();
+  const cgroups = nodes.flatMap(({ paths }) => mounts.map(({ path }) => join(path, paths.cgroupParent)));
+  const units = [serviceFiles('server'), serviceFiles('agent')].map(({ unit }) => unit);
+  const ofPods = (await mountPoints()).filter((point) =>
+    nodes.some(({ paths }) => [paths.root, paths.state].some((each) => point.startsWith(`${each}/`))),
+  );
+  for (const { paths } of nodes)
+    if ((await isSameFile(paths.kubelet, standardPaths.kubelet)) && (await isMountPoint(standardPaths.kubelet)))
+      ofPods.push(standardPaths.kubelet);
+  const network = await Promise.all(nodes.filter(({ isReal }) => isReal).map(networkItems));
+  return [
+    ...[...units, ...cgroups, ...nodes.map(({ paths }) => paths.state)].filter(existsSync),
+    ...processes.map(({ pid, argv }) => `the process ${pid}: ${argv.join(' ')}`),
+    ...ofPods.map((point) => `the mount ${point}`),
+    ...network.flat().map(({ name }) => name),
+  ];
 }

@@ -5,20 +5,23 @@ import { join, resolve } from 'node:path';
 import { isRunning, programRoot } from '@trireme/adapter-supervisor';
 import { createSystemTime, isDirectory, readJsonFile } from '@trireme/adapter-system';
 import { isStatus } from '@trireme/api-machinery';
-import { CodedError } from '@trireme/base';
+import { CodedError, messageOf } from '@trireme/base';
 import { requestJson } from '@trireme/client';
 import { type HttpTransport, sleep, type Time } from '@trireme/ports';
 import type { Target } from '@trireme/target';
-import { type Goal, type PartPlace, upgradePaths, versionPath } from '@trireme/upgrade-api';
+import { type Goal, type PartPlace, upgradePaths, versionPath, versionText } from '@trireme/upgrade-api';
 import { startWorker, upgradeFiles } from '@trireme/upgrade-api/node';
+import { healthProblem, labelOf } from '../cluster-view.ts';
 import { describePlan } from '../describe-plan.ts';
 import type { Outcome } from '../host/drive-upgrade.ts';
 import { timed } from './api-requests.ts';
 import { type ObservedCluster, observeCluster, observeFromNode } from './driver/observe-cluster.ts';
-import { readRecord, type UpgradeRecord } from './driver/upgrade-record.ts';
-import { finalize } from './finalize.ts';
-import { followRecord } from './follow-record.ts';
+import { readRecord, staleMs, type UpgradeRecord } from './driver/upgrade-record.ts';
 import { findProgram, packProgram, refuseExecutable, unpackProgram, uploadProgram } from './program-archive.ts';
+
+const pollMs = 1000;
+/** A cluster of one member is down for both tries of its worker. */
+const longestOutageMs = 600_000;
 
 export interface UpgradeOptions {
   /** A tarball or a directory. Absent: this program. */
@@ -193,4 +196,65 @@ async function withScratch<T>(work: (directory: string) => Promise<T>): Promise<
   } finally {
     rmSync(directory, { recursive: true, force: true });
   }
+}
+
+/** Gives the cluster the newest data format of its members, and waits until each has marked its disk. */
+async function finalize(
+  time: Time,
+  observed: ObservedCluster,
+  { dryRun, timeout }: { readonly dryRun?: boolean; readonly timeout: number },
+): Promise<Outcome> {
+  const refuse = (why: string): Outcome => ({ isSuccess: false, text: `Nothing was changed: ${why}` });
+  const view = await observed.observe();
+  const api = observed.api();
+  if (!api) return refuse('this machine has only a node. Run the command on a server');
+  if (view.isFinalized) return { isSuccess: true, text: 'The cluster has the newest format already' };
+  const problem = healthProblem({ ...view, parts: view.parts.filter(({ role }) => role === 'member') });
+  if (problem) return refuse(problem);
+  const version = view.parts.map((part) => part.version).find(Boolean);
+  const other = view.parts.find((part) => version === undefined || part.version !== version);
+  if (other) return refuse(`${labelOf(other)} runs ${versionText(other.version)}. First run ./trireme upgrade`);
+  const { record } = await readRecord(api);
+  if (record && !record.outcome) return refuse('an upgrade has not ended. First run ./trireme upgrade');
+  if (dryRun) return { isSuccess: true, text: `Nothing was changed. The cluster can take the format of ${version}` };
+  await requestJson(api, timed('POST', upgradePaths.finalize, {}));
+  for (const deadlineMs = time.monotonic() + timeout; time.monotonic() < deadlineMs; await sleep(time, 500)) {
+    const { isFinalized, parts } = await observed.observe();
+    if (isFinalized && !parts.some((part) => part.role === 'member' && part.problem))
+      return { isSuccess: true, text: `The cluster has the format of ${version}. Older releases refuse its data` };
+  }
+  return {
+    isSuccess: false,
+    text: 'The cluster has the new format, but not every member has confirmed it. See ./trireme status',
+  };
+}
+
+/** Prints the lines of a driver on another machine. Undefined if it stops without an outcome. */
+async function followRecord(
+  time: Time,
+  read: () => Promise<UpgradeRecord | undefined>,
+  say: (text: string) => void,
+): Promise<Outcome | undefined> {
+  let last: UpgradeRecord | undefined;
+  let changedAtMs = time.monotonic();
+  let answeredAtMs = changedAtMs;
+  for (; time.monotonic() - changedAtMs < staleMs; await sleep(time, pollMs)) {
+    try {
+      const record = await read();
+      answeredAtMs = time.monotonic();
+      for (const line of record?.lines.slice(last?.lines.length ?? 0) ?? []) say(line);
+      if (record?.outcome) return record.outcome;
+      if (record && record.beat !== last?.beat) changedAtMs = answeredAtMs;
+      last = record ?? last;
+    } catch (error) {
+      // The driver cannot write either.
+      changedAtMs = time.monotonic();
+      if (changedAtMs - answeredAtMs > longestOutageMs)
+        throw new CodedError(
+          'not-ready',
+          `follow the upgrade: ${messageOf(error)}. It goes on without this command. See ./trireme status`,
+        );
+    }
+  }
+  return undefined;
 }

@@ -3,8 +3,7 @@ import { type Bytes, concatBytes } from '@trireme/base';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { headerDictionary, headerDictionaryId } from './dictionary.ts';
-import { createHeaderReader, createHeaderWriter } from './header-block.ts';
-import { createInflater } from './inflate.ts';
+import { createHeaderReader, createHeaderWriter, createInflater } from './header-block.ts';
 
 const hex = (text: string): Bytes => new Uint8Array(Buffer.from(text.replaceAll(' ', ''), 'hex'));
 

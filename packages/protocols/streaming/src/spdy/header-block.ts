@@ -1,8 +1,28 @@
 import { type Bytes, concatBytes, fromUtf8, utf8 } from '@trireme/base';
+import { Inflate, Z_SYNC_FLUSH } from 'pako';
 import { headerDictionary, headerDictionaryId } from './dictionary.ts';
-import { createInflater } from './inflate.ts';
 import { SpdyError } from './spdy-error.ts';
-import { createStoredDeflater } from './stored-deflate.ts';
+
+/**
+ * Encodes the header blocks of one connection as a zlib stream without compression. Streams of remote commands have at most a
+ * few short headers, so compression would save nothing.
+ */
+interface Deflater {
+  deflate(block: Bytes): Bytes;
+}
+
+const longestStored = 0xffff;
+/** The empty block of zlib's sync flush. It makes the reader output the header block at once. */
+const flush = new Uint8Array([0, 0, 0, 0xff, 0xff]);
+
+interface InflaterOptions {
+  /** Known to both sides before the first block. */
+  readonly dictionary: Bytes;
+  /** Refuses larger blocks, because a few compressed bytes can expand to megabytes. */
+  readonly limitBytes: number;
+}
+
+const chunkBytes = 4096;
 
 /** Names are in lower case. Multiple values of a name are joined by NUL, as in the protocol. */
 export type SpdyHeaders = ReadonlyMap<string, string>;
@@ -54,4 +74,50 @@ function parseHeaders(block: Bytes): SpdyHeaders {
   }
   if (at !== block.length) throw new SpdyError('a header block has extra bytes');
   return headers;
+}
+
+/**
+ * Decompresses the header blocks of one connection, in order. They are one zlib stream that the sender flushes after each
+ * block, so each block can be read as soon as it arrives. Throws SpdyError for a block that cannot be read.
+ */
+export function createInflater({ dictionary, limitBytes }: InflaterOptions): (block: Bytes) => Bytes {
+  const zlib = new Inflate({ dictionary, windowBits: 15, chunkSize: chunkBytes });
+  let chunks: Bytes[] = [];
+  let sizeBytes = 0;
+  zlib.onData = (chunk) => {
+    sizeBytes += chunk.length;
+    if (sizeBytes > limitBytes) throw new SpdyError(`a header block is larger than ${limitBytes} bytes decompressed`);
+    chunks.push(chunk);
+  };
+  return (block) => {
+    chunks = [];
+    sizeBytes = 0;
+    const isRead = zlib.push(block, Z_SYNC_FLUSH);
+    if (!isRead) throw new SpdyError(`decompress a header block: ${zlib.msg}`);
+    if (zlib.ended) throw new SpdyError('the header compression ended before the connection');
+    return concatBytes(chunks);
+  };
+}
+
+function createStoredDeflater(dictionaryId: number): Deflater {
+  let started = false;
+  return {
+    deflate(block) {
+      const parts: Bytes[] = [];
+      if (!started) {
+        const header = new Uint8Array([0x78, 0x20, 0, 0, 0, 0]);
+        new DataView(header.buffer).setUint32(2, dictionaryId);
+        parts.push(header);
+      }
+      started = true;
+      for (let at = 0; at < block.length; at += longestStored) {
+        const part = block.subarray(at, at + longestStored);
+        const low = part.length & 255;
+        const high = part.length >> 8;
+        parts.push(new Uint8Array([0, low, high, low ^ 255, high ^ 255]), part);
+      }
+      parts.push(flush);
+      return concatBytes(parts);
+    },
+  };
 }

@@ -14,9 +14,10 @@ import type { NodeCapacity } from '../world.ts';
 import { withCalm } from './calm-world.ts';
 import { copyOptions } from './copy/copy-options.ts';
 import { copyWorld, type SyncedPods } from './copy/copy-world.ts';
-import { createDrive } from './drive.ts';
 import type { HttpsEndpoint, HttpsOptions } from './https-endpoint.ts';
 import { createRealWorld, createVirtualWorld, type SimulatedWorld } from './worlds.ts';
+
+const endlessMs = 365 * 24 * 3600 * 1000;
 
 export interface CreateClusterOptions {
   /** Members of the control plane. Default 1. With 3, the cluster survives the loss of one. */
@@ -231,5 +232,33 @@ function withHttps(
     kubeconfig: https?.kubeconfig,
     stop,
     [Symbol.asyncDispose]: stop,
+  };
+}
+
+/**
+ * Makes virtual time pass while at least one caller waits. All callers share one loop, so time does not advance twice. Between two timers
+ * all pending work runs, including the callers' own, so their next steps happen at the same virtual moment on every run.
+ */
+function createDrive(time: VirtualTime): <T>(work: Promise<T>) => Promise<T> {
+  let waiting = 0;
+  let advancing: Promise<void> | undefined;
+  const advance = async (): Promise<void> => {
+    try {
+      while (waiting > 0) await time.advanceUntil(() => waiting === 0, endlessMs, 'the awaited work');
+    } finally {
+      advancing = undefined;
+    }
+  };
+  return (work) => {
+    waiting += 1;
+    const settled = (): void => {
+      waiting -= 1;
+    };
+    work.then(settled, settled);
+    advancing ??= advance();
+    const stuck = advancing.then(() => {
+      throw new CodedError('stuck', 'virtual time stopped while a caller waited: no timer is left that could wake it.');
+    });
+    return Promise.race([work, stuck]);
   };
 }

@@ -1,7 +1,10 @@
 import { type Bytes, emptyBytes } from '@trireme/base';
-import type { Header, KeyRange, KeyValue } from '@trireme/ports';
+import type { AuthPermission, Header, KeyRange, KeyValue } from '@trireme/ports';
 import { fromBigInt, toBigInt, toNumber } from './int64.ts';
-import type { HeaderMessage, KeyValueMessage } from './messages.ts';
+import type { HeaderMessage, KeyValueMessage, PermissionMessage } from './messages.ts';
+
+/** The indexes are the numbers of `Permission.Type`. */
+const accesses: readonly AuthPermission['access'][] = ['read', 'write', 'read-write'];
 
 export function headerToMessage({ clusterId, memberId, revision, raftTerm }: Header): HeaderMessage {
   return { clusterId: fromBigInt(clusterId), memberId: fromBigInt(memberId), revision, raftTerm };
@@ -45,4 +48,14 @@ export function keyRangeFromMessage(message: {
 /** Copies bytes, so that they do not keep the whole request in memory. */
 export function ownBytes(bytes: Bytes | null | undefined): Bytes {
   return bytes?.length ? new Uint8Array(bytes) : emptyBytes;
+}
+
+export function permissionFromMessage(message: PermissionMessage): AuthPermission {
+  const { key, rangeEnd } = keyRangeFromMessage(message);
+  const access = accesses[message.permType ?? 0] ?? 'read';
+  return rangeEnd ? { key: ownBytes(key), rangeEnd: ownBytes(rangeEnd), access } : { key: ownBytes(key), access };
+}
+
+export function permissionToMessage({ key, rangeEnd, access }: AuthPermission): PermissionMessage {
+  return { permType: accesses.indexOf(access), key, ...(rangeEnd && { rangeEnd }) };
 }

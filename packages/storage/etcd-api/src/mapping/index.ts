@@ -1,7 +1,14 @@
 /** Converts between etcd's v3 messages and errors and those of the port `Kv`. Pure: independent of codec and transport. */
-export { permissionFromMessage, permissionToMessage } from './auth.ts';
+
 export { electionProto, lockProto } from './concurrency-proto.ts';
-export { headerFromMessage, headerToMessage, keyValueToMessage, ownBytes } from './entries.ts';
+export {
+  headerFromMessage,
+  headerToMessage,
+  keyValueToMessage,
+  ownBytes,
+  permissionFromMessage,
+  permissionToMessage,
+} from './entries.ts';
 export { authError, etcdErrors, etcdFailure, toKvError, toRpcError, watchRefusalOf, watchRefusals } from './errors.ts';
 export { etcdProto, healthProto } from './etcd-proto.ts';
 export { fromBigInt, type Int64, toBigInt, toNumber } from './int64.ts';

@@ -1,7 +1,13 @@
+import type { Bytes } from '@trireme/base';
 import { anonymousCaller, type Kv, type StoreAuth, StoreAuthError, type StoreCaller } from '@trireme/ports';
 import type { AlarmRequestMessage } from '../mapping/index.ts';
-import type { Passwords } from './passwords.ts';
 import type { RpcCaller } from './rpc.ts';
+
+/** Hashes passwords with bcrypt. This takes long by design, so an implementation must not block the event loop. */
+export interface Passwords {
+  hash(password: string): Promise<Bytes>;
+  matches(password: string, hash: Bytes): Promise<boolean>;
+}
 
 /** Users and roles of the store. Without them, every caller that the transport accepts has full access. */
 export interface UserDeps {

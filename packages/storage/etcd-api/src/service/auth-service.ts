@@ -1,5 +1,5 @@
 import { type Bytes, emptyBytes, fromBase64, utf8Length } from '@trireme/base';
-import type { AuthChange, CancelSignal, StoreCaller } from '@trireme/ports';
+import type { AuthChange, CancelSignal, Kv, StoreAuthErrorCode, StoreCaller } from '@trireme/ports';
 import {
   type AuthenticateRequestMessage,
   authError,
@@ -17,9 +17,27 @@ import {
 } from '../mapping/index.ts';
 import type { Access, UserDeps } from './access.ts';
 import { authReadMethods } from './auth-reads.ts';
-import { closedAuthMethods } from './closed-auth-service.ts';
 import { type RpcCaller, type RpcMethod, unary } from './rpc.ts';
 import { headerOf, type ServiceDeps } from './service-deps.ts';
+
+/** The answers of an etcd without authentication, users and roles. */
+const refused: readonly (readonly [method: string, failure: StoreAuthErrorCode])[] = [
+  ['AuthEnable', 'root-user-not-found'],
+  ['Authenticate', 'auth-not-enabled'],
+  ['UserAdd', 'auth-not-enabled'],
+  ['UserGet', 'user-not-found'],
+  ['UserDelete', 'user-not-found'],
+  ['UserChangePassword', 'user-not-found'],
+  ['UserGrantRole', 'user-not-found'],
+  ['UserRevokeRole', 'user-not-found'],
+  ['RoleAdd', 'auth-not-enabled'],
+  ['RoleGet', 'role-not-found'],
+  ['RoleDelete', 'role-not-found'],
+  ['RoleGrantPermission', 'role-not-found'],
+  ['RoleRevokePermission', 'role-not-found'],
+];
+/** etcd's initial value. */
+const authRevision = 1;
 
 /** etcd has no status for this error and sends its plain text. */
 const passwordForNoPasswordUser = 'auth: authentication failed, password was given for no password user';
@@ -132,4 +150,20 @@ function givenHash(text: string): Bytes {
   const hash = fromBase64(text);
   if (hash) return hash;
   throw new RpcError('unknown', passwordForNoPasswordUser);
+}
+
+/** For a server where only certificates decide about access: authentication is off and cannot be enabled. */
+function closedAuthMethods({ kv }: { readonly kv: Kv }): readonly RpcMethod[] {
+  const header = async () => headerToMessage(await headerOf(kv));
+  return [
+    unary('/etcdserverpb.Auth/AuthStatus', async () => ({ header: await header(), enabled: false, authRevision })),
+    unary('/etcdserverpb.Auth/UserList', async () => ({ header: await header() })),
+    unary('/etcdserverpb.Auth/RoleList', async () => ({ header: await header() })),
+    unary('/etcdserverpb.Auth/AuthDisable', async () => ({ header: await header() })),
+    ...refused.map(([method, failure]) =>
+      unary(`/etcdserverpb.Auth/${method}`, async () => {
+        throw authError(failure);
+      }),
+    ),
+  ];
 }

@@ -10,9 +10,8 @@ import {
   peerUrlsFromMessage,
   toBigInt,
 } from '../mapping/index.ts';
-import { type RpcMethod, unary } from './rpc.ts';
+import { type RpcMethod, unary, unimplemented } from './rpc.ts';
 import { type EtcdMember, headerOf, type ServiceDeps } from './service-deps.ts';
-import { unimplemented } from './unimplemented.ts';
 
 export function clusterMethods(deps: ServiceDeps): readonly RpcMethod[] {
   const member: Partial<EtcdMember> = deps.member ?? {};

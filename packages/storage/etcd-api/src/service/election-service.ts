@@ -15,8 +15,7 @@ import {
   toNumber,
 } from '../mapping/index.ts';
 import type { Access } from './access.ts';
-import { plainFailure } from './plain-failure.ts';
-import { type RpcMethod, type Send, streams, unary } from './rpc.ts';
+import { plainFailure, type RpcMethod, type Send, streams, unary } from './rpc.ts';
 import { changeValue, eventsOf, leaveLine, lineOf, type Place, SessionExpired, waitInLine } from './waiting-line.ts';
 
 const notLeader = 'election: not leader';

@@ -7,8 +7,7 @@ import {
   type UnlockRequestMessage,
 } from '../mapping/index.ts';
 import type { Access } from './access.ts';
-import { plainFailure } from './plain-failure.ts';
-import { type RpcMethod, unary } from './rpc.ts';
+import { plainFailure, type RpcMethod, unary } from './rpc.ts';
 import { SessionExpired, waitInLine } from './waiting-line.ts';
 
 /** The lock service, for clients whose library has no locks. The lock is the key in the answer; deleting it unlocks. */

@@ -13,9 +13,8 @@ import {
   toBigInt,
   toNumber,
 } from '../mapping/index.ts';
-import { type RpcMethod, unary } from './rpc.ts';
+import { type RpcMethod, unary, unimplemented } from './rpc.ts';
 import { type EtcdMember, headerOf, type ServiceDeps } from './service-deps.ts';
-import { unimplemented } from './unimplemented.ts';
 
 /** The indexes are the numbers of `AlarmAction` and `DowngradeAction`. */
 const alarmActions = ['get', 'activate', 'deactivate'] as const;

@@ -1,4 +1,5 @@
 import type { CancelSignal } from '@trireme/ports';
+import { RpcError, toRpcError } from '../mapping/index.ts';
 
 /** Resolves when more can be sent. Rejects when the call is over, which ends loops that send. */
 export type Send = (message: object) => Promise<void>;
@@ -62,4 +63,19 @@ export function streams<Request extends object>(
     path,
     handle: (requests, send, signal, caller) => handle(requests as AsyncIterable<Request>, send, signal, caller),
   };
+}
+
+/**
+ * Converts an error like etcd's lock and election services. They are clients of the store themselves and pass on only the text
+ * of an error, not its status.
+ */
+export function plainFailure(cause: unknown): RpcError {
+  if (typeof cause === 'string') return new RpcError('unknown', cause);
+  const { code, message } = toRpcError(cause);
+  return new RpcError(code === 'cancelled' ? code : 'unknown', message, { cause });
+}
+
+/** Throws for a feature that the store lacks. `why` completes the sentence 'this store ...'. */
+export function unimplemented(why: string): never {
+  throw new RpcError('unimplemented', `etcdserver: this store ${why}`);
 }

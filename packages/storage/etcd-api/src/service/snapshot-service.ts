@@ -1,7 +1,6 @@
 import { headerToMessage } from '../mapping/index.ts';
-import { type RpcMethod, streams } from './rpc.ts';
+import { type RpcMethod, streams, unimplemented } from './rpc.ts';
 import { headerOf, type ServiceDeps } from './service-deps.ts';
-import { unimplemented } from './unimplemented.ts';
 
 /** Below the message limit of every client, and small enough to have many in flight. */
 const blobBytes = 64 * 1024;

@@ -1,8 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { RpcError } from '../mapping/index.ts';
-import { frameOf } from './message-frame.ts';
-import { MessageReader, wholeMessage } from './message-reader.ts';
+import { frameOf, MessageReader, wholeMessage } from './message-reader.ts';
 
 const limits = { maxMessageBytes: 10_000, encoding: undefined };
 const messages = fc.array(fc.uint8Array({ maxLength: 200 }), { maxLength: 8 });

@@ -110,3 +110,17 @@ export function wholeMessage(chunk: Buffer, maxMessageBytes: number): Buffer | u
   if (length < 0 || length > maxMessageBytes || chunk[0] !== 0 || chunk.readUInt32BE(1) !== length) return undefined;
   return chunk.subarray(prefixBytes);
 }
+
+/** A buffer for a message of this size, with its prefix already written. */
+export function frameFor(sizeBytes: number): Buffer {
+  const frame = Buffer.allocUnsafe(prefixBytes + sizeBytes);
+  frame[0] = 0;
+  frame.writeUInt32BE(sizeBytes, 1);
+  return frame;
+}
+
+export function frameOf(message: Uint8Array): Buffer {
+  const frame = frameFor(message.length);
+  frame.set(message, prefixBytes);
+  return frame;
+}

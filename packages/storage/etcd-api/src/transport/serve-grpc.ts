@@ -6,17 +6,20 @@ import type { JsonMethods } from '../json/index.ts';
 import { RpcError } from '../mapping/index.ts';
 import type { RpcMethod, RpcServer } from '../service/index.ts';
 import { createCallMetrics } from './call-metrics.ts';
-import { createGrpcAcceptor } from './grpc-acceptor.ts';
-import type { AcceptPlainCall } from './http-call.ts';
+import { isGrpcContentType, trailersOf } from './grpc-headers.ts';
+import type { AcceptCall, AcceptPlainCall } from './http-call.ts';
 import { type ConnectionLimits, defaultLimits } from './http2/http2-connection.ts';
 import { type EtcdServerTls, type ListenAddress, type Listener, openListener } from './http2/listener.ts';
 import type { JsonCalls } from './json/json-calls.ts';
 import { createJsonCalls } from './json/json-calls.ts';
-import { createMethodCalls } from './method-calls.ts';
+import { createMethodCalls, type MethodCalls, serviceOf } from './method-calls.ts';
 import type { Pages } from './pages.ts';
 import { notFound, pageFailed } from './pages.ts';
 import { deaf, refuse } from './refusals.ts';
 import { serveMethod } from './served-method.ts';
+
+/** 'Unsupported media type'. */
+const unsupported = 415;
 
 export interface GrpcServerOptions {
   readonly methods: readonly RpcMethod[];
@@ -80,3 +83,29 @@ function createPlainAcceptor(json: JsonCalls, pages: Pages): AcceptPlainCall {
 
 /** Ignores errors of an answer whose client has disconnected. */
 function gone(): void {}
+
+/** Converts gRPC requests to calls of methods, and passes other requests to `acceptPlain`. */
+function createGrpcAcceptor(calls: MethodCalls, acceptPlain: AcceptPlainCall): AcceptCall {
+  return (http) => {
+    const contentType = http.header('content-type');
+    if (!isGrpcContentType(contentType)) {
+      const body = `invalid gRPC request content-type ${JSON.stringify(contentType ?? '')}`;
+      return acceptPlain(http, { status: unsupported, body });
+    }
+    if (http.method !== 'POST') return refuse(http, { status: 405, headers: { allow: 'POST' }, body: '' });
+    const method = calls.find(http.path);
+    if (method) return calls.begin(http, method);
+    http.end(undefined, trailersOf(unknownMethod(http.path, calls)));
+    return deaf;
+  };
+}
+
+/** With the text of Go's gRPC. */
+function unknownMethod(path: string, { services }: MethodCalls): RpcError {
+  if (!path.startsWith('/') || path.lastIndexOf('/') < 1)
+    return new RpcError('unimplemented', `malformed method name: ${JSON.stringify(path)}`);
+  const service = serviceOf(path);
+  if (!services.has(service)) return new RpcError('unimplemented', `unknown service ${service}`);
+  const name = path.slice(path.lastIndexOf('/') + 1);
+  return new RpcError('unimplemented', `unknown method ${name} for service ${service}`);
+}

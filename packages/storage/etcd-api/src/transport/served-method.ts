@@ -4,8 +4,7 @@ import type { MethodCodec } from '../codec.ts';
 import { RpcError, toRpcError } from '../mapping/index.ts';
 import type { RpcMethod } from '../service/index.ts';
 import type { CallMetrics, CountedMethod } from './call-metrics.ts';
-import { frameFor, frameOf } from './message-frame.ts';
-import { prefixBytes } from './message-reader.ts';
+import { frameFor, frameOf, prefixBytes } from './message-reader.ts';
 
 /** A method with its codec and limits. */
 export interface ServedMethod<Method extends RpcMethod = RpcMethod> {

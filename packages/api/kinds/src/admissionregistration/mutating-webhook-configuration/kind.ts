@@ -3,7 +3,7 @@ import type { MutatingWebhookConfiguration } from '@trireme/schema/types/admissi
 import { defineKind } from '../../define-kind.ts';
 import { each, fillAbsent, over } from '../../fill.ts';
 import { webhookColumns } from '../columns.ts';
-import { defaultWebhook } from '../default-webhook.ts';
+import { defaultWebhook } from '../default-match-resources.ts';
 import { webhookExpressions } from '../expressions/validate-expressions.ts';
 import { validateWebhooks } from '../validate-webhooks.ts';
 import { webhookWarnings } from '../webhook-warnings.ts';

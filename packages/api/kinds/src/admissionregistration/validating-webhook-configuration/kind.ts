@@ -3,7 +3,7 @@ import type { ValidatingWebhookConfiguration } from '@trireme/schema/types/admis
 import { defineKind } from '../../define-kind.ts';
 import { each, over } from '../../fill.ts';
 import { webhookColumns } from '../columns.ts';
-import { defaultWebhook } from '../default-webhook.ts';
+import { defaultWebhook } from '../default-match-resources.ts';
 import { webhookExpressions } from '../expressions/validate-expressions.ts';
 import { validateWebhooks } from '../validate-webhooks.ts';
 import { webhookWarnings } from '../webhook-warnings.ts';

@@ -5,6 +5,7 @@ import {
   type FieldPath,
   fieldErrors,
   fieldPath,
+  goQuote,
   isConditionTrue,
   validateImmutable,
 } from '@trireme/api-machinery';
@@ -15,9 +16,13 @@ import type {
   CustomResourceDefinitionSpec,
 } from '@trireme/schema/types/apiextensions/v1';
 import { type Findings, mustBeOneOf, mustBeSet } from '../../field-rules.ts';
-import { validateApproval } from './validate-approval.ts';
 import { validateConversion } from './validate-conversion.ts';
 import { sharedParts, validateParts } from './validate-version.ts';
+
+const annotation = 'api-approved.kubernetes.io';
+const seeAlso = 'see https://github.com/kubernetes/enhancements/pull/1111';
+
+type Approval = 'missing' | 'bypassed' | 'approved' | 'invalid';
 
 const spec = fieldPath('spec');
 
@@ -192,5 +197,26 @@ function* validateStoredVersions({ spec: { versions = [] }, status }: CustomReso
     if (versions.some((version) => version.name === name)) continue;
     const detail = `missing from spec.versions; ${name} was previously a storage version, and must remain in spec.versions until a storage migration ensures no data remains persisted in ${name} and removes ${name} from status.storedVersions`;
     yield fieldErrors.invalid(path.index(i), name, detail);
+  }
+}
+
+function approvalOf({ metadata }: CustomResourceDefinition): Approval {
+  const text = metadata.annotations?.[annotation] ?? '';
+  if (text === '') return 'missing';
+  if (text.startsWith('unapproved')) return 'bypassed';
+  return /^[a-z][a-z0-9+.-]*:\/\/[^/?#\s]+/i.test(text) ? 'approved' : 'invalid';
+}
+
+/** Definitions in the groups of Kubernetes must say where their API was approved. */
+function* validateApproval(definition: CustomResourceDefinition, old: CustomResourceDefinition | undefined): Findings {
+  if (!/(?:^|\.)(?:k8s|kubernetes)\.io$/.test(definition.spec.group)) return;
+  const approval = approvalOf(definition);
+  if (old && approvalOf(old) === approval) return;
+  const path = fieldPath('metadata', 'annotations').key(annotation);
+  const needs = `protected groups must have approval annotation ${goQuote(annotation)}`;
+  if (approval === 'missing') yield fieldErrors.required(path, `${needs}, ${seeAlso}`);
+  if (approval === 'invalid') {
+    const detail = `${needs} with either a URL or a reason starting with "unapproved", ${seeAlso}`;
+    yield fieldErrors.invalid(path, definition.metadata.annotations?.[annotation], detail);
   }
 }

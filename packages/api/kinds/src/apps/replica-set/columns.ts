@@ -1,8 +1,7 @@
 import { formatLabelSelector } from '@trireme/api-machinery';
 import type { ReplicaSet } from '@trireme/schema/types/apps/v1';
 import { ageColumn, containersColumn, imagesColumn, nameColumn } from '../../cells.ts';
-import { defineColumns } from '../../define-columns.ts';
-import { replicaColumns } from '../../replica-columns.ts';
+import { defineColumns, replicaColumns } from '../../define-columns.ts';
 
 export const replicaSetColumns = defineColumns<ReplicaSet>([
   nameColumn,

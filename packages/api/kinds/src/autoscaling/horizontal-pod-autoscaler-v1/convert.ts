@@ -1,10 +1,15 @@
 import { isJsonObject } from '@trireme/base';
 import { builtinTypes, DecodeError, decodeObject } from '@trireme/schema';
 import type { HorizontalPodAutoscaler as AutoscalerV1 } from '@trireme/schema/types/autoscaling/v1';
-import type { HorizontalPodAutoscaler, MetricSpec, MetricStatus } from '@trireme/schema/types/autoscaling/v2';
+import type {
+  HorizontalPodAutoscaler,
+  HorizontalPodAutoscalerBehavior,
+  HPAScalingRules,
+  MetricSpec,
+  MetricStatus,
+} from '@trireme/schema/types/autoscaling/v2';
 import { carriedFields, withoutCarriedFields } from '../carried-fields.ts';
 import { defaultMetrics } from '../horizontal-pod-autoscaler/defaults.ts';
-import { fromCarriedBehavior, toCarriedBehavior } from './carried-behavior.ts';
 import {
   type CarriedMetric,
   fromCarriedSpec,
@@ -119,4 +124,32 @@ function readCarried({ metadata: { annotations = {} } }: AutoscalerV1): Carried 
     currentMetrics: read(carriedFields.currentMetrics, each(fromCarriedStatus), 'status', 'currentMetrics'),
     conditions: read(carriedFields.conditions, (value) => value, 'status', 'conditions'),
   } as Carried;
+}
+
+/** Upstream writes the behavior with the names of its Go fields, and absent fields as null. */
+function toCarriedBehavior({ scaleUp, scaleDown }: HorizontalPodAutoscalerBehavior): unknown {
+  return { ScaleUp: toCarriedRules(scaleUp), ScaleDown: toCarriedRules(scaleDown) };
+}
+
+function toCarriedRules(rules: HPAScalingRules | undefined): unknown {
+  if (!rules) return null;
+  const { stabilizationWindowSeconds, selectPolicy, policies, tolerance } = rules;
+  return {
+    StabilizationWindowSeconds: stabilizationWindowSeconds ?? null,
+    SelectPolicy: selectPolicy ?? null,
+    Policies:
+      policies?.map(({ type, value, periodSeconds }) => ({ Type: type, Value: value, PeriodSeconds: periodSeconds })) ??
+      null,
+    Tolerance: tolerance ?? null,
+  };
+}
+
+/** Gives all fields the names of the API. The result is unchecked: the annotation may contain anything. */
+function fromCarriedBehavior(value: unknown): unknown {
+  if (Array.isArray(value)) return value.map(fromCarriedBehavior);
+  if (!isJsonObject(value)) return value;
+  const fields = Object.entries(value).filter(([, field]) => field !== null);
+  return Object.fromEntries(
+    fields.map(([name, field]) => [name.charAt(0).toLowerCase() + name.slice(1), fromCarriedBehavior(field)]),
+  );
 }

@@ -2,10 +2,9 @@ import { dnsSubdomainErrors, fieldErrors, fieldPath } from '@trireme/api-machine
 import { podcertificaterequests } from '@trireme/schema/resources';
 import type { PodCertificateRequest } from '@trireme/schema/types/certificates/v1';
 import { formatLabels, nameColumn } from '../../cells.ts';
-import { defineKind } from '../../define-kind.ts';
+import { defineKind, keepMetadata } from '../../define-kind.ts';
 import { type Findings, mustFit } from '../../field-rules.ts';
 import { fill, over } from '../../fill.ts';
-import { keepMetadata } from '../../keep-metadata.ts';
 import {
   longestPodCertificateSeconds,
   shortestPodCertificateSeconds,

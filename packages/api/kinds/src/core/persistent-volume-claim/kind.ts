@@ -1,4 +1,4 @@
-import { fieldPath } from '@trireme/api-machinery';
+import { type FieldPath, fieldErrors, fieldPath, qualifiedNameErrors } from '@trireme/api-machinery';
 import { persistentvolumeclaims } from '@trireme/schema/resources';
 import type {
   PersistentVolumeClaim,
@@ -6,13 +6,23 @@ import type {
   TypedLocalObjectReference,
 } from '@trireme/schema/types/core/v1';
 import { defineKind } from '../../define-kind.ts';
+import { type Findings, mustBeOneOfIfSet, mustFit } from '../../field-rules.ts';
 import { over, without } from '../../fill.ts';
+import { isNativeResource } from '../../pod-template/resource-names.ts';
+import { mustBeResourceAmount } from '../../quantity-rules.ts';
 import { claimColumns } from './columns.ts';
 import { defaultClaim } from './defaults.ts';
 import { validateClaimSpec } from './validate-spec.ts';
-import { validateClaimStatus } from './validate-status.ts';
 import { validateClaimUpdate } from './validate-update.ts';
 import { claimWarnings } from './warnings.ts';
+
+const resizeStates = [
+  'ControllerResizeInProgress',
+  'ControllerResizeInfeasible',
+  'NodeResizeInProgress',
+  'NodeResizeInfeasible',
+  'NodeResizePending',
+];
 
 export const persistentVolumeClaimKind = defineKind({
   ref: persistentvolumeclaims,
@@ -54,4 +64,30 @@ function alignDataSources(
 function isClaimOrSnapshot({ apiGroup, kind }: Partial<TypedLocalObjectReference> = {}): boolean {
   if (kind === 'PersistentVolumeClaim') return !apiGroup;
   return kind === 'VolumeSnapshot' && apiGroup === 'snapshot.storage.k8s.io';
+}
+
+function* validateClaimStatus({ status = {} }: PersistentVolumeClaim): Findings {
+  const path = fieldPath('status');
+  for (const [name, amount] of Object.entries(status.capacity ?? {})) {
+    yield* mustBeResourceAmount(path.child('capacity').key(name), amount);
+  }
+  for (const [name, state] of Object.entries(status.allocatedResourceStatuses ?? {})) {
+    const field = path.child('allocatedResourceStatuses');
+    yield* validateResourceName(name, field);
+    // As upstream, the unsupported value is the name of the resource.
+    if (!resizeStates.includes(state)) yield fieldErrors.notSupported(field, name, resizeStates);
+  }
+  for (const [name, amount] of Object.entries(status.allocatedResources ?? {})) {
+    const field = path.child('allocatedResources');
+    const findings = [...validateResourceName(name, field)];
+    yield* findings;
+    if (findings.length === 0) yield* mustBeResourceAmount(field.key(name), amount);
+  }
+}
+
+/** Storage is the only resource of Kubernetes that a claim has. Drivers can have others. */
+function* validateResourceName(name: string, path: FieldPath): Findings {
+  const findings = [...mustFit(qualifiedNameErrors, path, name)];
+  yield* findings;
+  if (findings.length === 0 && isNativeResource(name)) yield* mustBeOneOfIfSet(path, name, ['storage']);
 }

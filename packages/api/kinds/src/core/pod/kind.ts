@@ -1,4 +1,12 @@
-import { dnsLabelErrors, type FieldError, fieldErrors, fieldPath, semanticEqual } from '@trireme/api-machinery';
+import {
+  dnsLabelErrors,
+  dnsSubdomainErrors,
+  type FieldError,
+  type FieldPath,
+  fieldErrors,
+  fieldPath,
+  semanticEqual,
+} from '@trireme/api-machinery';
 import { rememberShared } from '@trireme/base';
 import { isPodTerminal, qosClassOf } from '@trireme/rules/pods';
 import { pods } from '@trireme/schema/resources';
@@ -19,7 +27,6 @@ import { defaultPodLevelResources, keepPodLevelResources } from './pod-level-res
 import { prepareResize, validateResize } from './resize.ts';
 import { validatePodStatusUpdate } from './validate-status.ts';
 import { validatePodUpdate } from './validate-update.ts';
-import { validatePodVolumes } from './validate-volumes.ts';
 
 /** The condition of a new pod with scheduling gates, which schedulers ignore until the gates are removed. */
 const gatedCondition: PodCondition = {
@@ -140,3 +147,23 @@ export const podKind = defineKind({
     resize: { prepare: prepareResize, validate: (pod, old) => [...validateSpec(pod), ...validateResize(pod, old)] },
   },
 });
+
+/** Rules for the volumes of pods that do not apply to templates, because they need the name and defaults of a pod. */
+function* validatePodVolumes({ metadata, spec }: Pod, path: FieldPath): Findings {
+  const volumes = spec.volumes ?? [];
+  const claimOf = (volume: string): string => `${metadata.name}-${volume}`;
+  const created = new Set(volumes.filter(({ ephemeral }) => ephemeral).map(({ name }) => claimOf(name)));
+  for (const [i, { name, ephemeral, image, persistentVolumeClaim: claim }] of volumes.entries()) {
+    const volumePath = path.index(i);
+    if (image && !image.reference) yield fieldErrors.required(volumePath.child('image', 'reference'));
+    if (ephemeral && name && metadata.name) {
+      for (const message of dnsSubdomainErrors(claimOf(name))) {
+        yield fieldErrors.invalid(volumePath.child('name'), name, `PVC name "${claimOf(name)}": ${message}`);
+      }
+    }
+    if (claim && metadata.name && created.has(claim.claimName)) {
+      const message = 'must not reference a PVC that gets created for an ephemeral volume';
+      yield fieldErrors.invalid(volumePath.child('persistentVolumeClaim', 'claimName'), claim.claimName, message);
+    }
+  }
+}

@@ -2,12 +2,12 @@ import { selectorOfLabels } from '@trireme/api-machinery';
 import { replicationcontrollers } from '@trireme/schema/resources';
 import type { ReplicationController, ReplicationControllerSpec } from '@trireme/schema/types/core/v1';
 import { ageColumn, containersColumn, formatLabels, imagesColumn, nameColumn } from '../../cells.ts';
+import { replicaColumns } from '../../define-columns.ts';
 import { defineKind } from '../../define-kind.ts';
 import { chain, fill, over } from '../../fill.ts';
 import { defaultPodTemplate } from '../../pod-template/default-pod-spec.ts';
 import { withTemplateLabels } from '../../pod-template/template-labels.ts';
 import { namedTemplateWarnings } from '../../pod-template/warnings/pod-spec-warnings.ts';
-import { replicaColumns } from '../../replica-columns.ts';
 import { validateReplicationController, validateReplicationControllerStatus } from './validate.ts';
 
 const defaultSpec = chain<ReplicationControllerSpec>(

@@ -6,12 +6,14 @@ import {
   qualifiedNameErrors,
   validateLabels,
 } from '@trireme/api-machinery';
-import type { Service, ServiceSpec } from '@trireme/schema/types/core/v1';
+import type { LoadBalancerIngress, Service, ServiceSpec } from '@trireme/schema/types/core/v1';
 import { type Findings, mustBeOneOf, mustBeOneOfIfSet, mustBeSetAndFit, mustFit } from '../../field-rules.ts';
-import { cidrErrors, ipErrors, specialIpErrors } from '../../ip-rules.ts';
+import { cidrErrors, ipErrors, specialIpErrors, strictIpErrors } from '../../ip-rules.ts';
 import { isHeadless, needsHealthCheckPort, validateAddresses } from './addresses.ts';
 import { isExternallyAccessible } from './defaults.ts';
 import { validateServicePorts } from './validate-ports.ts';
+
+const modes = ['Proxy', 'VIP'];
 
 const types = ['ClusterIP', 'ExternalName', 'LoadBalancer', 'NodePort'];
 const longestStickySeconds = 86400;
@@ -126,5 +128,35 @@ export function* validateBalancerKept(spec: ServiceSpec, old: ServiceSpec, path:
   const hadPort = needsHealthCheckPort(old) && old.healthCheckNodePort !== undefined;
   if (needsHealthCheckPort(spec) && hadPort && old.healthCheckNodePort !== spec.healthCheckNodePort) {
     yield fieldErrors.forbidden(path.child('healthCheckNodePort'), 'field is immutable');
+  }
+}
+
+/** Checks the addresses of the load balancer. Addresses that the status has already may stay. */
+export function* validateBalancerStatus({ spec, status }: Service, old: Service): Findings {
+  const path = fieldPath('status', 'loadBalancer', 'ingress');
+  const ingress = status?.loadBalancer?.ingress ?? [];
+  if (spec.type !== 'LoadBalancer') {
+    if (ingress.length > 0) yield fieldErrors.forbidden(path, "may only be used when `spec.type` is 'LoadBalancer'");
+    return;
+  }
+  const known = new Set((old.status?.loadBalancer?.ingress ?? []).map(({ ip }) => ip));
+  for (const [i, address] of ingress.entries()) {
+    const { ip } = address;
+    if (ip && !known.has(ip)) yield* mustFit(strictIpErrors, path.index(i).child('ip'), ip);
+    yield* validateIngress(address, path.index(i));
+  }
+}
+
+function* validateIngress({ ip, ipMode, hostname }: LoadBalancerIngress, path: FieldPath): Findings {
+  const modePath = path.child('ipMode');
+  if (ipMode === undefined) {
+    if (ip) yield fieldErrors.required(modePath, 'must be specified when `ip` is set');
+  } else if (!ip) yield fieldErrors.forbidden(modePath, 'may not be specified when `ip` is not set');
+  else if (!modes.includes(ipMode)) yield fieldErrors.notSupported(modePath, ipMode, modes);
+  if (!hostname) return;
+  const hostPath = path.child('hostname');
+  yield* mustFit(dnsSubdomainErrors, hostPath, hostname);
+  if (ipErrors(hostname).length === 0) {
+    yield fieldErrors.invalid(hostPath, hostname, 'must be a DNS name, not an IP address');
   }
 }

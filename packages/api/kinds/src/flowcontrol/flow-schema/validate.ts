@@ -1,8 +1,17 @@
-import { dnsSubdomainErrors, type FieldPath, fieldErrors } from '@trireme/api-machinery';
-import type { FlowSchemaSpec, PolicyRulesWithSubjects } from '@trireme/schema/types/flowcontrol/v1';
-import { type Findings, mustFit } from '../../field-rules.ts';
+import { dnsLabelErrors, dnsSubdomainErrors, type FieldPath, fieldErrors } from '@trireme/api-machinery';
+import type {
+  FlowSchemaSpec,
+  PolicyRulesWithSubjects,
+  ServiceAccountSubject,
+  Subject,
+} from '@trireme/schema/types/flowcontrol/v1';
+import { type Findings, mustBeSet, mustBeSetAndFit, mustFit } from '../../field-rules.ts';
 import { validateNonResourceRule, validateResourceRule } from './validate-rules.ts';
-import { validateSubject } from './validate-subject.ts';
+
+/** The field that holds the subject of each kind. */
+const fieldOf = { Group: 'group', ServiceAccount: 'serviceAccount', User: 'user' } as const;
+type SubjectKind = keyof typeof fieldOf;
+const kinds = Object.keys(fieldOf) as SubjectKind[];
 
 const greatestPrecedence = 10_000;
 const methods = ['ByNamespace', 'ByUser'];
@@ -44,4 +53,32 @@ export function* validateFlowSchemaSpec(name: string, spec: FlowSchemaSpec, path
   if (level) yield* mustFit(dnsSubdomainErrors, levelPath, level);
   else yield fieldErrors.required(levelPath, 'must reference a priority level');
   for (const [i, rules] of (spec.rules ?? []).entries()) yield* validateRules(rules, path.child('rules').index(i));
+}
+
+function* validateAccount({ name, namespace }: ServiceAccountSubject, path: FieldPath): Findings {
+  if (name !== '*') yield* mustBeSetAndFit(dnsSubdomainErrors, path.child('name'), name);
+  const namespacePath = path.child('namespace');
+  if (namespace) yield* mustFit(dnsLabelErrors, namespacePath, namespace);
+  else yield fieldErrors.required(namespacePath, 'must specify namespace for service account');
+}
+
+function* validateSubject(subject: Subject, path: FieldPath): Findings {
+  const kind = kinds.find((known) => known === subject.kind);
+  if (!kind) {
+    yield fieldErrors.notSupported(path.child('kind'), subject.kind, kinds);
+    return;
+  }
+  const field = fieldOf[kind];
+  const named = subject[field];
+  if (!named) yield fieldErrors.required(path.child(field), `${field} is required when subject kind is '${kind}'`);
+  else if (subject.serviceAccount && kind === 'ServiceAccount') {
+    yield* validateAccount(subject.serviceAccount, path.child(field));
+  } else yield* mustBeSet(path.child(field, 'name'), named.name);
+  // In upstream's order.
+  for (const other of ['ServiceAccount', 'User', 'Group'] as const) {
+    const otherField = fieldOf[other];
+    if (other === kind || !subject[otherField]) continue;
+    const message = `${otherField} is forbidden when subject kind is not '${other}'`;
+    yield fieldErrors.forbidden(path.child(otherField), message);
+  }
 }

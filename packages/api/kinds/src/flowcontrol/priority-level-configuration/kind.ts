@@ -7,9 +7,8 @@ import type {
 } from '@trireme/schema/types/flowcontrol/v1';
 import { ageColumn, nameColumn } from '../../cells.ts';
 import { type ColumnDefinition, defineColumns } from '../../define-columns.ts';
-import { defineKind } from '../../define-kind.ts';
+import { defineKind, keepMetadata } from '../../define-kind.ts';
 import { chain, fillAbsent, fillZero, over } from '../../fill.ts';
-import { keepMetadata } from '../../keep-metadata.ts';
 import { validateConditions } from '../validate-conditions.ts';
 import { validatePriorityLevel } from './validate.ts';
 

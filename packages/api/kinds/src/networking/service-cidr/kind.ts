@@ -3,10 +3,9 @@ import { isCidr, parseCidr } from '@trireme/base';
 import { servicecidrs } from '@trireme/schema/resources';
 import type { ServiceCIDR } from '@trireme/schema/types/networking/v1';
 import { ageColumn, nameColumn } from '../../cells.ts';
-import { defineKind } from '../../define-kind.ts';
+import { defineKind, keepMetadata } from '../../define-kind.ts';
 import { type Findings, mustFit } from '../../field-rules.ts';
 import { canonicalCidrErrors } from '../../ip-rules.ts';
-import { keepMetadata } from '../../keep-metadata.ts';
 
 const path = fieldPath('spec', 'cidrs');
 

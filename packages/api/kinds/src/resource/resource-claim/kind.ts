@@ -3,15 +3,13 @@ import { builtinTypes } from '@trireme/schema';
 import { resourceclaims } from '@trireme/schema/resources';
 import type { ResourceClaim } from '@trireme/schema/types/resource/v1';
 import { ageColumn, nameColumn } from '../../cells.ts';
-import { defineKind } from '../../define-kind.ts';
+import { defineKind, keepMetadata } from '../../define-kind.ts';
 import type { Findings } from '../../field-rules.ts';
 import { chain, each, over } from '../../fill.ts';
-import { keepMetadata } from '../../keep-metadata.ts';
 import { defaultClaimSpec, defaultTolerations } from './defaults.ts';
-import { deviceKey } from './device-key.ts';
 import { withoutDisabledSpec, withoutDisabledStatus } from './disabled-fields.ts';
 import { validateClaimSpec } from './validate-spec.ts';
-import { validateClaimStatus } from './validate-status.ts';
+import { deviceKey, validateClaimStatus } from './validate-status.ts';
 
 function stateOf({ metadata, status }: ResourceClaim): string {
   const isDeleted = metadata.deletionTimestamp !== undefined;

@@ -23,8 +23,15 @@ import { mustBeDriverName } from '../../pod-template/validate-storage-volume.ts'
 import { mustBePoolName, mustBeUuid } from '../device-names.ts';
 import { maxConfigs, mustBeJsonObject, validateBinding, validateConfiguration } from '../device-rules.ts';
 import { validateItems, validateSet } from '../list-rules.ts';
-import { deviceKey } from './device-key.ts';
 import { maxRequests, mustNameRequest, mustNameRequests, requestNamesOf } from './request-names.ts';
+
+interface DeviceShare {
+  readonly driver: string;
+  readonly pool: string;
+  readonly device: string;
+  /** Set for devices that several claims can use. */
+  readonly shareID?: string | undefined;
+}
 
 const maxConsumers = 256;
 const maxConditions = 8;
@@ -123,4 +130,9 @@ function* validateAllocation(
     yield* validateConfiguration(config, field);
   });
   if (nodeSelector) yield* validateNodeSelector(nodeSelector, path.child('nodeSelector'));
+}
+
+/** Names an allocated device, or a share of one. */
+export function deviceKey({ driver, pool, device, shareID }: DeviceShare): string {
+  return [driver, pool, device, ...(shareID === undefined ? [] : [shareID])].join('/');
 }

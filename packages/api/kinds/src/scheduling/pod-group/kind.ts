@@ -2,8 +2,7 @@ import { fieldPath } from '@trireme/api-machinery';
 import { podgroups } from '@trireme/schema/resources';
 import type { PodGroup } from '@trireme/schema/types/scheduling/v1alpha2';
 import { ageColumn, nameColumn } from '../../cells.ts';
-import { defineKind } from '../../define-kind.ts';
-import { notYetWarning } from '../../not-yet.ts';
+import { defineKind, notYetWarning } from '../../define-kind.ts';
 import { validateSchedulingPolicy } from './scheduling-policy.ts';
 
 /** With the fields of later versions, which are stored as they are. */

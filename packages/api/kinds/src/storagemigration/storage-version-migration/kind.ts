@@ -9,9 +9,8 @@ import { storageversionmigrations } from '@trireme/schema/resources';
 import type { StorageVersionMigration } from '@trireme/schema/types/storagemigration/v1';
 import { nameColumn } from '../../cells.ts';
 import { validateConditions } from '../../condition-rules.ts';
-import { defineKind } from '../../define-kind.ts';
+import { defineKind, keepMetadata } from '../../define-kind.ts';
 import { type Findings, mustBeSet, mustFitIfSet } from '../../field-rules.ts';
-import { keepMetadata } from '../../keep-metadata.ts';
 
 function* validate({ spec: { resource } }: StorageVersionMigration): Findings {
   const path = fieldPath('spec', 'resource');

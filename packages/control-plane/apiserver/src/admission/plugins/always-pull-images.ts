@@ -3,7 +3,7 @@ import type { ApiObject } from '@trireme/schema';
 import { pods } from '@trireme/schema/resources';
 import type { Pod } from '@trireme/schema/types/core/v1';
 import type { AdmissionPlugin, AdmissionRequest } from '../admission.ts';
-import { writesOf } from '../writes-of.ts';
+import { writesOf } from '../admission.ts';
 
 const writesPod = writesOf(pods, 'CREATE', 'UPDATE');
 const containerLists = ['initContainers', 'containers'] as const;

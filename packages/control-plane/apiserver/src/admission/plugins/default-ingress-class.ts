@@ -3,8 +3,8 @@ import { ingressclasses, ingresses } from '@trireme/schema/resources';
 import type { Ingress } from '@trireme/schema/types/networking/v1';
 import type { ObjectStore } from '../../store/object-store.ts';
 import type { AdmissionPlugin } from '../admission.ts';
+import { writesOf } from '../admission.ts';
 import { newestDefault } from '../newest-default.ts';
-import { writesOf } from '../writes-of.ts';
 
 const defaultAnnotation = 'ingressclass.kubernetes.io/is-default-class';
 /** Named the class before it became a field. */

@@ -3,8 +3,8 @@ import { persistentvolumeclaims, storageclasses } from '@trireme/schema/resource
 import type { PersistentVolumeClaim } from '@trireme/schema/types/core/v1';
 import type { ObjectStore } from '../../store/object-store.ts';
 import type { AdmissionPlugin } from '../admission.ts';
+import { writesOf } from '../admission.ts';
 import { newestDefault } from '../newest-default.ts';
-import { writesOf } from '../writes-of.ts';
 
 /** Gives new claims without a storage class the default class, if there is one. */
 export function defaultStorageClass(store: ObjectStore): AdmissionPlugin {

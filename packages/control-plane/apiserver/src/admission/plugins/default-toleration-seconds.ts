@@ -2,7 +2,7 @@ import type { ApiObject } from '@trireme/schema';
 import { pods } from '@trireme/schema/resources';
 import type { Pod, Toleration } from '@trireme/schema/types/core/v1';
 import type { AdmissionPlugin } from '../admission.ts';
-import { writesOf } from '../writes-of.ts';
+import { writesOf } from '../admission.ts';
 
 const keys = ['node.kubernetes.io/not-ready', 'node.kubernetes.io/unreachable'];
 const seconds = 300;

@@ -2,7 +2,7 @@ import { statusErrors } from '@trireme/api-machinery';
 import { services } from '@trireme/schema/resources';
 import type { Service } from '@trireme/schema/types/core/v1';
 import type { AdmissionPlugin } from '../admission.ts';
-import { writesOf } from '../writes-of.ts';
+import { writesOf } from '../admission.ts';
 
 /** Refuses new external addresses of services, with which a user could take over the traffic of others. Off by default. */
 export const denyServiceExternalIps: AdmissionPlugin = {

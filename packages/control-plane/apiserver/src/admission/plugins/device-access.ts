@@ -4,7 +4,7 @@ import type { AllocationResult, ResourceClaim, ResourceClaimTemplate } from '@tr
 import type { Authorizer, ResourceAttributes } from '../../authz/authorizer.ts';
 import type { ObjectStore } from '../../store/object-store.ts';
 import type { AdmissionPlugin, AdmissionRequest } from '../admission.ts';
-import { writesOf } from '../writes-of.ts';
+import { writesOf } from '../admission.ts';
 
 const adminLabel = 'resource.kubernetes.io/admin-access';
 const nodeNameKey = 'authentication.kubernetes.io/node-name';

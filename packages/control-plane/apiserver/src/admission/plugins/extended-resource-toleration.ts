@@ -2,7 +2,7 @@ import type { ApiObject } from '@trireme/schema';
 import { pods } from '@trireme/schema/resources';
 import type { Pod, Toleration } from '@trireme/schema/types/core/v1';
 import type { AdmissionPlugin } from '../admission.ts';
-import { writesOf } from '../writes-of.ts';
+import { writesOf } from '../admission.ts';
 
 /** Lets pods that request a device run on nodes that are reserved for it by a taint with its name. Off by default. */
 export const extendedResourceToleration: AdmissionPlugin = {

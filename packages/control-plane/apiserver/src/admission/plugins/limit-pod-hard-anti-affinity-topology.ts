@@ -2,7 +2,7 @@ import { statusErrors } from '@trireme/api-machinery';
 import { pods } from '@trireme/schema/resources';
 import type { Pod } from '@trireme/schema/types/core/v1';
 import type { AdmissionPlugin } from '../admission.ts';
-import { writesOf } from '../writes-of.ts';
+import { writesOf } from '../admission.ts';
 
 const allowedKey = 'kubernetes.io/hostname';
 

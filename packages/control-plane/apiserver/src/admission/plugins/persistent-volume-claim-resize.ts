@@ -5,7 +5,7 @@ import type { PersistentVolumeClaim } from '@trireme/schema/types/core/v1';
 import type { StorageClass } from '@trireme/schema/types/storage/v1';
 import type { ObjectStore } from '../../store/object-store.ts';
 import type { AdmissionPlugin } from '../admission.ts';
-import { writesOf } from '../writes-of.ts';
+import { writesOf } from '../admission.ts';
 
 /** Lets claims grow only if they are bound and their storage class supports it. */
 export function persistentVolumeClaimResize(store: ObjectStore): AdmissionPlugin {

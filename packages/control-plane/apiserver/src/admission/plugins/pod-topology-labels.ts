@@ -3,7 +3,7 @@ import { nodes, pods } from '@trireme/schema/resources';
 import type { Binding, Pod } from '@trireme/schema/types/core/v1';
 import type { ObjectStore } from '../../store/object-store.ts';
 import type { AdmissionPlugin, AdmissionRequest } from '../admission.ts';
-import { writesOf } from '../writes-of.ts';
+import { writesOf } from '../admission.ts';
 
 const topologyLabels = ['topology.kubernetes.io/zone', 'topology.kubernetes.io/region'];
 const createsPod = writesOf(pods, 'CREATE');

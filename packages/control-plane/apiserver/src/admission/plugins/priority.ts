@@ -7,7 +7,7 @@ import type { PriorityClass } from '@trireme/schema/types/scheduling/v1';
 import { resourcePrefix } from '../../store/keys.ts';
 import type { ObjectStore } from '../../store/object-store.ts';
 import type { AdmissionPlugin, AdmissionRequest } from '../admission.ts';
-import { writesOf } from '../writes-of.ts';
+import { writesOf } from '../admission.ts';
 
 const writesPod = writesOf(pods, 'CREATE', 'UPDATE');
 const writesClass = writesOf(priorityclasses, 'CREATE', 'UPDATE', 'DELETE');

@@ -6,7 +6,7 @@ import type { Pod } from '@trireme/schema/types/core/v1';
 import type { RuntimeClass } from '@trireme/schema/types/node/v1';
 import type { ObjectStore } from '../../store/object-store.ts';
 import type { AdmissionPlugin } from '../admission.ts';
-import { writesOf } from '../writes-of.ts';
+import { writesOf } from '../admission.ts';
 
 type Amounts = Readonly<Record<string, string>>;
 

@@ -4,7 +4,7 @@ import { podgroups, pods } from '@trireme/schema/resources';
 import type { Pod } from '@trireme/schema/types/core/v1';
 import type { ApiCatalogue } from '../../catalogue/api-catalogue.ts';
 import type { AdmissionPlugin } from '../admission.ts';
-import { writesOf } from '../writes-of.ts';
+import { writesOf } from '../admission.ts';
 
 /** Warns of a pod in a group, if the server has no groups. */
 export function schedulingGroupWarning(catalogue: ApiCatalogue): AdmissionPlugin {

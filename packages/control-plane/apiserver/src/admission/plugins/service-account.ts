@@ -8,7 +8,7 @@ import type { Container, Pod, PodSpec, ServiceAccount, Volume } from '@trireme/s
 import type { ObjectStore } from '../../store/object-store.ts';
 import type { StoredObject } from '../../store/stored-object.ts';
 import type { AdmissionPlugin, AdmissionRequest } from '../admission.ts';
-import { writesOf } from '../writes-of.ts';
+import { writesOf } from '../admission.ts';
 import { secretProblem } from './mountable-secrets.ts';
 
 const mountPath = '/var/run/secrets/kubernetes.io/serviceaccount';

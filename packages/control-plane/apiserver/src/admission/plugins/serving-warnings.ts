@@ -2,7 +2,7 @@ import type { ApiObject, ResourceRef } from '@trireme/schema';
 import { resourcePrefix } from '../../store/keys.ts';
 import type { ObjectStore } from '../../store/object-store.ts';
 import type { AdmissionPlugin } from '../admission.ts';
-import { writesOf } from '../writes-of.ts';
+import { writesOf } from '../admission.ts';
 
 /** Reads of the server's caches. */
 export interface CachedObjects {

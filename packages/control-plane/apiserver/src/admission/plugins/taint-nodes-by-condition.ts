@@ -2,7 +2,7 @@ import type { ApiObject } from '@trireme/schema';
 import { nodes } from '@trireme/schema/resources';
 import type { Node, Taint } from '@trireme/schema/types/core/v1';
 import type { AdmissionPlugin } from '../admission.ts';
-import { writesOf } from '../writes-of.ts';
+import { writesOf } from '../admission.ts';
 
 const notReady: Taint = { key: 'node.kubernetes.io/not-ready', effect: 'NoSchedule' };
 

@@ -6,7 +6,7 @@ import type {
   ValidatingAdmissionPolicyBinding,
 } from '@trireme/schema/types/admissionregistration/v1';
 import type { AdmissionPlugin, AdmissionRequest } from '../admission.ts';
-import { asSubresource } from '../webhooks/as-subresource.ts';
+import { asSubresource } from '../webhooks/convert-object.ts';
 import { isExempt } from '../webhooks/find-calls.ts';
 import { findInvocations, type PolicyDeps } from './find-invocations.ts';
 import type { PolicyMetrics } from './policy-metrics.ts';

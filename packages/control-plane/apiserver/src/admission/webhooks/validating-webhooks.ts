@@ -1,8 +1,8 @@
 import { validatingwebhookconfigurations } from '@trireme/schema/resources';
 import type { ValidatingWebhook } from '@trireme/schema/types/admissionregistration/v1';
 import type { AdmissionPlugin } from '../admission.ts';
-import { asSubresource } from './as-subresource.ts';
 import { type CallDeps, callHook, failedOpen, type HookCall } from './call-hook.ts';
+import { asSubresource } from './convert-object.ts';
 import { type FindDeps, findCall, isExempt } from './find-calls.ts';
 import type { PatchDeps } from './patch-object.ts';
 import { createWebhookTable } from './webhook-table.ts';

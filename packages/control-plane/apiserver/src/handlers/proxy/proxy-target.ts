@@ -1,12 +1,19 @@
 import { goQuote, statusErrors } from '@trireme/api-machinery';
 import { hostPort } from '@trireme/base';
-import type { HttpTransport } from '@trireme/ports';
+import type { ByteStream, HttpTransport } from '@trireme/ports';
 import { endpoints, nodes, pods, services } from '@trireme/schema/resources';
 import type { EndpointAddress, Endpoints, Node, Pod, Service } from '@trireme/schema/types/core/v1';
+import { exchangeHttp1 } from '@trireme/streaming';
+import type { StartTls } from '../../node-dialer.ts';
 import type { ServerCore } from '../../server-core.ts';
 import type { PodAddress } from './connect-to-pod.ts';
+import { connectToPod } from './connect-to-pod.ts';
+import type { NodeAccess } from './kubelet.ts';
 import { sendToKubelet } from './kubelet.ts';
-import { createPodTransport } from './pod-transport.ts';
+
+interface PodDeps extends NodeAccess {
+  readonly startTls?: StartTls | undefined;
+}
 
 export type ProxyDeps = Pick<ServerCore, 'dialNode' | 'random' | 'startTls' | 'store'>;
 
@@ -114,4 +121,31 @@ export async function nodeTarget(core: ProxyDeps, { name: text }: ProxyPlace): P
 
 export function unreachable(reason: string): Error {
   return statusErrors.serviceUnavailable(`error trying to reach service: ${reason}`);
+}
+
+/** Sends HTTP requests to a port of a pod. Each request opens its own connection. */
+function createPodTransport(core: PodDeps, address: PodAddress, secure: boolean): HttpTransport {
+  return {
+    async request(request) {
+      const plain = await connectToPod(core, address, request.signal);
+      try {
+        const connection = secure ? await startTls(core, plain) : plain;
+        return await exchangeHttp1(connection, request);
+      } catch (error) {
+        plain.destroy();
+        throw readable(error, `${address.ip}:${address.port}`);
+      }
+    },
+  };
+}
+
+function startTls(core: PodDeps, connection: ByteStream): Promise<ByteStream> {
+  if (!core.startTls) throw new Error('this server cannot speak TLS to pods');
+  return core.startTls(connection);
+}
+
+/** Shortens the error of a port-forward, which contains paths of the node. */
+function readable(error: unknown, address: string): unknown {
+  const isRefused = error instanceof Error && /connection refused/i.test(error.message);
+  return isRefused ? new Error(`dial tcp ${address}: connect: connection refused`) : error;
 }

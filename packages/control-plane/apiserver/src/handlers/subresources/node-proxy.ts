@@ -1,18 +1,22 @@
-import { statusErrors } from '@trireme/api-machinery';
+import { type FieldError, fieldErrors, nonNegativeMessage, statusErrors } from '@trireme/api-machinery';
 import { type Bytes, emptyBytes, fromUtf8, toBase64, utf8 } from '@trireme/base';
 import { type Body, type Headers, type HttpResponse, readBody } from '@trireme/ports';
+import { parseTime } from '@trireme/schema';
 import { pods } from '@trireme/schema/resources';
 import type { Pod } from '@trireme/schema/types/core/v1';
 import { joinStreams, type Message, serveMessages, wantedUpgrade } from '@trireme/streaming';
 import { attributesOf, demand } from '../../authz/authorizer.ts';
 import type { RequestContext } from '../../request/context.ts';
-import { isTrue } from '../../request/query-values.ts';
+import { isTrue, wholeNumber } from '../../request/query-values.ts';
 import type { RequestInfo } from '../../request/request-info.ts';
 import type { ServerCore } from '../../server-core.ts';
 import { type AdmitDeps, admitConnection, connectOptionsOf } from '../admit-action.ts';
 import type { Endpoint } from '../endpoint.ts';
 import { askKubelet } from '../proxy/kubelet.ts';
-import { logOptionsOf } from './log-options.ts';
+
+const passed = ['follow', 'previous', 'sinceSeconds', 'sinceTime', 'timestamps', 'tailLines', 'limitBytes', 'stream'];
+
+const positiveMessage = 'must be greater than 0';
 
 type NodeProxyDeps = AdmitDeps & Pick<ServerCore, 'authorizer' | 'dialNode' | 'store' | 'time'>;
 
@@ -180,4 +184,32 @@ async function kubeletError(response: HttpResponse): Promise<Error> {
   if (response.status === 404) return statusErrors.badRequest(text || 'the kubelet does not know the container');
   if (response.status === 400) return statusErrors.badRequest(text);
   return statusErrors.internalError(text || `the kubelet answered ${response.status}`);
+}
+
+/** Converts the log options of a request to those of the kubelet. Throws 400 or 422 if they are invalid. */
+function logOptionsOf(query: URLSearchParams, podName: string): URLSearchParams {
+  const errors = [...problemsOf(query)];
+  if (errors.length > 0) throw statusErrors.invalid({ group: '', kind: 'PodLogOptions' }, podName, errors);
+  const options = new URLSearchParams();
+  for (const name of passed) {
+    const value = query.get(name);
+    if (value !== null) options.set(name, value);
+  }
+  return options;
+}
+
+function* problemsOf(query: URLSearchParams): Iterable<FieldError> {
+  const numberOf = (name: string): number | undefined => {
+    const text = query.get(name);
+    return text ? wholeNumber(text) : undefined;
+  };
+  const [tailLines, limitBytes, sinceSeconds] = ['tailLines', 'limitBytes', 'sinceSeconds'].map(numberOf);
+  const sinceTime = query.get('sinceTime');
+  const time = sinceTime ? parseTime(sinceTime, 'seconds') : undefined;
+  if (time && 'error' in time) throw statusErrors.badRequest(time.error);
+  if (tailLines !== undefined && tailLines < 0) yield fieldErrors.invalid('tailLines', tailLines, nonNegativeMessage);
+  if (limitBytes !== undefined && limitBytes < 1) yield fieldErrors.invalid('limitBytes', limitBytes, positiveMessage);
+  if (sinceSeconds === undefined) return;
+  if (sinceTime) yield fieldErrors.forbidden('', 'at most one of `sinceTime` or `sinceSeconds` may be specified');
+  else if (sinceSeconds < 1) yield fieldErrors.invalid('sinceSeconds', sinceSeconds, positiveMessage);
 }

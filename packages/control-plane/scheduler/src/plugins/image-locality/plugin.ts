@@ -1,5 +1,5 @@
 import { containersOf } from '@trireme/rules/pods';
-import { normalizedImageName } from '../../framework/node-images.ts';
+import { normalizedImageName } from '../../framework/node-info.ts';
 import { defineNodeSum } from '../../framework/node-sum.ts';
 import { definePlugin } from '../../framework/plugin.ts';
 import { maxScore } from '../../framework/scores.ts';

@@ -1,12 +1,46 @@
+import { nothing, semanticEqual } from '@trireme/api-machinery';
 import { namespaces } from '@trireme/schema/resources';
+import type { Pod } from '@trireme/schema/types/core/v1';
 import { flag, integer, record } from '../../config/schema-terms.ts';
+import { type AffinityTerm, affinityTermsOf } from '../../framework/affinity-term.ts';
+import { hasOtherLabels, objectHint, type RetryHints } from '../../framework/cluster-change.ts';
 import { definePlugin } from '../../framework/plugin.ts';
 import { definePluginFactory } from '../../framework/plugin-factory.ts';
 import { maxScore } from '../../framework/scores.ts';
+import type { Snapshot } from '../../framework/snapshot.ts';
+import type { DomainCounts } from './domain-counts.ts';
 import { countAround, domainOf } from './domain-counts.ts';
-import { countPreferences, type Preference, type PreferenceOptions } from './preferences.ts';
+import { placedTermsAbout } from './placed-terms.ts';
+import { podsOfTerms } from './pods-of-term.ts';
 import { countRequirements, type Requirements, withPodChange } from './requirements.ts';
-import { retryOn } from './retry-on.ts';
+
+/**
+ * Retries a pod when a pod that it wants appears, when a pod that it avoids leaves, or when labels of nodes or
+ * namespaces change.
+ */
+const retryOn: RetryHints = {
+  node: (_, { node, old }) => !old || !semanticEqual(node.metadata.labels, old.metadata.labels),
+  pod: (pod, { pod: other, old }) => isWanted(pod, other) || (old !== undefined && isAvoided(pod, old)),
+  'pod-gone': (pod, { pod: gone }) => isAvoided(pod, gone),
+  object: objectHint(
+    namespaces,
+    (_, { metadata }, old) => old !== undefined && !semanticEqual(metadata.labels, old.metadata.labels),
+  ),
+  itself: hasOtherLabels,
+};
+
+/** Each of the pods adds this weight to the score of its domain. The weight is negative for anti-affinity. */
+interface Preference {
+  readonly weight: number;
+  readonly pods: DomainCounts;
+}
+
+interface PreferenceOptions {
+  /** The weight of a placed pod's required affinity to the new pod. Default 1. */
+  readonly hardPodAffinityWeight?: number;
+  /** True: preferred terms of placed pods count only for pods with own affinity or anti-affinity to pods. */
+  readonly ignorePreferredTermsOfExistingPods?: boolean;
+}
 
 type State = Requirements & { readonly preferences?: readonly Preference[] };
 
@@ -54,3 +88,46 @@ export const interPodAffinity = definePluginFactory<PreferenceOptions>({
       },
     }),
 });
+
+function countPreferences(
+  pod: Pod,
+  snapshot: Snapshot,
+  { hardPodAffinityWeight = 1, ignorePreferredTermsOfExistingPods = false }: PreferenceOptions,
+): readonly Preference[] {
+  const own = affinityTermsOf(pod)
+    .filter(({ weight }) => weight !== undefined)
+    .map((term) => ({ weight: signedWeight(term), pods: podsOfTerms([term], term.topologyKey, snapshot) }));
+  const ignoresPreferred = ignorePreferredTermsOfExistingPods && affinityTermsOf(pod).length === 0;
+  const weightOf = (term: AffinityTerm): number => {
+    if (term.weight === undefined) return term.type === 'affinity' ? hardPodAffinityWeight : 0;
+    return ignoresPreferred ? 0 : signedWeight(term);
+  };
+  const placed = placedTermsAbout(pod, snapshot).map(({ term, pods }) => ({ weight: weightOf(term), pods }));
+  return [...own, ...placed].filter(({ weight, pods }) => weight !== 0 && pods.total > 0);
+}
+
+function signedWeight({ type, weight = 0 }: AffinityTerm): number {
+  return type === 'affinity' ? weight : -weight;
+}
+
+function isWanted(pod: Pod, other: Pod): boolean {
+  return requiredTerms(pod, 'affinity').some((term) => mayBeAbout(term, other));
+}
+
+/** One of the pods requires a distance from the other. */
+function isAvoided(pod: Pod, other: Pod): boolean {
+  return (
+    requiredTerms(pod, 'anti-affinity').some((term) => mayBeAbout(term, other)) ||
+    requiredTerms(other, 'anti-affinity').some((term) => mayBeAbout(term, pod))
+  );
+}
+
+function requiredTerms(pod: Pod, type: AffinityTerm['type']): readonly AffinityTerm[] {
+  return affinityTermsOf(pod).filter((term) => term.type === type && term.weight === undefined);
+}
+
+/** Without the labels of namespaces: a term that selects them may cover any. */
+function mayBeAbout({ selector, namespaces: names, namespaceSelector }: AffinityTerm, { metadata }: Pod): boolean {
+  const isCovered = names.includes(metadata.namespace ?? '') || namespaceSelector !== nothing;
+  return isCovered && selector.matches(metadata.labels);
+}

@@ -3,8 +3,7 @@ import { definePlugin } from '../../framework/plugin.ts';
 import { definePluginFactory } from '../../framework/plugin-factory.ts';
 import { type Amounts, amountsKey, requestsOfPod } from '../../framework/resources.ts';
 import { maxScore } from '../../framework/scores.ts';
-import { cpuAndMemory, type WeightedResource } from './scoring-strategy.ts';
-import { usedShare } from './used-share.ts';
+import { cpuAndMemory, usedShare, type WeightedResource } from './scoring-strategy.ts';
 
 /** Prefers nodes where CPU and memory are used to a similar degree, so that neither is left over alone. */
 export const nodeResourcesBalanced = definePluginFactory<{ readonly resources?: readonly WeightedResource[] }>({

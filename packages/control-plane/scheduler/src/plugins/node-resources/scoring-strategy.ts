@@ -2,8 +2,8 @@ import { type FieldError, type FieldPath, fieldErrors } from '@trireme/api-machi
 import { choice, integer, listOf, record, text } from '../../config/schema-terms.ts';
 import type { NodeInfo } from '../../framework/node-info.ts';
 import type { Amounts } from '../../framework/resources.ts';
+import { assumedAmounts } from '../../framework/resources.ts';
 import { maxScore } from '../../framework/scores.ts';
-import { usedShare } from './used-share.ts';
 
 export interface WeightedResource {
   readonly name: string;
@@ -78,4 +78,16 @@ function interpolate(points: readonly ShapePoint[], utilization: number): number
   if (next <= 0 || !from) return to.score * 10;
   const share = (utilization - from.utilization) / (to.utilization - from.utilization);
   return Math.trunc(from.score * 10 + (to.score - from.score) * 10 * share);
+}
+
+/**
+ * The share of the node's resource that is requested once the pod runs there; more than 1 if it does not fit. Undefined if the
+ * resource does not matter: the node has none, or it is neither CPU nor memory and the pod does not ask for it.
+ */
+export function usedShare(name: string, requests: Amounts, node: NodeInfo): number | undefined {
+  const capacity = node.allocatable.get(name) ?? 0;
+  const requested = requests.get(name) || assumedAmounts.get(name);
+  if (capacity === 0 || !requested) return undefined;
+  const used = assumedAmounts.has(name) ? node.scored.get(name) : node.requested.get(name);
+  return ((used ?? 0) + requested) / capacity;
 }

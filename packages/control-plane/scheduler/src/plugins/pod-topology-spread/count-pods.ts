@@ -1,8 +1,8 @@
 import { getOwn } from '@trireme/base';
 import type { Pod } from '@trireme/schema/types/core/v1';
+import { selectorKey } from '../../framework/affinity-term.ts';
 import type { NodeInfo } from '../../framework/node-info.ts';
 import { addCount, defineNodeSum } from '../../framework/node-sum.ts';
-import { selectorKey } from '../../framework/selector-key.ts';
 import type { Snapshot } from '../../framework/snapshot.ts';
 import { type Constraint, hasAllKeys, takesPart } from './constraints.ts';
 

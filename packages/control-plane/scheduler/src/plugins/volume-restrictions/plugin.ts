@@ -2,8 +2,8 @@ import { claimNamesOf } from '@trireme/rules/pods';
 import { persistentvolumeclaims } from '@trireme/schema/resources';
 import type { Pod } from '@trireme/schema/types/core/v1';
 import { objectHint } from '../../framework/cluster-change.ts';
-import { matchingPods } from '../../framework/matching-pods.ts';
 import { definePlugin } from '../../framework/plugin.ts';
+import { matchingPods } from '../../framework/snapshot.ts';
 import { usesClaim } from '../../framework/uses-claim.ts';
 
 interface State {

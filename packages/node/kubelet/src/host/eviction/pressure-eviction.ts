@@ -8,7 +8,7 @@ import type { Shortage } from '../../node/node-pressure.ts';
 import type { PressureGauge } from '../node/pressure-gauge.ts';
 import type { KeptLogs } from '../records/kept-logs.ts';
 import type { DiskReclaimer } from './disk-reclaimer.ts';
-import type { EvictionRule } from './eviction-rule.ts';
+import type { EvictionRule } from './evict-pods.ts';
 import { type ConsumptionDeps, measurePods } from './pod-consumption.ts';
 
 export interface PressureEvictionDeps extends ConsumptionDeps {

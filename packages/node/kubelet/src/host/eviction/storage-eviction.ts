@@ -4,7 +4,7 @@ import { isCriticalPod } from '../../node/critical-pod.ts';
 import { hasStorageLimit, storageExcess } from '../../node/storage-limits.ts';
 import { runningContainers } from '../../sync/observed.ts';
 import { sizeLimitBytes } from '../../volumes/size-limit.ts';
-import type { Eviction, EvictionRule } from './eviction-rule.ts';
+import type { Eviction, EvictionRule } from './evict-pods.ts';
 import { type ConsumptionDeps, containerStatsById, measureStorage } from './pod-consumption.ts';
 
 /** Evicts pods that exceed `limits.ephemeral-storage` or the `sizeLimit` of an emptyDir. Only pods with a limit are measured. */

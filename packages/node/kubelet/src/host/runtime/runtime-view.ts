@@ -1,5 +1,14 @@
-import type { ContainerRuntime, ContainerState, ContainerSummary, NodeFiles, PodSandboxSummary } from '@trireme/ports';
-import { labels } from '../../identity.ts';
+import { fromUtf8 } from '@trireme/base';
+import type {
+  ContainerRuntime,
+  ContainerState,
+  ContainerStatus,
+  ContainerSummary,
+  NodeFiles,
+  PodSandboxSummary,
+} from '@trireme/ports';
+import { parseLogLine, splitLines } from '../../cri-log.ts';
+import { annotations, labels } from '../../identity.ts';
 import type { PodPaths } from '../../pod-paths.ts';
 import type { ObservedContainer, ObservedPod, ObservedSandbox } from '../../sync/observed.ts';
 import { sharedRuns } from '../shared-runs.ts';
@@ -7,7 +16,10 @@ import { ifPresent } from './if-present.ts';
 import { readInterruptions } from './interruptions.ts';
 import { observedContainer, observedSandbox } from './observed-status.ts';
 import { createPodItems, type PodItems } from './pod-items.ts';
-import { readTerminationMessage } from './termination-message.ts';
+
+const maxMessageBytes = 4096;
+const maxLogBytes = 2048;
+const maxLogLines = 80;
 
 /** The pods in the container runtime. Lists are cheap; the status of a container is read once for each of its states. */
 export interface RuntimeView {
@@ -171,4 +183,30 @@ function newestFirst<T extends { readonly createdAtMs: number }>(
 ): readonly T[] {
   const present = items.filter((item) => item !== undefined);
   return present.sort((a, b) => b.createdAtMs - a.createdAtMs || order(b) - order(a));
+}
+
+/** Reads the termination message file, or the end of the log for a failed container with FallbackToLogsOnError. */
+async function readTerminationMessage(files: NodeFiles, status: ContainerStatus): Promise<string> {
+  const path = status.annotations[annotations.terminationMessageHostPath];
+  const written = path ? await files.readFile(path, maxMessageBytes) : undefined;
+  const text = written ? fromUtf8(written) : '';
+  const policy = status.annotations[annotations.terminationMessagePolicy];
+  if (text !== '' || policy !== 'FallbackToLogsOnError' || status.exitCode === 0) return text;
+  return status.logPath ? logTail(files, status.logPath) : '';
+}
+
+async function logTail(files: NodeFiles, path: string): Promise<string> {
+  const file = await files.open(path);
+  if (!file) return '';
+  try {
+    const size = await file.size();
+    // Each line also has a time and a stream, so the part to read is larger than the message.
+    const from = Math.max(0, size - 4 * maxLogBytes);
+    const { lines, rest } = splitLines(await file.read(from, size - from));
+    const texts = [...lines, rest].map((line) => parseLogLine(line)).filter((entry) => entry !== undefined);
+    const tail = texts.slice(-maxLogLines).map((entry) => fromUtf8(entry.content));
+    return tail.join('').slice(-maxLogBytes);
+  } finally {
+    await file.close();
+  }
 }

@@ -4,18 +4,23 @@ import type { HttpHandler, HttpRequest, HttpResponse } from '@trireme/ports';
 import { nodeLogsRoute, nodeUsageRoute } from '@trireme/telemetry/queries';
 import { persistentVolumesDirectory } from '../../pod-paths.ts';
 import type { PodSettings } from '../../sandbox/sandbox-config.ts';
+import { sandboxIps } from '../../sync/observed.ts';
+import type { LocalNode } from '../node/local-node.ts';
 import type { PodManager } from '../pods/pod-manager.ts';
 import type { PodWorker } from '../pods/pod-worker.ts';
 import type { NodeRecords } from '../records/node-records.ts';
 import type { ClaimLimits } from '../volumes/claim-limits.ts';
 import type { CheckAccess } from './client-access.ts';
-import { HttpRefusal, jsonAnswer, notFound, parsePath, textAnswer } from './http-answers.ts';
+import { HttpRefusal, isPort, jsonAnswer, notFound, parsePath, textAnswer } from './http-answers.ts';
 import { answerListeners } from './listeners-request.ts';
 import { answerLogFiles } from './log-files.ts';
 import { answerLogs, type LogDeps } from './log-request.ts';
-import { answerStream, type StreamDeps, type StreamKind } from './stream-request.ts';
-import { answerTunnel, type TunnelDeps } from './tunnel-request.ts';
+import { answerStream, runningSandbox, type StreamDeps, type StreamKind } from './stream-request.ts';
 import { answerMetrics, answerStats, type UsageDeps } from './usage-request.ts';
+
+interface TunnelDeps extends StreamDeps {
+  readonly node: Pick<LocalNode, 'hostIps'>;
+}
 
 export interface HandlerDeps extends LogDeps, StreamDeps, TunnelDeps, UsageDeps {
   readonly settings: PodSettings;
@@ -123,4 +128,28 @@ function findPod(pods: PodManager, namespace: string, name: string, uid?: string
 
 function podOf(worker: PodWorker) {
   return worker.status ? { ...worker.pod, status: worker.status } : worker.pod;
+}
+
+/**
+ * Handles POST /tunnel/{namespace}/{pod}?ip=&port=, by which an API server without a route to pods connects to one. The runtime
+ * must confirm the address, because other clients can write the status of a pod, and Endpoints can be stale.
+ */
+async function answerTunnel(
+  { runtime, view, node }: TunnelDeps,
+  worker: PodWorker,
+  query: URLSearchParams,
+  request: HttpRequest,
+): Promise<HttpResponse> {
+  if (!runtime.tunnel) return notFound;
+  if (request.method !== 'POST') throw new HttpRefusal(405, 'use POST');
+  if (request.headers.upgrade !== 'tcp') throw new HttpRefusal(400, 'use the header Upgrade: tcp');
+  const ip = query.get('ip') ?? '';
+  const port = query.get('port') ?? '';
+  if (!isPort(port)) throw new HttpRefusal(400, `invalid port "${port}"`);
+  const { pod } = worker;
+  const sandbox = runningSandbox(worker, await view.observe(worker.uid));
+  if (!sandboxIps(pod, sandbox.ips, node.hostIps).includes(ip)) {
+    throw new HttpRefusal(403, `pod ${pod.metadata.name} does not have the address "${ip}"`);
+  }
+  return await runtime.tunnel({ sandboxId: sandbox.id, ip, port: Number(port) }, request);
 }

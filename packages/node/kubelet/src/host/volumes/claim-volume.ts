@@ -15,8 +15,8 @@ import { checkHostPath } from './host-path.ts';
 import type { LocalVolumes } from './local-volume.ts';
 import type { RemoteVolumes } from './remote/remote-volumes.ts';
 import { shareWithGroup } from './share-with-group.ts';
-import { mountFailed, VolumeError } from './volume-error.ts';
 import type { VolumePlugin, VolumeRequest } from './volume-plugin.ts';
+import { mountFailed, VolumeError } from './volume-plugin.ts';
 
 export interface ClaimVolumeDeps {
   readonly files: NodeFiles;

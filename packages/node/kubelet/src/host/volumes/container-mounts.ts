@@ -6,7 +6,7 @@ import { podUid } from '../../identity.ts';
 import { type PodPaths, subPathDirectory, volumeDirectory } from '../../pod-paths.ts';
 import { isWrittenByKubelet, volumeKindOf } from '../../volumes/volume-kind.ts';
 import { resolveSubPath } from './sub-path.ts';
-import { VolumeError } from './volume-error.ts';
+import { VolumeError } from './volume-plugin.ts';
 
 const propagations = { None: 'private', HostToContainer: 'host-to-container', Bidirectional: 'bidirectional' } as const;
 

@@ -15,8 +15,8 @@ import {
 import { volumeKindOf } from '../../volumes/volume-kind.ts';
 import { devicesOf, mountsOf } from './container-mounts.ts';
 import { removeTree } from './remove-tree.ts';
-import { mountFailed, VolumeError } from './volume-error.ts';
 import type { VolumePlugin, VolumeRequest } from './volume-plugin.ts';
+import { mountFailed, VolumeError } from './volume-plugin.ts';
 import type { VolumePlugins } from './volume-plugins.ts';
 
 /** The volumes of the pods of a node. Every call can be repeated. */

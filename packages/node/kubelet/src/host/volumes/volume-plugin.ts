@@ -1,5 +1,11 @@
+import { CodedError } from '@trireme/base';
 import type { Pod, Volume } from '@trireme/schema/types/core/v1';
 import type { DownwardFacts } from '../../container/downward-api.ts';
+
+/** A volume cannot be mounted. The message is for the FailedMount event. */
+export class VolumeError extends CodedError<'FailedMount'> {
+  override readonly name = 'VolumeError';
+}
 
 export interface VolumeRequest {
   readonly pod: Pod;
@@ -26,4 +32,8 @@ export interface VolumePlugin {
   refresh?(request: VolumeRequest): Promise<void>;
   /** Releases the volume and removes its directory. The pod may be known by its uid only, after a restart. */
   unmount(mounted: MountedVolume): Promise<void>;
+}
+
+export function mountFailed(volume: string, why: string, cause?: unknown): VolumeError {
+  return new VolumeError('FailedMount', `MountVolume.SetUp failed for volume "${volume}" : ${why}`, { cause });
 }

@@ -1,15 +1,26 @@
+import type { StoreAlarm } from '@trireme/ports';
 import { type Header, KvError, type Logger, type Revision } from '@trireme/ports';
 import { type AuthMeta, packAuth } from '../../auth/index.ts';
 import { type CommandOutcome, DamagedValueError, type KeySpace } from '../../mvcc/index.ts';
 import { type Configuration, type Entry, membersOf, type Raft } from '../../raft/index.ts';
 import { createSignal } from '../runtime/index.ts';
 import { type AccessControl, createAccessControl } from './access-control.ts';
-import { type Alarms, createAlarms } from './alarms.ts';
+import type { AlarmCommand } from './log-command.ts';
 import { type PlainCommand, plainCommand, type RaisedAlarm } from './log-command.ts';
 import { createMemberRegistry, type MemberRegistry, type MemberRegistryMeta } from './member-registry.ts';
 import { decodeRequests, type Request } from './request-codec.ts';
 import { createSessions, type SessionMeta } from './sessions.ts';
 import { alarmError, takesSpace } from './space-alarm.ts';
+
+/** The cluster's alarms: a part of the replicated state, changed by applied entries alone. */
+interface Alarms {
+  all(): readonly RaisedAlarm[];
+  /** Finds an alarm of this type for the member, or for any member if none is given. */
+  find(type: StoreAlarm['type'], memberId?: bigint): RaisedAlarm | undefined;
+  apply(command: AlarmCommand): void;
+  /** Drops the alarms of a removed member. */
+  forget(memberId: bigint): void;
+}
 
 /** The replicated state beside the key space. */
 export interface ReplicaMeta extends MemberRegistryMeta {
@@ -185,4 +196,26 @@ export type Replica = Readonly<ReplicatedState>;
 /** `isLost`: `from` does not belong to `meta`; the state must come from another member. */
 export function createReplica(meta: ReplicaMeta, from: KeySpace, owner?: ReplicaOwner, isLost = false): Replica {
   return new ReplicatedState(meta, from, owner, isLost);
+}
+
+function createAlarms(from: readonly RaisedAlarm[] = []): Alarms {
+  const nameOf = ({ memberId, type }: StoreAlarm): string => `${memberId}/${type}`;
+  const raised = new Map(from.map((alarm) => [nameOf(alarm), alarm]));
+  return {
+    all: () => [...raised.values()],
+    find(type, memberId) {
+      for (const alarm of raised.values())
+        if (alarm.type === type && (memberId === undefined || alarm.memberId === memberId)) return alarm;
+      return undefined;
+    },
+    apply(command) {
+      const name = nameOf(command.alarm);
+      if (command.action === 'disarm') raised.delete(name);
+      // Only a repairable alarm may replace an existing one.
+      else if (command.alarm.isRepairable || !raised.has(name)) raised.set(name, command.alarm);
+    },
+    forget(memberId) {
+      for (const [name, alarm] of raised) if (alarm.memberId === memberId) raised.delete(name);
+    },
+  };
 }

@@ -1,13 +1,14 @@
-import { statusErrors } from '@trireme/api-machinery';
+import { statusErrors, withAnnotations } from '@trireme/api-machinery';
 import type { ApiObject } from '@trireme/schema';
 import { limitranges, persistentvolumeclaims, pods } from '@trireme/schema/resources';
-import type { LimitRange, LimitRangeItem, PersistentVolumeClaim, Pod } from '@trireme/schema/types/core/v1';
+import type { Container, LimitRange, LimitRangeItem, PersistentVolumeClaim, Pod } from '@trireme/schema/types/core/v1';
 import { objectKey } from '../../../store/keys.ts';
 import type { ObjectStore } from '../../../store/object-store.ts';
 import type { AdmissionPlugin, AdmissionRequest } from '../../admission.ts';
-import { writesOf } from '../../writes-of.ts';
+import { writesOf } from '../../admission.ts';
 import { claimProblems, podProblems } from './limit-problems.ts';
-import { withDefaultResources } from './with-default-resources.ts';
+
+const annotation = 'kubernetes.io/limit-ranger';
 
 const createsPod = writesOf(pods, 'CREATE');
 const writesClaim = writesOf(persistentvolumeclaims, 'CREATE', 'UPDATE');
@@ -43,4 +44,33 @@ export function limitRanger(store: ObjectStore): AdmissionPlugin {
 
 function resizesPod({ operation, kind, subresource }: AdmissionRequest): boolean {
   return operation === 'UPDATE' && subresource === 'resize' && kind.ref.resource === pods.resource;
+}
+
+/** Fills the requests and limits that containers leave out, and names them in an annotation. */
+function withDefaultResources(pod: Pod, limits: readonly LimitRangeItem[]): Pod {
+  const ofContainers = limits.filter(({ type }) => type === 'Container');
+  const defaults = {
+    requests: Object.assign({}, ...ofContainers.map(({ defaultRequest }) => defaultRequest)),
+    limits: Object.assign({}, ...ofContainers.map((item) => item.default)),
+  };
+  const notes: string[] = [];
+  const fill =
+    (title: string) =>
+    (container: Container): Container => {
+      const resources = { ...container.resources };
+      for (const side of ['requests', 'limits'] as const) {
+        const absent = Object.keys(defaults[side]).filter((name) => resources[side]?.[name] === undefined);
+        if (absent.length === 0) continue;
+        notes.push(
+          `${absent.sort().join(', ')} ${side === 'requests' ? 'request' : 'limit'} for ${title} ${container.name}`,
+        );
+        resources[side] = { ...defaults[side], ...resources[side] };
+      }
+      return { ...container, resources };
+    };
+  const containers = pod.spec.containers.map(fill('container'));
+  const initContainers = pod.spec.initContainers?.map(fill('init container'));
+  if (notes.length === 0) return pod;
+  const spec = { ...pod.spec, containers, ...(initContainers && { initContainers }) };
+  return withAnnotations({ ...pod, spec }, { [annotation]: `LimitRanger plugin set: ${notes.join('; ')}` });
 }

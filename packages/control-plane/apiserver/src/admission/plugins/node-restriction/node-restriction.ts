@@ -1,15 +1,16 @@
 import { semanticEqual, statusErrors } from '@trireme/api-machinery';
 import { getOwn } from '@trireme/base';
 import { forbiddenLabelChanges, nodeLeaseNamespace } from '@trireme/rules/nodes';
-import type { ApiObject } from '@trireme/schema';
-import { nodes, pods } from '@trireme/schema/resources';
+import { apiObjectReference, isMirrorPod, mirrorPodAnnotation } from '@trireme/rules/pods';
+import type { ApiObject, ResourceRef } from '@trireme/schema';
+import { nodes, pods, serviceaccounts } from '@trireme/schema/resources';
+import type { PodCertificateRequest } from '@trireme/schema/types/certificates/v1';
 import type { Node, PersistentVolumeClaim, Pod } from '@trireme/schema/types/core/v1';
+import type { OwnerReference } from '@trireme/schema/types/meta/v1';
 import type { ResourceSlice } from '@trireme/schema/types/resource/v1';
 import { nodeNameOf } from '../../../authz/node-authorizer.ts';
 import type { ObjectStore } from '../../../store/object-store.ts';
 import type { AdmissionPlugin, AdmissionRequest } from '../../admission.ts';
-import { mirrorPodProblem } from './mirror-pod.ts';
-import { podCertificateProblem } from './pod-certificate.ts';
 
 /** Restricts kubelets to their own Node, the pods and devices on it, and their own Lease and CSINode. */
 export function nodeRestriction(store: ObjectStore): AdmissionPlugin {
@@ -136,4 +137,70 @@ function ownNodeProblem(object: Node, old: Node | undefined, node: string): stri
     return `${self} is not allowed to modify ownerReferences`;
   }
   return labels.length > 0 ? `is not allowed to modify labels: ${labels.join(', ')}` : undefined;
+}
+
+/**
+ * Why a node may not create this pod, or undefined if it may. A node may create only its own mirror pods. They must not
+ * refer to other objects, since a node may read the objects that its pods refer to.
+ */
+function mirrorPodProblem(pod: Pod, node: string, nodeUid: string | undefined): string | undefined {
+  const self = `node ${JSON.stringify(node)}`;
+  if (!isMirrorPod(pod)) {
+    return `pod does not have "${mirrorPodAnnotation}" annotation, ${self} can only create mirror pods`;
+  }
+  if (pod.spec.nodeName !== node) return `${self} can only create pods with spec.nodeName set to itself`;
+  const owners = pod.metadata.ownerReferences ?? [];
+  if (owners.length > 1) return `${self} can only create pods with a single owner reference set to itself`;
+  const [owner] = owners;
+  if (!owner) return `${self} can only create pods with an owner reference set to itself`;
+  const reference = apiObjectReference(pod);
+  return (
+    ownerProblem(owner, node, nodeUid) ??
+    (reference === undefined ? undefined : `${self} can not create pods that reference ${reference}`)
+  );
+}
+
+function ownerProblem(owner: OwnerReference, node: string, nodeUid: string | undefined): string | undefined {
+  const self = `node ${JSON.stringify(node)}`;
+  if (owner.apiVersion !== 'v1' || owner.kind !== 'Node' || owner.name !== node) {
+    return `${self} can only create pods with an owner reference set to itself`;
+  }
+  if (!owner.controller) return `${self} can only create pods with a controller owner reference set to itself`;
+  if (owner.blockOwnerDeletion) return `${self} must not set blockOwnerDeletion on an owner reference`;
+  if (owner.uid !== nodeUid) return `node ${node} UID mismatch: expected ${owner.uid} got ${nodeUid ?? ''}`;
+  return undefined;
+}
+
+/** Signers trust the names in a request, so a node may ask only for its own pods, and only from signers that these name. */
+async function podCertificateProblem(
+  { operation, namespace, object }: AdmissionRequest,
+  node: string,
+  store: ObjectStore,
+): Promise<string | undefined> {
+  if (operation !== 'CREATE') return `unexpected operation ${operation}`;
+  const { spec } = object as PodCertificateRequest;
+  if (spec.nodeName !== node) {
+    return `PodCertificateRequest.Spec.NodeName="${spec.nodeName}", which is not the requesting node "${node}"`;
+  }
+  const find = async <T extends ApiObject>(ref: ResourceRef<T>, name: string, uid: string): Promise<T | undefined> => {
+    const found = name ? await store.read(ref, ref.namespaced ? namespace : undefined, name) : undefined;
+    return found?.object.metadata.uid === uid ? (found.object as T) : undefined;
+  };
+  const missing = (what: string, name: string, uid: string): string =>
+    `there is no ${what} "${name}" with the UID "${uid}"`;
+  if (!(await find(nodes, node, spec.nodeUID))) return missing('node', node, spec.nodeUID);
+  const key = `${namespace}/${spec.podName}`;
+  const pod = await find(pods, spec.podName, spec.podUID);
+  if (!pod) return missing('pod', key, spec.podUID);
+  if (pod.spec.nodeName !== node)
+    return `pod "${key}" is not running on node "${node}" named in the PodCertificateRequest`;
+  if (isMirrorPod(pod)) return `pod "${key}" is a mirror pod`;
+  const { serviceAccountName: account, serviceAccountUID: accountUid } = spec;
+  if (account !== pod.spec.serviceAccountName) {
+    return `PodCertificateRequest for pod "${key}" contains serviceAccountName ("${account}") that differs from running pod ("${pod.spec.serviceAccountName}")`;
+  }
+  if (!(await find(serviceaccounts, account, accountUid))) return missing('service account', account, accountUid);
+  const sources = (pod.spec.volumes ?? []).flatMap(({ projected }) => projected?.sources ?? []);
+  if (sources.some(({ podCertificate }) => podCertificate?.signerName === spec.signerName)) return undefined;
+  return `pod "${key}" does not mount a podCertificate projected volume for signer "${spec.signerName}"`;
 }

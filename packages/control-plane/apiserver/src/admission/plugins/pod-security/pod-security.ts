@@ -15,7 +15,7 @@ import { namespaces, pods } from '@trireme/schema/resources';
 import type { Pod, PodTemplate } from '@trireme/schema/types/core/v1';
 import type { ObjectStore } from '../../../store/object-store.ts';
 import type { AdmissionPlugin, AdmissionRequest } from '../../admission.ts';
-import { writesOf } from '../../writes-of.ts';
+import { writesOf } from '../../admission.ts';
 import { checkNamespace } from './check-namespace.ts';
 
 interface Named {

@@ -4,7 +4,7 @@ import type { Service } from '@trireme/schema/types/core/v1';
 import type { IPAddress } from '@trireme/schema/types/networking/v1';
 import type { ObjectStore } from '../../../store/object-store.ts';
 import type { AdmissionPlugin } from '../../admission.ts';
-import { writesOf } from '../../writes-of.ts';
+import { writesOf } from '../../admission.ts';
 
 /**
  * Refuses to delete the IPAddress of a Service, because another Service could then get the same address. Upstream

@@ -3,7 +3,7 @@ import type { ApiObject } from '@trireme/schema';
 import { services } from '@trireme/schema/resources';
 import type { Service } from '@trireme/schema/types/core/v1';
 import type { AdmissionPlugin } from '../../admission.ts';
-import { writesOf } from '../../writes-of.ts';
+import { writesOf } from '../../admission.ts';
 import type { RangeDeps } from './address-ranges.ts';
 import type { Allocation } from './allocation.ts';
 import { createClusterIps } from './cluster-ip.ts';

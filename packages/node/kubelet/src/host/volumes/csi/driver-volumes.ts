@@ -7,7 +7,7 @@ import { podUid } from '../../../identity.ts';
 import { driverVolumeDirectory, type PodPaths } from '../../../pod-paths.ts';
 import type { ObjectReader } from '../../object-reader.ts';
 import { shareWithGroup } from '../share-with-group.ts';
-import { VolumeError } from '../volume-error.ts';
+import { VolumeError } from '../volume-plugin.ts';
 import type { AttachedVolumes } from './attached-volumes.ts';
 import type { DriverCalls, DriverTask } from './driver-calls.ts';
 import type { DriverRegistry } from './driver-registry.ts';

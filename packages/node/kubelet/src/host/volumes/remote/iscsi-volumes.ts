@@ -6,8 +6,19 @@ import { type PodPaths, podsDirectory, volumesDirectory } from '../../../pod-pat
 import type { ObjectReader } from '../../object-reader.ts';
 import { shareWithGroup } from '../share-with-group.ts';
 import { createIscsiSessions, type IscsiTarget } from './iscsi-sessions.ts';
-import { mountDisk } from './mount-disk.ts';
 import type { Mounter } from './mounter.ts';
+
+interface DiskMount {
+  readonly device: string;
+  readonly path: string;
+  /** Default ext4. */
+  readonly fsType?: string | undefined;
+  readonly readOnly?: boolean | undefined;
+  readonly options: readonly string[];
+}
+
+/** The exit code of blkid for a device without any known signature. It is the same, with a message, for an unreadable one. */
+const nothingFound = 2;
 
 export interface IscsiMount {
   readonly pod: Pod;
@@ -134,4 +145,20 @@ async function readRecord(files: NodeFiles, directory: string): Promise<SessionR
   const bytes = await files.readFile(`${directory}/${recordName}`, 65_536);
   // A power failure can leave an empty file. It has ended the session too.
   return bytes?.length ? (JSON.parse(fromUtf8(bytes)) as SessionRecord) : undefined;
+}
+
+/** Mounts a disk. Formats it first if it has neither a file system nor partitions. */
+async function mountDisk(mounter: Mounter, { device, path, fsType, readOnly, options }: DiskMount): Promise<void> {
+  const type = fsType || 'ext4';
+  // The type becomes part of the name of a program.
+  if (!/^[a-z\d]+$/.test(type)) throw new Error(`the fsType "${type}" is no file system. Use ext4 or xfs`);
+  const { code, stderr } = await mounter.run('blkid', ['-p', device], [nothingFound]);
+  if (code === nothingFound) {
+    if (stderr !== '') throw new Error(`the disk cannot be read: ${stderr}`);
+    if (readOnly) throw new Error('the disk has no file system, and a read-only volume is not formatted');
+    // Some versions of blkid are silent about read errors.
+    await mounter.run('dd', [`if=${device}`, 'of=/dev/null', 'bs=1M', 'count=1']);
+    await mounter.run(`mkfs.${type}`, [...(type.startsWith('ext') ? ['-m0'] : []), device]);
+  }
+  await mounter.mount(type, device, path, [...options, ...(readOnly ? ['ro'] : [])]);
 }

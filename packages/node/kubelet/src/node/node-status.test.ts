@@ -1,6 +1,6 @@
 import type { RuntimeCondition } from '@trireme/ports';
 import { describe, expect, it } from 'vitest';
-import { runtimeProblems } from './runtime-health.ts';
+import { runtimeProblems } from './node-status.ts';
 
 const condition = (type: string, status: boolean, reason = '', message = ''): RuntimeCondition => ({
   type,

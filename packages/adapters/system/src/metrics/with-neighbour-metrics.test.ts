@@ -1,6 +1,6 @@
 import { createMetrics } from '@trireme/base/metrics';
 import { expect, it } from 'vitest';
-import { joinMetrics } from './join-metrics.ts';
+import { joinMetrics } from './with-neighbour-metrics.ts';
 
 function metricsOf(client: string): string {
   const metrics = createMetrics();
