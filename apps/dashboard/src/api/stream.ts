@@ -7,7 +7,6 @@ export const socketUrl = (relative: string): string =>
 interface StreamOptions {
   readonly signal: AbortSignal;
   readonly accept?: string;
-  readonly onOpen?: () => void;
 }
 
 /**
@@ -15,7 +14,7 @@ interface StreamOptions {
  * connections to a host.
  */
 export function streamLines(path: string, onLine: (line: string) => void, options: StreamOptions): Promise<void> {
-  const { signal, accept, onOpen } = options;
+  const { signal, accept } = options;
   return new Promise((resolve, reject) => {
     if (signal.aborted) return resolve();
     const socket = new WebSocket(socketUrl(`./stream?${new URLSearchParams({ path, ...(accept && { accept }) })}`));
@@ -24,7 +23,7 @@ export function streamLines(path: string, onLine: (line: string) => void, option
     };
     let unfinished = '';
     signal.addEventListener('abort', close);
-    socket.onopen = () => (signal.aborted ? close() : onOpen?.());
+    socket.onopen = () => signal.aborted && close();
     socket.onmessage = ({ data }) => {
       const lines = (unfinished + data).split('\n');
       unfinished = lines.pop() ?? '';

@@ -1,16 +1,14 @@
 import { CodedError, getOwn, setOwn } from '@trireme/base';
-import { encodeHeaders, errorCodes, type Http2Request, type RequestHead, type RequestListener } from '@trireme/http2';
+import {
+  connectionHeaders,
+  encodeHeaders,
+  errorCodes,
+  type Http2Request,
+  type RequestHead,
+  type RequestListener,
+} from '@trireme/http2';
 import type { Body, CancelSignal, HttpResponse, Peer } from '@trireme/ports';
 import { answer, type ExchangeDeps, joinHeader, logBrokenOff, splitHeader } from './exchange.ts';
-
-/** Headers about the connection, which HTTP/2 forbids. */
-const connectionHeaders: ReadonlySet<string> = new Set([
-  'connection',
-  'keep-alive',
-  'transfer-encoding',
-  'upgrade',
-  'proxy-connection',
-]);
 
 /** The part of a body that is accepted before the handler reads it. */
 const readAheadBytes = 64 * 1024;

@@ -50,5 +50,5 @@ export { createSystemRandom } from './system-random.ts';
 export { createSystemTime } from './system-time.ts';
 export { verifySignature } from './verify-signature.ts';
 export { answerQuestions, askWorker } from './worker-thread.ts';
-export { createSystemWorld, untilEndSignal, type World } from './world.ts';
+export { createSystemWorld, untilEndSignal } from './world.ts';
 export { syncDirectory, writeFileAtomically, writeFileDurably } from './write-file-atomically.ts';

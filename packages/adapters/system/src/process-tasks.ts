@@ -1,7 +1,8 @@
 import { TaskGroup, withTimeout } from '@trireme/async';
 import { createDeferred, messageOf } from '@trireme/base';
+import type { World } from '@trireme/ports';
 import { saveMemoryAtRest } from './save-memory-at-rest.ts';
-import { untilEndSignal, type World } from './world.ts';
+import { untilEndSignal } from './world.ts';
 
 /** The background tasks of a process. A task that fails ends the process with code 1, so that its supervisor starts it again. */
 export interface ProcessTasks extends Pick<TaskGroup, 'start' | 'signal'> {

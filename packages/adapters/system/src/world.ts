@@ -1,14 +1,7 @@
-import type { Logger, Random, Time } from '@trireme/ports';
+import type { World } from '@trireme/ports';
 import { createLineLogger } from './line-logger.ts';
 import { createSystemRandom } from './system-random.ts';
 import { createSystemTime } from './system-time.ts';
-
-/** The clock, the randomness and the log of a process, which most of its parts take. */
-export interface World {
-  readonly time: Time;
-  readonly random: Random;
-  readonly logger: Logger;
-}
 
 /** The real clock and randomness. Log lines go to standard error. */
 export function createSystemWorld(level: 'debug' | 'info' | 'warn' | 'error' = 'info'): World {

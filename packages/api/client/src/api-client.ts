@@ -1,5 +1,5 @@
 import type { JsonObject, JsonValue } from '@trireme/base';
-import type { CancelSignal, HttpRequest, HttpResponse } from '@trireme/ports';
+import type { CancelSignal, HttpRequest, HttpResponse, World } from '@trireme/ports';
 import type { ApiObject, ObjectList, ResourceRef } from '@trireme/schema';
 import type { Status } from '@trireme/schema/types/meta/v1';
 
@@ -102,4 +102,9 @@ export interface DeleteCallOptions {
   readonly gracePeriodSeconds?: number | undefined;
   readonly propagationPolicy?: 'Orphan' | 'Background' | 'Foreground' | undefined;
   readonly signal?: CancelSignal | undefined;
+}
+
+/** The dependencies of a part that works through the API. */
+export interface ClientDeps extends World {
+  readonly client: ApiClient;
 }

@@ -1,10 +1,10 @@
 import { createDeferred, createHeap, deepFreeze, messageOf } from '@trireme/base';
-import type { Logger } from '@trireme/ports';
+import type { Logger, World } from '@trireme/ports';
 import type { ApiObject, ResourceRef } from '@trireme/schema';
 import type { ResourceClient, WatchEvent } from './api-client.ts';
 import type { Informer, InformerHandler } from './informer.ts';
 import { type Change, createObjectStore } from './object-store.ts';
-import { type ReflectorDeps, type ReflectorOptions, runReflector } from './reflector.ts';
+import { type ReflectorOptions, runReflector } from './reflector.ts';
 
 export interface InformerOptions extends ReflectorOptions {
   /** Freezes every object, so that a test fails if a reader changes the shared copy. */
@@ -19,7 +19,7 @@ interface Waiter {
 
 /** Starts at once. After `stop` the lister keeps its objects, and pending promises stay pending. */
 export function createInformer<T extends ApiObject>(
-  deps: ReflectorDeps,
+  deps: World,
   client: ResourceClient<T>,
   ref: ResourceRef<T>,
   options: InformerOptions,

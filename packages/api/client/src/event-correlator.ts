@@ -34,11 +34,12 @@ export interface EventCorrelator {
   forget(key: string): void;
 }
 
+const refillIntervalMs = 300_000;
+const similarLimit = 10;
+const similarWindowMs = 600_000;
+
 export interface EventCorrelatorOptions {
   readonly burst?: number;
-  readonly refillIntervalMs?: number;
-  readonly similarLimit?: number;
-  readonly similarWindowMs?: number;
   readonly cacheSize?: number;
 }
 
@@ -53,8 +54,7 @@ interface Similar {
 }
 
 export function createEventCorrelator(options: EventCorrelatorOptions = {}): EventCorrelator {
-  const { burst = 25, refillIntervalMs = 300_000, similarLimit = 10, similarWindowMs = 600_000 } = options;
-  const { cacheSize = 4096 } = options;
+  const { burst = 25, cacheSize = 4096 } = options;
   const buckets = createLru<TokenBucket>(cacheSize);
   const similars = createLru<Similar>(cacheSize);
   const known = createLru<{ readonly name: string; readonly count: number }>(cacheSize);

@@ -1,10 +1,10 @@
 import { isStatus, StatusError, timeText } from '@trireme/api-machinery';
 import { type JsonObject, messageOf } from '@trireme/base';
-import { type Logger, type Random, sleep, type Time } from '@trireme/ports';
+import { type Random, sleep } from '@trireme/ports';
 import type { ApiObject } from '@trireme/schema';
 import { events } from '@trireme/schema/resources';
 import type { Event, ObjectReference } from '@trireme/schema/types/core/v1';
-import type { ApiClient } from './api-client.ts';
+import type { ClientDeps } from './api-client.ts';
 import { type Correlation, createEventCorrelator, type EventCorrelatorOptions } from './event-correlator.ts';
 
 /** Records events about objects, for `kubectl describe`. It never blocks or throws; under load it combines or drops events. */
@@ -12,13 +12,6 @@ export interface EventRecorder {
   event(regarding: ApiObject | ObjectReference, type: 'Normal' | 'Warning', reason: string, message: string): void;
   /** Resolves once every event so far is written or dropped. */
   flush(): Promise<void>;
-}
-
-export interface EventRecorderDeps {
-  readonly client: ApiClient;
-  readonly time: Time;
-  readonly random: Random;
-  readonly logger: Logger;
 }
 
 export interface EventRecorderOptions extends EventCorrelatorOptions {
@@ -43,7 +36,7 @@ interface Recorded {
 const maxTries = 12;
 const retryMs = 10_000;
 
-export function createEventRecorder(deps: EventRecorderDeps, options: EventRecorderOptions): EventRecorder {
+export function createEventRecorder(deps: ClientDeps, options: EventRecorderOptions): EventRecorder {
   const { time, random, logger } = deps;
   const { maxQueued = 1000, writers = 1 } = options;
   const correlator = createEventCorrelator(options);

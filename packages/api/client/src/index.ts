@@ -15,7 +15,15 @@
  * console.log(informer.lister.list('default').length, 'pods in default');
  */
 
-export type { ApiClient, MergePatch, ResourceClient, Target, WatchEvent, WatchOptions } from './api-client.ts';
+export type {
+  ApiClient,
+  ClientDeps,
+  MergePatch,
+  ResourceClient,
+  Target,
+  WatchEvent,
+  WatchOptions,
+} from './api-client.ts';
 export { createBackoff } from './backoff.ts';
 export { actingAs, createApiClient } from './create-api-client.ts';
 export {
@@ -27,7 +35,7 @@ export {
 } from './discovery.ts';
 export { createEventRecorder, type EventRecorder, referenceTo } from './event-recorder.ts';
 export type { Informer, InformerFactory, InformerHandler, Lister } from './informer.ts';
-export { createInformerFactory, type InformerFactoryDeps } from './informer-factory.ts';
+export { createInformerFactory } from './informer-factory.ts';
 export { createLeaderElector, type LeaderElector } from './leader-election.ts';
 export { isRefusal, type JsonRequest, requestJson, requestText } from './request-json.ts';
 export { createRequestMetrics } from './request-metrics.ts';

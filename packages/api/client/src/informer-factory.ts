@@ -1,15 +1,7 @@
-import type { Logger, Random, Time } from '@trireme/ports';
 import type { ApiObject, ResourceRef } from '@trireme/schema';
-import type { ApiClient } from './api-client.ts';
+import type { ClientDeps } from './api-client.ts';
 import { createInformer } from './create-informer.ts';
 import type { Informer, InformerFactory, InformerSelection } from './informer.ts';
-
-export interface InformerFactoryDeps {
-  readonly client: ApiClient;
-  readonly time: Time;
-  readonly random: Random;
-  readonly logger: Logger;
-}
 
 export interface InformerFactoryOptions {
   /** Freezes the objects of listers, so that a test fails if a reader changes one. */
@@ -20,10 +12,7 @@ export interface InformerFactoryOptions {
   readonly minWatchSeconds?: number;
 }
 
-export function createInformerFactory(
-  deps: InformerFactoryDeps,
-  options: InformerFactoryOptions = {},
-): InformerFactory {
+export function createInformerFactory(deps: ClientDeps, options: InformerFactoryOptions = {}): InformerFactory {
   const { freeze = false, pageSize = 500, minWatchSeconds = 300 } = options;
   const informers = new Map<string, Informer<ApiObject>>();
   return {

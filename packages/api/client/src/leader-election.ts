@@ -1,10 +1,10 @@
 import { isStatus, microTimeText } from '@trireme/api-machinery';
 import { untilAborted, withTimeout } from '@trireme/async';
 import { messageOf } from '@trireme/base';
-import { type CancelSignal, type Logger, type Random, sleep, type Time } from '@trireme/ports';
+import { type CancelSignal, sleep } from '@trireme/ports';
 import { leases } from '@trireme/schema/resources';
 import type { Lease, LeaseSpec } from '@trireme/schema/types/coordination/v1';
-import type { ApiClient, ResourceClient } from './api-client.ts';
+import type { ClientDeps, ResourceClient } from './api-client.ts';
 
 /**
  * Elects one leader among the processes that use the same Lease. The clocks of other processes are not trusted: a Lease counts
@@ -19,13 +19,6 @@ export interface LeaderElector {
   readonly leader: string;
 }
 
-export interface LeaderElectorDeps {
-  readonly client: ApiClient;
-  readonly time: Time;
-  readonly random: Random;
-  readonly logger: Logger;
-}
-
 export interface LeaderElectorOptions {
   readonly name: string;
   readonly namespace: string;
@@ -37,19 +30,15 @@ export interface LeaderElectorOptions {
   readonly renewDeadlineMs?: number;
   /** Default 2 000. */
   readonly retryPeriodMs?: number;
-  /** Releases the Lease when `run` is cancelled or `lead` ends, so that the next leader can start at once. Default true. */
-  readonly releaseOnCancel?: boolean;
   /** The leader's work, until `signal` aborts. The lease is not acquired again before it settles; settling early gives it up. */
   lead(signal: CancelSignal): Promise<void>;
-  onNewLeader?(identity: string): void;
 }
 
 const jitterFactor = 1.2;
 
-export function createLeaderElector(deps: LeaderElectorDeps, options: LeaderElectorOptions): LeaderElector {
+export function createLeaderElector(deps: ClientDeps, options: LeaderElectorOptions): LeaderElector {
   const { time, random, logger } = deps;
   const { identity, leaseDurationMs = 15_000, renewDeadlineMs = 10_000, retryPeriodMs = 2000 } = options;
-  const { releaseOnCancel = true } = options;
   if (!(leaseDurationMs > renewDeadlineMs && renewDeadlineMs > retryPeriodMs * jitterFactor)) {
     throw new RangeError(
       'leaseDurationMs must exceed renewDeadlineMs, and renewDeadlineMs must exceed 1.2 * retryPeriodMs. Adjust them.',
@@ -106,7 +95,8 @@ export function createLeaderElector(deps: LeaderElectorDeps, options: LeaderElec
     logger.log('info', 'stopped leading', { lease: options.name, identity });
     const gaveUp = renewing.signal.aborted;
     await work;
-    if (gaveUp && releaseOnCancel) await lock.release();
+    // The next leader can then start at once.
+    if (gaveUp) await lock.release();
     await sleep(time, retryPeriodMs, signal);
   };
 
@@ -127,14 +117,14 @@ export function createLeaderElector(deps: LeaderElectorDeps, options: LeaderElec
 class LeaseLock {
   holder = '';
   renewedAtMs = 0;
-  readonly #deps: LeaderElectorDeps;
+  readonly #deps: ClientDeps;
   readonly #options: LeaderElectorOptions;
   readonly #durationMs: number;
   readonly #leases: ResourceClient<Lease>;
   #observed: Lease | undefined;
   #observedAtMs = 0;
 
-  constructor(deps: LeaderElectorDeps, options: LeaderElectorOptions, durationMs: number) {
+  constructor(deps: ClientDeps, options: LeaderElectorOptions, durationMs: number) {
     this.#deps = deps;
     this.#options = options;
     this.#durationMs = durationMs;
@@ -219,10 +209,7 @@ class LeaseLock {
     const isChanged = this.#observed?.metadata.resourceVersion !== lease.metadata.resourceVersion;
     if (isChanged) this.#observedAtMs = this.#deps.time.monotonic();
     this.#observed = lease;
-    const holder = lease.spec.holderIdentity ?? '';
-    if (holder === this.holder) return;
-    this.holder = holder;
-    if (holder !== '') this.#options.onNewLeader?.(holder);
+    this.holder = lease.spec.holderIdentity ?? '';
   }
 }
 

@@ -1,6 +1,6 @@
 import { StatusError } from '@trireme/api-machinery';
 import { messageOf } from '@trireme/base';
-import { type CancelSignal, type Logger, type Random, sleep, type Time } from '@trireme/ports';
+import { type CancelSignal, sleep, type World } from '@trireme/ports';
 import type { ApiObject } from '@trireme/schema';
 import type { ListOptions, ResourceClient, WatchEvent } from './api-client.ts';
 import { type Backoff, createBackoff } from './backoff.ts';
@@ -9,12 +9,6 @@ import { type Backoff, createBackoff } from './backoff.ts';
 export interface ReflectorSink<T extends ApiObject> {
   replace(objects: readonly T[], resourceVersion: string): void;
   apply(event: WatchEvent<T>): void;
-}
-
-export interface ReflectorDeps {
-  readonly time: Time;
-  readonly random: Random;
-  readonly logger: Logger;
 }
 
 export interface ReflectorOptions {
@@ -37,7 +31,7 @@ const shortWatchMs = 1000;
  * back in time.
  */
 export async function runReflector<T extends ApiObject>(
-  deps: ReflectorDeps,
+  deps: World,
   client: ResourceClient<T>,
   sink: ReflectorSink<T>,
   options: ReflectorOptions,
@@ -69,7 +63,7 @@ export async function runReflector<T extends ApiObject>(
 }
 
 async function watchOnce<T extends ApiObject>(
-  deps: ReflectorDeps,
+  deps: World,
   client: ResourceClient<T>,
   options: ReflectorOptions,
   signal: CancelSignal,
@@ -108,7 +102,7 @@ function isHistoryGone(error: unknown): boolean {
   return error instanceof StatusError && (error.status.code === 410 || error.code === 'Expired');
 }
 
-async function pause(deps: ReflectorDeps, backoff: Backoff, signal: CancelSignal, error: unknown): Promise<void> {
+async function pause(deps: World, backoff: Backoff, signal: CancelSignal, error: unknown): Promise<void> {
   const delayMs = backoff.nextDelayMs();
   deps.logger.log(isHistoryGone(error) ? 'info' : 'warn', 'the watch failed and will be resumed', {
     error: messageOf(error),

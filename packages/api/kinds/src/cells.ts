@@ -1,5 +1,7 @@
-import { ageText } from '@trireme/api-machinery';
+import { ageText, formatLabelSelector } from '@trireme/api-machinery';
 import type { ApiObject } from '@trireme/schema';
+import type { DaemonSet, Deployment, ReplicaSet } from '@trireme/schema/types/apps/v1';
+import type { Job } from '@trireme/schema/types/batch/v1';
 import type { PodTemplateSpec } from '@trireme/schema/types/core/v1';
 import type { ColumnDefinition } from './define-columns.ts';
 import type { TimedCell } from './row.ts';
@@ -75,4 +77,11 @@ export const imagesColumn: ColumnDefinition<Workload, unknown> = {
   wide: true,
   description: 'The images of the containers in the pod template.',
   cell: ({ spec }) => containerImages(spec.template),
+};
+
+export const selectorColumn: ColumnDefinition<DaemonSet | Deployment | Job | ReplicaSet, unknown> = {
+  name: 'Selector',
+  wide: true,
+  description: 'The label selector of the pods.',
+  cell: ({ spec }) => formatLabelSelector(spec.selector),
 };

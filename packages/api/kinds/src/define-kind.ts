@@ -38,7 +38,16 @@ type FieldName<T> =
   | Exclude<keyof T & string, keyof ApiObject>
   | (T extends { readonly spec?: infer Spec } ? `spec.${keyof NonNullable<Spec> & string}` : never);
 
-const allVerbs: readonly Verb[] = ['create', 'delete', 'deletecollection', 'get', 'list', 'patch', 'update', 'watch'];
+export const allVerbs: readonly Verb[] = [
+  'create',
+  'delete',
+  'deletecollection',
+  'get',
+  'list',
+  'patch',
+  'update',
+  'watch',
+];
 
 /** Completes the definition of a built-in kind. */
 export function defineKind<T extends ApiObject>(definition: KindDefinition<T>): Kind<T> {

@@ -1,15 +1,6 @@
 import type { Metrics } from '@trireme/base/metrics';
 import type { Kind } from '@trireme/kinds';
-import type {
-  CertificateIssuer,
-  ConnectRemoteServer,
-  HttpHandler,
-  Kv,
-  Logger,
-  Random,
-  Time,
-  VerifySignature,
-} from '@trireme/ports';
+import type { CertificateIssuer, ConnectRemoteServer, HttpHandler, Kv, VerifySignature, World } from '@trireme/ports';
 import type { Describe, TypeTable } from '@trireme/schema';
 import type { AdmissionPlugin } from './admission/admission.ts';
 import type { AdmissionControl } from './admission/admission-control.ts';
@@ -36,11 +27,8 @@ import type { HistoryOptions } from './history/open-history.ts';
 import type { NodeDialer, StartTls } from './node-dialer.ts';
 import type { CheckElsewhere } from './registry/check-object.ts';
 
-export interface ApiServerDeps {
+export interface ApiServerDeps extends World {
   readonly kv: Kv;
-  readonly time: Time;
-  readonly random: Random;
-  readonly logger: Logger;
   /** The built-in kinds: `builtinKinds` of the api package. */
   readonly kinds: readonly Kind[];
   /** Their types: `builtinTypes` of the schema package. */

@@ -6,12 +6,10 @@ import {
   type HttpHandler,
   type HttpRequest,
   type HttpResponse,
-  type Logger,
   type LogLevel,
   type Peer,
-  type Random,
   randomUuid,
-  type Time,
+  type World,
 } from '@trireme/ports';
 import type { TypeTable } from '@trireme/schema';
 import { proxyToServer } from './aggregation/proxy-to-server.ts';
@@ -34,7 +32,7 @@ import { connectingSubresources, parseRequestInfo, type RequestInfo } from './re
 import { respondStatus, respondText } from './request/respond.ts';
 import { statusOfKvError } from './store/object-store.ts';
 
-export interface PipelineDeps {
+export interface PipelineDeps extends World {
   readonly authenticate: (request: HttpRequest, peer: Peer) => Promise<UserInfo>;
   readonly authorizer: Authorizer;
   readonly auditor: Auditor;
@@ -50,9 +48,6 @@ export interface PipelineDeps {
   /** The group version of another server to which a path belongs. */
   readonly remoteAt: (path: string) => RemoteGroupVersion | undefined;
   readonly types: TypeTable;
-  readonly time: Time;
-  readonly random: Random;
-  readonly logger: Logger;
   readonly metrics: ServerMetrics;
 }
 

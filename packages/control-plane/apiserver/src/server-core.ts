@@ -1,6 +1,6 @@
 import type { TaskGroup } from '@trireme/async';
 import type { History } from '@trireme/history-recorder';
-import type { Kv, Logger, Random, Time } from '@trireme/ports';
+import type { Kv, World } from '@trireme/ports';
 import type { TypeTable } from '@trireme/schema';
 import type { ForeignTokens } from './auth/foreign-tokens.ts';
 import type { ServiceAccountTokens } from './auth/service-account-tokens.ts';
@@ -18,15 +18,12 @@ import type { RemoteServers } from './webhook/remote-servers.ts';
 import type { WebhookClient } from './webhook/webhook-client.ts';
 
 /** The parts of a server that handlers use. Each handler names those that it needs with `Pick`. */
-export interface ServerCore {
+export interface ServerCore extends World {
   readonly kv: Kv;
   /** Absent: all values are stored as they are. */
   readonly encryption: EncryptedStore | undefined;
   /** Absent: the server keeps no history. */
   readonly history: History | undefined;
-  readonly time: Time;
-  readonly random: Random;
-  readonly logger: Logger;
   /** The background work of the server. */
   readonly tasks: TaskGroup;
   readonly metrics: ServerMetrics;

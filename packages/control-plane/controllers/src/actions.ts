@@ -17,6 +17,10 @@ export function updateStatusAction<T extends ApiObject>(ref: ResourceRef<T>, obj
   return { type: 'update-status', ref, object };
 }
 
+export function deleteAction<T extends ApiObject>(ref: ResourceRef<T>, object: T): Action {
+  return { type: 'delete', ref, target: targetOf(object) };
+}
+
 export function eventAction(
   regarding: ApiObject,
   eventType: 'Normal' | 'Warning',

@@ -31,10 +31,10 @@ import { createJobOrphanController } from './job/reconcile-orphans.ts';
 import { createLocalPathProvisioner } from './local-path/reconcile.ts';
 import { createNamespaceController } from './namespace/reconcile.ts';
 import { createNodeIpamController, type NodeIpamOptions } from './node-ipam/reconcile.ts';
-import { createNodeLifecycleController, type NodeLifecycleOptions } from './node-lifecycle/reconcile.ts';
+import { createNodeLifecycleController } from './node-lifecycle/reconcile.ts';
 import { createNodeTtlController } from './node-ttl/reconcile.ts';
 import { createPersistentVolumeController } from './persistent-volume/reconcile.ts';
-import { createPodGarbageCollector, type PodGarbageCollectorOptions } from './pod-gc/reconcile.ts';
+import { createPodGarbageCollector } from './pod-gc/reconcile.ts';
 import { createReplicaSetController } from './replicaset/reconcile.ts';
 import { createReplicationControllerController } from './replicationcontroller/reconcile.ts';
 import { createResourceClaimController } from './resource-claim/reconcile.ts';
@@ -73,8 +73,6 @@ export interface OwnControllersOptions {
 export interface ControllersOptions extends OwnControllersOptions, RootCaOptions {
   /** Absent: nodes have their pod addresses from elsewhere. */
   readonly nodeIpam?: NodeIpamOptions | undefined;
-  readonly nodeLifecycle?: NodeLifecycleOptions | undefined;
-  readonly podGarbageCollector?: PodGarbageCollectorOptions | undefined;
 }
 
 /** All controllers of a cluster. To add one, create a directory and add a line here. */
@@ -102,7 +100,7 @@ export function createControllers(options: ControllersOptions): readonly Control
     createStorageVersionMigrator(),
     createGarbageCollector(),
     createResourceQuotaController(),
-    createNodeLifecycleController(options.nodeLifecycle),
+    createNodeLifecycleController(),
     createNodeTtlController(),
     createTaintEvictionController(),
     createJobController(),
@@ -112,7 +110,7 @@ export function createControllers(options: ControllersOptions): readonly Control
     createHorizontalPodAutoscalerController(),
     createDisruptionController(),
     createDisruptionConditionController(),
-    createPodGarbageCollector(options.podGarbageCollector),
+    createPodGarbageCollector(),
     ...createStorageProtectionControllers(),
     createUnusedClaimController(),
     createPersistentVolumeController(),

@@ -1,9 +1,9 @@
-import type { World } from '@trireme/adapter-system';
 import { httpsUrl, parseAddress } from '@trireme/adapter-system';
 import { createEtcdServer, type RpcServer } from '@trireme/etcd-api';
 import { etcdServices } from '@trireme/etcd-server';
 import { subjects } from '@trireme/member';
 import { apiSigning, renewedCertificate } from '@trireme/membership/host';
+import type { World } from '@trireme/ports';
 import type { Identity } from './identify.ts';
 import { auditEtcdCalls } from './member/audit-etcd-calls.ts';
 import type { DiskMember } from './start-disk-member.ts';

@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { checkRanges, dnsOrdinal, serviceAddress, systemCiphers, type World } from '@trireme/adapter-system';
+import { checkRanges, dnsOrdinal, serviceAddress, systemCiphers } from '@trireme/adapter-system';
 import type { ClusterSettings, MemberRecord } from '@trireme/membership';
 import {
   type CertificateDeps,
@@ -8,7 +8,7 @@ import {
   type SharedSecrets,
 } from '@trireme/membership/host';
 import { certificateFiles, connectToMembers, readToken, systemPki } from '@trireme/membership/node';
-import type { Kv } from '@trireme/ports';
+import type { Kv, World } from '@trireme/ports';
 import { drawMemberId } from '@trireme/store';
 import { newestFormat } from '@trireme/upgrade-api';
 import { memberFiles } from './member/data-directory.ts';

@@ -8,7 +8,6 @@ import {
   httpsUrl,
   type ProcessTasks,
   untilAddressChanges,
-  type World,
 } from '@trireme/adapter-system';
 import { CodedError, hasCode, ipFamilyOf, messageOf } from '@trireme/base';
 import type { ApiClient } from '@trireme/client';
@@ -23,7 +22,7 @@ import {
   readMemberRecord,
   writeNextStart,
 } from '@trireme/membership/node';
-import { randomSuffix } from '@trireme/ports';
+import { randomSuffix, type World } from '@trireme/ports';
 import { flagsFor, sectionOptions } from '@trireme/settings';
 import { followFormat } from '@trireme/upgrade-api/node';
 import { checkBackupOptions } from './backup/backup-options.ts';

@@ -8,7 +8,7 @@ import {
   ownLog,
 } from '@trireme/adapter-installation/logs';
 import { thisVersion } from '@trireme/adapter-supervisor';
-import { httpsUrl, metricsSocket, readMetrics, type World, withNeighbourMetrics } from '@trireme/adapter-system';
+import { httpsUrl, metricsSocket, readMetrics, withNeighbourMetrics } from '@trireme/adapter-system';
 import { livingMembers } from '@trireme/apiserver';
 import { type ApiHosts, apiNames, type ClusterSecrets, type MemberReport, statusPath } from '@trireme/membership';
 import {
@@ -20,6 +20,7 @@ import {
   serveMembership,
   text,
 } from '@trireme/membership/host';
+import type { World } from '@trireme/ports';
 import { newestFormat } from '@trireme/upgrade-api';
 import { memberUpgradeRoutes, releaseRules } from '@trireme/upgrade-api/node';
 import { readProxyCa } from './access/read-request-header.ts';

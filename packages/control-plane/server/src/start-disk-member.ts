@@ -4,14 +4,7 @@ import { join } from 'node:path';
 import { createNodeDisk } from '@trireme/adapter-disk';
 import { type ClientTls, createHttpsTransport, createRemoteConnector, startTls } from '@trireme/adapter-http';
 import { programRoot, thisProgram, thisVersion } from '@trireme/adapter-supervisor';
-import {
-  addProcessMetrics,
-  askWorker,
-  httpsUrl,
-  systemCiphers,
-  verifySignature,
-  type World,
-} from '@trireme/adapter-system';
+import { addProcessMetrics, askWorker, httpsUrl, systemCiphers, verifySignature } from '@trireme/adapter-system';
 import type { AdmissionControl, FlowControlOptions, HistoryOptions, NodeDialer } from '@trireme/apiserver';
 import { messageOf } from '@trireme/base';
 import { createMetrics, type Metrics } from '@trireme/base/metrics';
@@ -26,6 +19,7 @@ import {
   renewedCertificate,
 } from '@trireme/membership/host';
 import { certificateIssuer, createRsaTokenSigner, readNextStart } from '@trireme/membership/node';
+import type { World } from '@trireme/ports';
 import type { Describe } from '@trireme/schema';
 import { defaults } from '@trireme/settings';
 import { addVersionMetric, type ClusterFormat, finalizeFormat, isFinalized } from '@trireme/upgrade-api/node';

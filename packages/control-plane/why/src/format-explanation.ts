@@ -1,5 +1,6 @@
+import { counted } from '@trireme/base';
 import type { Explanation, Finding, NodeVerdict, ScoredNode } from './finding.ts';
-import { counted, listed, present } from './wording.ts';
+import { listed, present } from './wording.ts';
 
 // Limits that keep the text short. The data has no such limits.
 const maxCauses = 4;

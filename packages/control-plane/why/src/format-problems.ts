@@ -1,7 +1,8 @@
+import { counted } from '@trireme/base';
 import type { Finding } from './finding.ts';
 import { nextSteps, printable, treeOf } from './format-explanation.ts';
 import type { Problem, ProblemReport } from './problems.ts';
-import { counted, listed, present, titleOf } from './wording.ts';
+import { listed, present, titleOf } from './wording.ts';
 
 /** The report as text for a terminal: each fault with its first cause at the top, then a line for each object that only waits. */
 export function formatProblems({ namespace, problems, examined, unread }: ProblemReport): string {

@@ -1,11 +1,6 @@
 import { type Labels, selectorOfLabels } from '@trireme/api-machinery';
 import type { ApiObject } from '@trireme/schema';
 
-/** '1 pod', '3 pods'. */
-export function counted(count: number, noun: string): string {
-  return `${count} ${noun}${count === 1 ? '' : 's'}`;
-}
-
 /** 'a, b, c and 4 more', or 'none'. */
 export function listed(names: readonly string[], most = 5): string {
   const shown = names.slice(0, most).join(', ') || 'none';

@@ -112,3 +112,8 @@ export function fromBase64(text: string): Uint8Array<ArrayBuffer> | undefined {
   }
   return bytes;
 }
+
+/** Base64 for URLs, without padding (RFC 4648 section 5). */
+export function toBase64Url(bytes: Bytes): string {
+  return toBase64(bytes).replaceAll('+', '-').replaceAll('/', '_').replaceAll('=', '');
+}

@@ -23,6 +23,7 @@ export {
   fromUtf8,
   fromUtf8Strict,
   toBase64,
+  toBase64Url,
   utf8,
   utf8Length,
 } from './bytes.ts';
@@ -39,7 +40,7 @@ export {
 export { CodedError, hasCode, messageOf } from './coded-error.ts';
 export { decodeText } from './decode-text.ts';
 export { createDeferred, type Deferred } from './deferred.ts';
-export { dialFailure } from './dial-failure.ts';
+export { dialErrors, dialFailure } from './dial-failure.ts';
 export { escapeControls } from './escape-controls.ts';
 export { createHeap, type Heap } from './heap.ts';
 export { fullImageName, type ImageReference, parseImageReference, withDefaultTag } from './image-reference.ts';
@@ -75,4 +76,6 @@ export { remember } from './remember.ts';
 export { changeShared, isShared, rememberShared, sharedTextOf, sharedValueOf, shareValue } from './shared-values.ts';
 export { createSortedKeys, type SortedKeys, type TextRange } from './sorted-keys.ts';
 export { countSteps, withinSteps } from './steps.ts';
+export { compareText, counted, normalPath } from './text.ts';
 export { TupleMap } from './tuple-map.ts';
+export { dayMs, hourMs, mebibyte, minuteMs } from './units.ts';

@@ -1,4 +1,4 @@
-import type { Bytes } from '@trireme/base';
+import { type Bytes, concatBytes } from '@trireme/base';
 import type { CancelSignal } from './time.ts';
 
 /**
@@ -95,12 +95,5 @@ export async function readBody(body: Body | undefined, limitBytes: number): Prom
     if (size > limitBytes) return undefined;
     parts.push(part);
   }
-  if (parts.length === 1) return parts[0] as Uint8Array;
-  const whole = new Uint8Array(size);
-  let offset = 0;
-  for (const part of parts) {
-    whole.set(part, offset);
-    offset += part.length;
-  }
-  return whole;
+  return parts.length === 1 ? (parts[0] as Uint8Array) : concatBytes(parts);
 }

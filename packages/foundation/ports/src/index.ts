@@ -205,3 +205,4 @@ export {
   type VerifySignature,
 } from './verify-signature.ts';
 export type { VirtualAddresses } from './virtual-addresses.ts';
+export type { World } from './world.ts';

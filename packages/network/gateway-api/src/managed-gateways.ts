@@ -1,4 +1,5 @@
 import { objectKey } from '@trireme/api-machinery';
+import { compareText } from '@trireme/base';
 import type { RoutingView } from '@trireme/http-routing';
 import { type Finding, problem } from './finding.ts';
 import type { Gateway, GatewayClass } from './kinds/gateway.ts';
@@ -44,7 +45,5 @@ interface Aged {
 /** By age, then by namespace and name. */
 export function oldestFirst(a: Aged, b: Aged): number {
   const [left, right] = [a.metadata.creationTimestamp ?? '', b.metadata.creationTimestamp ?? ''];
-  if (left !== right) return left < right ? -1 : 1;
-  const [leftKey, rightKey] = [objectKey(a), objectKey(b)];
-  return leftKey < rightKey ? -1 : leftKey > rightKey ? 1 : 0;
+  return compareText(left, right) || compareText(objectKey(a), objectKey(b));
 }

@@ -32,8 +32,8 @@ export interface Targets {
   readonly any: boolean;
 }
 
-const serviceNameLabel = 'kubernetes.io/service-name';
-const headlessLabel = 'service.kubernetes.io/headless';
+export const serviceNameLabel = 'kubernetes.io/service-name';
+export const headlessLabel = 'service.kubernetes.io/headless';
 
 /** Slices by 'namespace/service'. Leaves out other address types and headless Services. */
 export function groupSlices(

@@ -20,7 +20,7 @@ export { podMtu, tunnelDevices } from './between-nodes/tunnel.ts';
 export { tunnelTable } from './between-nodes/tunnel-rules.ts';
 export { wireGuard, wireGuardRules } from './between-nodes/wireguard.ts';
 export { changeNft } from './change-nft.ts';
-export { type Place, type Targets, targetsOf } from './endpoints.ts';
+export { headlessLabel, type Place, serviceNameLabel, type Targets, targetsOf } from './endpoints.ts';
 export { healthChecks } from './health-checks.ts';
 export {
   admitsPort,

@@ -1,7 +1,6 @@
 import { type CriRuntime, createCriRuntime } from '@trireme/adapter-cri';
-import type { World } from '@trireme/adapter-system';
 import { CodedError, getOwn, messageOf } from '@trireme/base';
-import { sleep } from '@trireme/ports';
+import { sleep, type World } from '@trireme/ports';
 
 /** At boot, the runtime's service may start after the agent's. */
 const waitMs = 30_000;

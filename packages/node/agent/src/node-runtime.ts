@@ -27,7 +27,6 @@ import { enableForwarding } from '@trireme/adapter-host-network';
 import { createNodeFiles, createNodePrograms } from '@trireme/adapter-node-os';
 import { createProber } from '@trireme/adapter-probes';
 import { cacheDirectory, type Supervisor } from '@trireme/adapter-supervisor';
-import type { World } from '@trireme/adapter-system';
 import { commandEnvironment } from '@trireme/adapter-system';
 import { CodedError, ipFamilyOf, splitRanges } from '@trireme/base';
 import { createAnsweringProber, createMemoryNodeFiles } from '@trireme/kubelet/testing';
@@ -41,6 +40,7 @@ import type {
   Prober,
   StorageDrivers,
   Time,
+  World,
 } from '@trireme/ports';
 import { createSimulatedRuntime } from '@trireme/simulated-runtime';
 import type { AgentOptions } from './agent-options.ts';

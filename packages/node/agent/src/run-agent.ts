@@ -14,7 +14,6 @@ import {
   metricsSocket,
   readMetrics,
   untilAddressChanges,
-  type World,
   withNeighbourMetrics,
 } from '@trireme/adapter-system';
 import { hasCode, ipFamilyOf, splitRanges } from '@trireme/base';
@@ -25,7 +24,7 @@ import { durationText, type EvictionPolicy, type ImageDiskLimits, persistentVolu
 import { createNodeAgent, type NodeAgent } from '@trireme/kubelet/host';
 import { caAnnotation, caMark, nodeKeyAnnotation } from '@trireme/membership';
 import { connectToMembers, hideToken, nodeKeyOf, readOptionalToken, readToken } from '@trireme/membership/node';
-import type { HttpHandler } from '@trireme/ports';
+import type { HttpHandler, World } from '@trireme/ports';
 import type { CloudNode } from '@trireme/rules/nodes';
 import type { Taint } from '@trireme/schema/types/core/v1';
 import { defaults, flagsFor } from '@trireme/settings';

@@ -1,6 +1,5 @@
-import { parseDurationMs } from '@trireme/base';
+import { dayMs, parseDurationMs } from '@trireme/base';
 
-const dayMs = 86_400_000;
 const clock = /^(\d{1,2})(?::(\d\d)(?::(\d\d)(\.\d+)?)?)? ?(am|pm)?$/;
 const weekdays = ['sunday', 'monday', 'tuesday', 'wednesday', 'thursday', 'friday', 'saturday'];
 

@@ -7,7 +7,7 @@
  *
  * const usage: Usage = await (await fetch(usagePath({ namespace: 'shop' }))).json();
  */
-export { type LogItem, type LogLine, type LogsQuery, logsPath, maxLogTail } from './logs.ts';
+export { type LogItem, type LogLine, type LogsQuery, logsPath } from './logs.ts';
 export {
   maxUsagePoints,
   type Unread,

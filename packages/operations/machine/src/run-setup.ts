@@ -21,7 +21,7 @@ import { endProcess, programRoot } from '@trireme/adapter-supervisor';
 import { createSystemTime, httpsUrl, writeFileDurably } from '@trireme/adapter-system';
 import { createProgress, type Progress, withCommandName } from '@trireme/adapter-terminal';
 import { type AgentOptions, readNodeIdentity } from '@trireme/agent';
-import { CodedError, hasCode, invariant } from '@trireme/base';
+import { CodedError, hasCode, hourMs, invariant } from '@trireme/base';
 import { requestJson } from '@trireme/client';
 import { type CreateTokenRequest, tokensPath } from '@trireme/membership';
 import { memberKubeconfig, readMemberRecord } from '@trireme/membership/node';
@@ -41,8 +41,6 @@ interface Setup extends MachinePlan {
   readonly timeoutMs: number;
   readonly release: string;
 }
-
-const hourMs = 3_600_000;
 
 /** Makes this machine a server and a node, or a node only, and resolves when they are ready. Can be repeated. */
 export async function runSetup(flags: FlagReader, request: SetupRequest): Promise<void> {

@@ -19,7 +19,7 @@
 export { closeGently } from './close-gently.ts';
 export { errorCodes } from './errors.ts';
 export { encodeHeaders, type HeaderBlock } from './hpack/header-encoder.ts';
-export type { RequestHead } from './request-head.ts';
+export { connectionHeaders, type RequestHead } from './request-head.ts';
 export { serveSocket } from './serve-socket.ts';
 export type { ServerConnection } from './server-connection.ts';
 export type { Http2Request, RequestListener } from './server-stream.ts';

@@ -31,7 +31,7 @@ export interface RequestHead {
 }
 
 /** Headers about the connection in HTTP/1.1, which HTTP/2 forbids. */
-const ofConnections: ReadonlySet<string> = new Set([
+export const connectionHeaders: ReadonlySet<string> = new Set([
   'connection',
   'keep-alive',
   'proxy-connection',
@@ -103,7 +103,7 @@ function isRequestPseudo(name: string): name is ':method' | ':path' | ':scheme' 
 }
 
 function isRegular({ name, value }: HeaderField): boolean {
-  if (!isName(name) || !isValue(value) || ofConnections.has(name)) return false;
+  if (!isName(name) || !isValue(value) || connectionHeaders.has(name)) return false;
   return name !== 'te' || value === 'trailers';
 }
 

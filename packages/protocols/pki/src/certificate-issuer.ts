@@ -1,3 +1,4 @@
+import type { CertificateRequest } from '@trireme/ports';
 import { type Ca, certify } from './certificate.ts';
 import { readSigningRequest } from './request.ts';
 
@@ -10,19 +11,9 @@ export interface IssuerCas {
   kubelet(): Promise<Ca>;
 }
 
-/** What a request asks for. */
-export interface RequestedCertificate {
-  readonly commonName: string;
-  readonly organizations: readonly string[];
-  readonly dnsNames: readonly string[];
-  readonly ipAddresses: readonly string[];
-  readonly emailAddresses: readonly string[];
-  readonly uris: readonly string[];
-}
-
 /** The port `CertificateIssuer` of the API server, on CAs in memory. */
 export function createCertificateIssuer(cas: IssuerCas): {
-  read(requestPem: string): Promise<RequestedCertificate>;
+  read(requestPem: string): Promise<CertificateRequest>;
   issue(
     requestPem: string,
     options: { readonly use: 'client' | 'kubelet'; readonly nowMs: number; readonly validSeconds: number },

@@ -25,7 +25,7 @@ import {
   TBSCertificate,
   Validity,
 } from '@peculiar/asn1-x509';
-import { invariant } from '@trireme/base';
+import { dayMs, invariant } from '@trireme/base';
 import { generateKeyPair, type KeyPair, publicKeyOf } from './keys.ts';
 import { fromPem, toPem } from './pem.ts';
 import { type AlternativeNames, generalNames, nameOf, type Subject, subjectOf } from './subject.ts';
@@ -51,7 +51,6 @@ export interface IssueOptions {
 }
 
 const ecdsaWithSha256 = '1.2.840.10045.4.3.2';
-const dayMs = 86_400_000;
 export const clockSlackMs = 300_000;
 
 /** Creates a self-signed CA with a P-256 key: `keys`, or a new one. */

@@ -24,7 +24,7 @@ export {
   type IssueOptions,
   issue,
 } from './certificate.ts';
-export { createCertificateIssuer, type IssuerCas, type RequestedCertificate } from './certificate-issuer.ts';
+export { createCertificateIssuer, type IssuerCas } from './certificate-issuer.ts';
 export { deriveKeyPair, generateKeyPair, type KeyPair, publicKeyOf } from './keys.ts';
 export { type KubeconfigOptions, kubeconfig } from './kubeconfig.ts';
 export { createPodCertificates, createPodKey } from './pod-certificates.ts';

@@ -1,12 +1,6 @@
 import { createWriteStream, mkdirSync, readFileSync } from 'node:fs';
 import { thisProgram } from '@trireme/adapter-supervisor';
-import {
-  createLineLogger,
-  createProcessTasks,
-  createSystemRandom,
-  createSystemTime,
-  type World,
-} from '@trireme/adapter-system';
+import { createLineLogger, createProcessTasks, createSystemRandom, createSystemTime } from '@trireme/adapter-system';
 import { readUserConfiguration, readUserText } from '@trireme/adapter-terminal';
 import { withTimeout } from '@trireme/async';
 import { CodedError, isJsonObject, messageOf } from '@trireme/base';
@@ -19,7 +13,7 @@ import {
   runAutoCompaction,
   type SignedTokens,
 } from '@trireme/etcd-api';
-import type { Clock } from '@trireme/ports';
+import type { Clock, World } from '@trireme/ports';
 import { sleep } from '@trireme/ports';
 import type { Member } from '@trireme/store';
 import { identifyMember } from './identify-member.ts';

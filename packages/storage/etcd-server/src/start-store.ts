@@ -1,8 +1,8 @@
 import { join } from 'node:path';
 import { createTlsPeerTransport, type PeerTls } from '@trireme/adapter-peer';
-import type { World } from '@trireme/adapter-system';
 import { CodedError } from '@trireme/base';
 import type { Metrics } from '@trireme/base/metrics';
+import type { World } from '@trireme/ports';
 import { createMember, type Member } from '@trireme/store';
 import { answerMembers, membersQuestion } from './identify-member.ts';
 import type { ServeOptions } from './serve-options.ts';

@@ -1,11 +1,12 @@
 import { createPublicKey } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { createSystemWorld, untilEndSignal, type World } from '@trireme/adapter-system';
+import { createSystemWorld, untilEndSignal } from '@trireme/adapter-system';
 import { CodedError } from '@trireme/base';
 import { createMetrics } from '@trireme/base/metrics';
 import { type CreateClusterOptions, createCluster, type HttpsOptions } from '@trireme/cluster/node';
 import { rsaTokenSignerOf } from '@trireme/membership/node';
+import type { World } from '@trireme/ports';
 import { memberAccess, readAdmissionControl, readProxyCa } from '@trireme/server';
 import { sectionOptions } from '@trireme/settings';
 import { type ApiServerFlags, nodesVariable } from './command-options.ts';

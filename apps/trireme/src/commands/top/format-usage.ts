@@ -1,4 +1,5 @@
 import { formatDuration, formatTable } from '@trireme/adapter-terminal';
+import { mebibyte } from '@trireme/base';
 import type { Usage, UsageSeries } from '@trireme/telemetry';
 import { meanOf, peakOf, type Suggestion, sparkline } from '@trireme/telemetry/client';
 import type { PodChoiceOptions } from '../options/index.ts';
@@ -13,7 +14,6 @@ export interface TopOptions extends PodChoiceOptions {
 type Column = readonly [title: string, cell: (series: UsageSeries) => string];
 
 const sparkWidth = 15;
-const mebibyte = 2 ** 20;
 
 const known = (value: number | undefined, format: (value: number) => string): string =>
   value === undefined ? '-' : format(value);

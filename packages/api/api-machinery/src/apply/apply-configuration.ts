@@ -1,4 +1,4 @@
-import { equalJson, isJsonObject, type JsonObject, type Pausable } from '@trireme/base';
+import { compareText, equalJson, isJsonObject, type JsonObject, type Pausable } from '@trireme/base';
 import type { ApiObject } from '@trireme/schema';
 import { parseExactJson } from '@trireme/schema';
 import type { StatusCause } from '@trireme/schema/types/meta/v1';
@@ -172,7 +172,7 @@ function ownerText({ manager, operation, apiVersion, subresource }: Managed): st
 function conflictError(conflicts: readonly Conflict[]): StatusError {
   const found = conflicts
     .map(({ owner, set }) => ({ owner: ownerText(owner), fields: [...fieldPathsOf(set)].map(fieldPathText) }))
-    .sort((a, b) => (a.owner < b.owner ? -1 : a.owner > b.owner ? 1 : 0));
+    .sort((a, b) => compareText(a.owner, b.owner));
   const causes: readonly StatusCause[] = found.flatMap(({ owner, fields }) =>
     fields.map((field) => ({ reason: 'FieldManagerConflict', message: `conflict with ${owner}`, field })),
   );

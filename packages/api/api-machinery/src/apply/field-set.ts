@@ -1,3 +1,5 @@
+import { compareText } from '@trireme/base';
+
 /**
  * A set of paths in an object, as a tree of path elements in the form of FieldsV1: 'f:name' a field, 'k:{...}' an
  * element of a keyed list, 'v:...' a value of a set, 'i:0' an index. Immutable; a child is never empty.
@@ -117,7 +119,7 @@ const isIndex = (element: string): boolean => element.charCodeAt(0) === 105;
 export function sortedChildren(set: FieldSet): readonly (readonly [string, FieldSet])[] {
   const children = [...set.children];
   if (children.length < 2) return children;
-  return children.sort(([a], [b]) => (isIndex(a) === isIndex(b) ? (a < b ? -1 : a > b ? 1 : 0) : isIndex(a) ? 1 : -1));
+  return children.sort(([a], [b]) => (isIndex(a) === isIndex(b) ? compareText(a, b) : isIndex(a) ? 1 : -1));
 }
 
 /**

@@ -1,3 +1,4 @@
+import { compareText } from '@trireme/base';
 import type { ManagedFieldsEntry } from '@trireme/schema/types/meta/v1';
 import { equalFieldSets, type FieldSet, isEmptyFieldSet, unionFieldSets } from './field-set.ts';
 import { formatFieldsV1, parseFieldsV1 } from './fields-v1.ts';
@@ -58,10 +59,6 @@ export function decodeManagedFields(entries: readonly ManagedFieldsEntry[] | und
 export function isReset(entries: readonly ManagedFieldsEntry[] | undefined): boolean {
   if (!entries || entries.length > 1) return false;
   return entries.every((entry) => Object.values(entry).every((value) => value === undefined));
-}
-
-function compareText(a: string, b: string): number {
-  return a < b ? -1 : a > b ? 1 : 0;
 }
 
 function byOrder(a: Managed, b: Managed): number {

@@ -1,3 +1,4 @@
+import { counted } from '@trireme/base';
 import { formatJson } from '@trireme/schema';
 import { goFloat } from './go-print.ts';
 import { goQuote } from './go-quote.ts';
@@ -84,10 +85,6 @@ export function aggregateFieldErrors(errors: readonly FieldError[]): string {
 /** A field's path as text, or a `FieldPath`. */
 export type FieldLike = string | { toString(): string };
 
-function count(limit: number, one: string): string {
-  return `${limit} ${limit === 1 ? one : `${one}s`}`;
-}
-
 /** Constructors of validation errors, with upstream's messages. */
 export const fieldErrors = {
   required: (field: FieldLike, detail = ''): FieldError => ({
@@ -133,13 +130,13 @@ export const fieldErrors = {
   tooLong: (field: FieldLike, maxBytes: number): FieldError => ({
     type: 'FieldValueTooLong',
     field: String(field),
-    detail: maxBytes < 0 ? 'value is too long' : `may not be more than ${count(maxBytes, 'byte')}`,
+    detail: maxBytes < 0 ? 'value is too long' : `may not be more than ${counted(maxBytes, 'byte')}`,
   }),
   tooMany: (field: FieldLike, actual: number, max: number): FieldError => ({
     type: 'FieldValueTooMany',
     field: String(field),
     badValue: actual < 0 ? undefined : actual,
-    detail: max < 0 ? 'has too many items' : `must have at most ${count(max, 'item')}`,
+    detail: max < 0 ? 'has too many items' : `must have at most ${counted(max, 'item')}`,
   }),
   internal: (field: FieldLike, detail: string): FieldError => ({
     type: 'InternalError',

@@ -1,4 +1,4 @@
-import { fromBase64, fromUtf8, isJsonObject, toBase64, utf8 } from '@trireme/base';
+import { fromBase64, fromUtf8, isJsonObject, toBase64Url, utf8 } from '@trireme/base';
 import { goQuote } from '../errors/go-quote.ts';
 import { statusErrors } from '../errors/status-errors.ts';
 
@@ -15,7 +15,7 @@ const version = 'meta.k8s.io/v1';
 /** The token for `metadata.continue`, in upstream's format. */
 export function encodeContinue({ revision, startKey }: ContinuePoint): string {
   const text = JSON.stringify({ v: version, rv: revision, start: startKey });
-  return toBase64(utf8(text)).replaceAll('+', '-').replaceAll('/', '_').replaceAll('=', '');
+  return toBase64Url(utf8(text));
 }
 
 function parseToken(token: string): unknown {

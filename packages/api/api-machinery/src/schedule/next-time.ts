@@ -1,8 +1,7 @@
+import { hourMs, minuteMs } from '@trireme/base';
 import type { Schedule } from './parse-schedule.ts';
 import { utcOffsetMs } from './time-zone.ts';
 
-const minuteMs = 60_000;
-const hourMs = 60 * minuteMs;
 const searchMs = 5 * 366 * 24 * hourMs;
 
 /**

@@ -1,4 +1,4 @@
-import { CodedError } from '@trireme/base';
+import { CodedError, compareText } from '@trireme/base';
 import { fieldErrorMessage } from '../errors/field-error.ts';
 import { labelTokens, type Token } from './label-lexer.ts';
 import {
@@ -159,5 +159,5 @@ export function parseRequirements(text: string): readonly LabelRequirement[] {
       fail(`found '${following.literal}', expected: identifier after ','`);
     }
   }
-  return requirements.sort((a, b) => (a.key < b.key ? -1 : a.key > b.key ? 1 : 0));
+  return requirements.sort((a, b) => compareText(a.key, b.key));
 }

@@ -1,4 +1,4 @@
-import { getOwn } from '@trireme/base';
+import { compareText, getOwn } from '@trireme/base';
 import type { LabelSelector as LabelSelectorObject, LabelSelectorRequirement } from '@trireme/schema/types/meta/v1';
 import { type FieldError, fieldErrors } from '../errors/field-error.ts';
 import type { FieldPath } from '../errors/field-path.ts';
@@ -81,7 +81,7 @@ export function selectorOf(object: LabelSelectorObject | undefined): LabelSelect
   });
   const requirements = [...equalities, ...matchExpressions.map(fromExpression)];
   if (requirements.length === 0) return everything;
-  return createSelector(requirements.sort((a, b) => (a.key < b.key ? -1 : a.key > b.key ? 1 : 0)));
+  return createSelector(requirements.sort((a, b) => compareText(a.key, b.key)));
 }
 
 /** A LabelSelector as kubectl prints it; '<none>' if it is absent or empty. */

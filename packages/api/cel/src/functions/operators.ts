@@ -1,3 +1,4 @@
+import { concatBytes } from '@trireme/base';
 import { compare, equal } from '../values/equality.ts';
 import { maxInt, maxUint, minInt } from '../values/integers.ts';
 import { mergeKeyedLists } from '../values/keyed-lists.ts';
@@ -51,13 +52,6 @@ function concatLists(a: List, b: List): List {
   return new ValueList(items);
 }
 
-function concatBytes(a: Uint8Array, b: Uint8Array): Uint8Array {
-  const result = new Uint8Array(a.length + b.length);
-  result.set(a);
-  result.set(b, a.length);
-  return result;
-}
-
 /** Reading an item may fail; a later match still counts. */
 export function listHas(list: List, value: Value): boolean | Failure {
   let failure: Failure | undefined;
@@ -79,7 +73,7 @@ const arithmetic: readonly Overload[] = [
     doubles((a, b) => a + b),
   ),
   fn('_+_', 'add_string', '(string, string): string', (a: string, b: string) => a + b),
-  fn('_+_', 'add_bytes', '(bytes, bytes): bytes', concatBytes),
+  fn('_+_', 'add_bytes', '(bytes, bytes): bytes', (a: Uint8Array, b: Uint8Array) => concatBytes([a, b])),
   fn('_+_', 'add_list', '(list(A), list(A)): list(A)', concatLists),
   fn('_+_', 'add_duration_duration', '(duration, duration): duration', (a: Duration, b: Duration) =>
     durationOf(a.nanos + b.nanos),

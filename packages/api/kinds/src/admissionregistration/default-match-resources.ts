@@ -6,8 +6,9 @@ import type {
 import { chain, each, fill, fillAbsent, over } from '../fill.ts';
 
 /** A rule matches namespaced and cluster-scoped resources unless it says otherwise. */
-export const defaultRules: <R extends { readonly scope?: string | undefined }>(rules: readonly R[]) => readonly R[] =
-  each((rule) => fillAbsent(rule, { scope: '*' } as Partial<typeof rule>));
+const defaultRules: <R extends { readonly scope?: string | undefined }>(rules: readonly R[]) => readonly R[] = each(
+  (rule) => fillAbsent(rule, { scope: '*' } as Partial<typeof rule>),
+);
 
 interface Matching {
   readonly matchPolicy?: 'Equivalent' | 'Exact' | undefined;
@@ -16,7 +17,7 @@ interface Matching {
 }
 
 /** The defaults that webhooks and policies share. */
-export const defaultMatching = <M extends Matching>(matching: M): M =>
+const defaultMatching = <M extends Matching>(matching: M): M =>
   fillAbsent(matching, { matchPolicy: 'Equivalent', namespaceSelector: {}, objectSelector: {} } as Partial<M>);
 
 export const defaultMatchResources: (resources: MatchResources) => MatchResources = chain<MatchResources>(

@@ -71,7 +71,7 @@ export function* validateRule(rule: RuleWithOperations, path: FieldPath): Findin
   yield* mustBeOneOfIfSet(path.child('scope'), scope, ['*', 'Cluster', 'Namespaced']);
 }
 
-export function* validateNamedRule(rule: NamedRuleWithOperations, path: FieldPath): Findings {
+function* validateNamedRule(rule: NamedRuleWithOperations, path: FieldPath): Findings {
   const { resourceNames = [] } = rule;
   for (const [i, name] of resourceNames.entries()) {
     const field = path.child('resourceNames').index(i);

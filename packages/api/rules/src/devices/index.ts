@@ -18,7 +18,6 @@ export { compileSelector } from './device-selector.ts';
 export { deviceEvictionMs, ruleSelects } from './device-taints.ts';
 export {
   extendedClaimOf,
-  implicitResourcePrefix,
   isExtendedClaim,
   resourcesOfClasses,
 } from './extended-resources.ts';

@@ -22,7 +22,6 @@ export { claimNameOf, claimNamesOf, podReferences } from './pod-references.ts';
 export {
   containerLimits,
   containerRequests,
-  hasPodResources,
   heldRequests,
   isPodLevelResource,
   mayBeResizing,

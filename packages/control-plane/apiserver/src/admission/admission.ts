@@ -1,4 +1,4 @@
-import type { FieldError } from '@trireme/api-machinery';
+import { type FieldError, fieldErrors, statusErrors } from '@trireme/api-machinery';
 import type { JsonObject } from '@trireme/base';
 import type { Kind } from '@trireme/kinds';
 import type { ApiObject, GroupVersionKind, ResourceRef } from '@trireme/schema';
@@ -138,4 +138,8 @@ export function writesOf(
 ): AdmissionPlugin['handles'] {
   return ({ kind, operation, subresource }) =>
     subresource === '' && kind.ref.resource === resource && kind.ref.group === group && operations.includes(operation);
+}
+
+export function refused({ kind, name }: AdmissionRequest, field: string, why: string): Error {
+  return statusErrors.invalid(kind.ref, name, [fieldErrors.forbidden(field, why)]);
 }

@@ -1,5 +1,5 @@
 import { fromUtf8, messageOf, utf8 } from '@trireme/base';
-import { type Kv, type Logger, type Random, sleep, type Time } from '@trireme/ports';
+import { type Kv, sleep, type World } from '@trireme/ports';
 import { ipaddresses } from '@trireme/schema/resources';
 import { formerPrefix, formerReservations } from '../admission/plugins/service-addresses/former-reservations.ts';
 import { storedIpAddress } from '../admission/plugins/service-addresses/ip-address-object.ts';
@@ -7,12 +7,9 @@ import { objectKey } from '../store/keys.ts';
 import type { ObjectFeed } from '../store/object-feed.ts';
 import type { StoredObject } from '../store/stored-object.ts';
 
-export interface MigrationDeps {
+export interface MigrationDeps extends World {
   readonly kv: Kv;
   readonly feed: ObjectFeed;
-  readonly random: Random;
-  readonly time: Time;
-  readonly logger: Logger;
   readonly signal: AbortSignal;
 }
 

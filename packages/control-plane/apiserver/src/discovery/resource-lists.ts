@@ -1,4 +1,5 @@
 import { compareVersions } from '@trireme/api-machinery';
+import { compareText } from '@trireme/base';
 import type { RemoteGroupVersion } from '../aggregation/remote-group-version.ts';
 import type { EndpointFacts } from '../handlers/endpoint.ts';
 import { type GroupPriority, localPriority } from './group-priorities.ts';
@@ -47,10 +48,6 @@ export function groupVersionsOf(
       b.versionPriority - a.versionPriority ||
       compareVersions(a.version, b.version),
   );
-}
-
-function compareText(a: string, b: string): number {
-  return a < b ? -1 : a > b ? 1 : 0;
 }
 
 function entriesOf(endpoints: readonly EndpointFacts[]): readonly ResourceEntry[] {

@@ -1,16 +1,16 @@
 import { fromBase64, parseDurationMs } from '@trireme/base';
-import type { KeyService } from '@trireme/ports';
+import type { KeyService, World } from '@trireme/ports';
 import type { EncryptionConfiguration, KmsConfiguration, ProviderConfiguration } from './encryption-configuration.ts';
 import { createEnvelopeProvider, type EnvelopeDeps } from './envelope-provider.ts';
 import { createKeyedProvider, type KeyedProviderName, type NamedKey } from './keyed-provider.ts';
 import { identityProvider, type Provider } from './provider.ts';
 import type { ProviderRule } from './provider-rules.ts';
-import { createServiceKeys, type ServiceKeysDeps } from './service-keys.ts';
+import { createServiceKeys } from './service-keys.ts';
 
 /** Opens the connection to a KMS plugin, whose endpoint is 'unix:///run/plugin.sock'. */
 export type ConnectKeyService = (endpoint: string, timeoutMs: number) => KeyService;
 
-export interface ProviderDeps extends EnvelopeDeps, ServiceKeysDeps {
+export interface ProviderDeps extends EnvelopeDeps, World {
   readonly connectKeyService?: ConnectKeyService | undefined;
 }
 

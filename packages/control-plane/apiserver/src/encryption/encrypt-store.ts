@@ -1,5 +1,5 @@
 import type { Metrics } from '@trireme/base/metrics';
-import type { Ciphers, Kv, Logger, Random, Time } from '@trireme/ports';
+import type { Ciphers, Kv, World } from '@trireme/ports';
 import { prefixOfKey } from '../store/keys.ts';
 import type { StoredObject } from '../store/stored-object.ts';
 import type { ClusterKeyRing } from './cluster-keys.ts';
@@ -34,10 +34,7 @@ export interface EncryptedStore extends StoreEncryption {
   isOutdated(stored: StoredObject): boolean;
 }
 
-export interface EncryptStoreDeps {
-  readonly time: Time;
-  readonly random: Random;
-  readonly logger: Logger;
+export interface EncryptStoreDeps extends World {
   readonly metrics: Metrics;
 }
 

@@ -1,14 +1,8 @@
 import { RetryLoop, TtlCache } from '@trireme/async';
 import { type Bytes, messageOf } from '@trireme/base';
-import { type EncryptedKey, type KeyService, type Logger, type Random, randomUuid, type Time } from '@trireme/ports';
+import { type EncryptedKey, type KeyService, randomUuid, type World } from '@trireme/ports';
 import { checkEncryptedKey, type EncryptedObject, keyIdProblem } from './encrypted-object.ts';
 import { type DataKey, type DataKeys, idOfKey } from './envelope-provider.ts';
-
-export interface ServiceKeysDeps {
-  readonly time: Time;
-  readonly random: Random;
-  readonly logger: Logger;
-}
 
 const healthyMs = 60_000;
 const retryMs = 10_000;
@@ -19,7 +13,7 @@ const coastMs = 180_000;
  * Encrypts data keys with a KMS v2 plugin. Asks for the plugin's status every minute, and takes a new data key when the
  * plugin has a new key. Stored values stay readable while the plugin is down, if their data keys were needed before.
  */
-export function createServiceKeys(name: string, service: KeyService, deps: ServiceKeysDeps): DataKeys {
+export function createServiceKeys(name: string, service: KeyService, deps: World): DataKeys {
   const { time, random, logger } = deps;
   const opened = new Map<string, Bytes>();
   const failures = new Map<string, string>();

@@ -82,7 +82,7 @@ function totalUsage({ containers }: PodMetrics): ResourceUsage {
   return { cpu, memory };
 }
 
-const fieldsOf = (types: Readonly<Record<string, string>>): ReadonlyMap<string, FieldType> =>
+export const fieldsOf = (types: Readonly<Record<string, string>>): ReadonlyMap<string, FieldType> =>
   new Map(
     Object.entries(types).map(([name, type]) => [
       name,

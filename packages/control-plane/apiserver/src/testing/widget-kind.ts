@@ -1,13 +1,6 @@
 import { defineKind, type Kind, nameColumn } from '@trireme/kinds';
-import {
-  type ApiObject,
-  builtinTypes,
-  createCustomTypes,
-  type FieldType,
-  parseTypeExpr,
-  type ResourceRef,
-  type TypeTable,
-} from '@trireme/schema';
+import { type ApiObject, builtinTypes, createCustomTypes, type ResourceRef, type TypeTable } from '@trireme/schema';
+import { fieldsOf } from '../resource-metrics/metrics-kinds.ts';
 
 export interface Widget extends ApiObject {
   readonly spec?: { readonly size?: number; readonly color?: string };
@@ -35,14 +28,6 @@ export const widgetKind: Kind<Widget> = defineKind({
     { name: 'Size', type: 'integer', description: 'The size.', cell: ({ spec }) => spec?.size ?? null },
   ],
 });
-
-const fieldsOf = (types: Readonly<Record<string, string>>): ReadonlyMap<string, FieldType> =>
-  new Map(
-    Object.entries(types).map(([name, type]) => [
-      name,
-      { name, type: parseTypeExpr(type), required: false, patchStrategy: [] },
-    ]),
-  );
 
 /** `specFields`: field name -> type expression. */
 export function widgetTypes(specFields: Readonly<Record<string, string>>): TypeTable {

@@ -1,12 +1,9 @@
 import { goQuote } from '@trireme/api-machinery';
-import { getOwn, isJsonObject, messageOf } from '@trireme/base';
+import { dialErrors, getOwn, isJsonObject, messageOf } from '@trireme/base';
 
 /** Error codes of Node's sockets and TLS, and the words that Kubernetes' users know and search for. */
 const goWords: Readonly<Record<string, string>> = {
-  ECONNREFUSED: 'connect: connection refused',
-  EHOSTUNREACH: 'connect: no route to host',
-  ENETUNREACH: 'connect: network is unreachable',
-  ETIMEDOUT: 'i/o timeout',
+  ...dialErrors,
   DEPTH_ZERO_SELF_SIGNED_CERT: unknownAuthority(),
   SELF_SIGNED_CERT_IN_CHAIN: unknownAuthority(),
   UNABLE_TO_GET_ISSUER_CERT: unknownAuthority(),

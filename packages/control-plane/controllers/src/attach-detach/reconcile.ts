@@ -13,7 +13,7 @@ import {
 import type { Lease } from '@trireme/schema/types/coordination/v1';
 import type { PersistentVolume, Pod } from '@trireme/schema/types/core/v1';
 import type { VolumeAttachment } from '@trireme/schema/types/storage/v1';
-import { createAction, eventAction, inOrder, targetOf } from '../actions.ts';
+import { createAction, deleteAction, eventAction, inOrder } from '../actions.ts';
 import { type Action, type Controller, type Plan, type View, watchOf, watchSelf } from '../controller.ts';
 import { isOutOfService } from '../pod-gc/reconcile.ts';
 import { hasNewVolumes, isInUse, isListed, list, unlist, volumesOf } from './attachments.ts';
@@ -167,7 +167,7 @@ function detach(attachment: VolumeAttachment, view: View, forceAfterMs: number):
     return { actions: [], ...(hasFailed && { requeueAfterMs: forceAfterMs }) };
   }
   const forbid = node && isListed(node, name) ? [unlist(node, name)] : [];
-  return { actions: inOrder([...forbid, { type: 'delete', ref: volumeattachments, target: targetOf(attachment) }]) };
+  return { actions: inOrder([...forbid, deleteAction(volumeattachments, attachment)]) };
 }
 
 /** Creates the missing attachments. A volume for one node blocks pods of other nodes until it has left its node. */

@@ -1,10 +1,9 @@
 import { getCondition, parseTime, splitObjectKey } from '@trireme/api-machinery';
+import { hourMs } from '@trireme/base';
 import { certificatesigningrequests, podcertificaterequests } from '@trireme/schema/resources';
 import type { CertificateSigningRequest } from '@trireme/schema/types/certificates/v1';
-import { targetOf } from '../actions.ts';
+import { deleteAction } from '../actions.ts';
 import { type Controller, nothing, watchSelf } from '../controller.ts';
-
-const hourMs = 3_600_000;
 
 /** Deletes certificate signing requests an hour after their decision, and undecided ones after a day. */
 export function createCertificateCleaner(): Controller {
@@ -17,7 +16,7 @@ export function createCertificateCleaner(): Controller {
       if (!request || request.metadata.deletionTimestamp) return nothing;
       const leftMs = expiryMs(request) - nowMs;
       if (leftMs > 0) return { actions: [], requeueAfterMs: leftMs };
-      return { actions: [{ type: 'delete', ref: certificatesigningrequests, target: targetOf(request) }] };
+      return { actions: [deleteAction(certificatesigningrequests, request)] };
     },
   };
 }
@@ -34,7 +33,7 @@ export function createPodCertificateCleaner(): Controller {
       if (!request || request.metadata.deletionTimestamp) return nothing;
       const leftMs = (parseTime(request.metadata.creationTimestamp) ?? 0) + hourMs / 4 - nowMs;
       if (leftMs > 0) return { actions: [], requeueAfterMs: leftMs };
-      return { actions: [{ type: 'delete', ref: podcertificaterequests, target: targetOf(request) }] };
+      return { actions: [deleteAction(podcertificaterequests, request)] };
     },
   };
 }

@@ -2,7 +2,7 @@ import { equalJson } from '@trireme/base';
 import { customDnsMaps, parseCustomDns } from '@trireme/dns';
 import { configmaps } from '@trireme/schema/resources';
 import type { ConfigMap } from '@trireme/schema/types/core/v1';
-import { createAction, eventAction, inOrder, targetOf, updateAction } from '../actions.ts';
+import { createAction, deleteAction, eventAction, inOrder, updateAction } from '../actions.ts';
 import { type Controller, nothing, type Plan, type View, watchOf } from '../controller.ts';
 
 const { namespace, source: sourceName, applied: appliedName } = customDnsMaps;
@@ -38,7 +38,7 @@ function warnOfK3sMap(view: View): Plan {
 function apply(view: View): Plan {
   const source = view.get(configmaps, sourceName, namespace);
   const applied = view.get(configmaps, appliedName, namespace);
-  if (!source) return applied ? { actions: [{ type: 'delete', ref: configmaps, target: targetOf(applied) }] } : nothing;
+  if (!source) return applied ? { actions: [deleteAction(configmaps, applied)] } : nothing;
   const { data = {}, binaryData = {} } = source;
   const problems = [
     ...parseCustomDns(data).problems,

@@ -15,7 +15,7 @@ import type { ApiObject, ResourceRef } from '@trireme/schema';
 import { configmaps, daemonsets, deployments, secrets, statefulsets } from '@trireme/schema/resources';
 import type { DaemonSet, Deployment, StatefulSet } from '@trireme/schema/types/apps/v1';
 import type { ConfigMap, Secret } from '@trireme/schema/types/core/v1';
-import { createAction, eventAction, inOrder, targetOf, updateAction } from '../actions.ts';
+import { createAction, deleteAction, eventAction, inOrder, targetOf, updateAction } from '../actions.ts';
 import { type Action, type Controller, nothing, type Plan, type View, watchFacts, watchOf } from '../controller.ts';
 import { invalidOptInEvents, optsIn } from '../workload/opt-in.ts';
 import { type ConfigUse, configUses } from './config-uses.ts';
@@ -85,7 +85,7 @@ function reconcileConfigRollout(key: string, view: View): Plan {
   if (!workload || workload.metadata.deletionTimestamp) return nothing;
   const stored = storedDigests(workload, view);
   if (!optsIn(workload, annotation)) {
-    const removal: readonly Action[] = stored ? [{ type: 'delete', ref: secrets, target: targetOf(stored) }] : [];
+    const removal: readonly Action[] = stored ? [deleteAction(secrets, stored)] : [];
     return { actions: [...invalidOptInEvents(workload, annotation), ...removal] };
   }
   const known = readDigests(stored);

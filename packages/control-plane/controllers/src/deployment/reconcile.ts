@@ -2,7 +2,7 @@ import { controllerOf, objectKey, selectorOf, splitObjectKey } from '@trireme/ap
 import { deployments, pods, replicasets } from '@trireme/schema/resources';
 import type { Deployment, ReplicaSet } from '@trireme/schema/types/apps/v1';
 import type { Pod } from '@trireme/schema/types/core/v1';
-import { eventAction, targetOf, updateStatusAction } from '../actions.ts';
+import { deleteAction, eventAction, updateStatusAction } from '../actions.ts';
 import type { Action } from '../controller.ts';
 import { type Controller, nothing, type Plan, type View, watchOf, watchSelf } from '../controller.ts';
 import { claim, claimFirst } from '../workload/claim.ts';
@@ -33,7 +33,7 @@ function expiredSets({ deployment, oldSets }: Rollout): readonly Action[] {
         replicasOf(set) === 0 &&
         (set.metadata.generation ?? 0) <= (set.status?.observedGeneration ?? 0),
     )
-    .map((set) => ({ type: 'delete', ref: replicasets, target: targetOf(set) }));
+    .map((set) => deleteAction(replicasets, set));
 }
 
 const deploymentKind: OwnerKind<Deployment> = {

@@ -1,4 +1,5 @@
 import { getCondition, objectKey, semanticEqual, setCondition, timeText } from '@trireme/api-machinery';
+import { counted } from '@trireme/base';
 import { deviceClaimsOf, ruleSelects } from '@trireme/rules/devices';
 import { devicetaintrules, pods, resourceclaims, resourceslices } from '@trireme/schema/resources';
 import type { Condition } from '@trireme/schema/types/meta/v1';
@@ -33,8 +34,6 @@ export function createDeviceTaintRuleController(): Controller {
     },
   };
 }
-
-const counted = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? '' : 's'}`;
 
 function progressOf(rule: DeviceTaintRule, view: View): Pick<Condition, 'status' | 'reason' | 'message'> {
   const { effect } = rule.spec.taint;

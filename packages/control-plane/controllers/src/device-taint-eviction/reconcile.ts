@@ -2,7 +2,7 @@ import { joinObjectKey, objectKey, splitObjectKey } from '@trireme/api-machinery
 import { deviceClaimsOf, ruleSelects } from '@trireme/rules/devices';
 import { devicetaintrules, pods, resourceclaims, resourceslices } from '@trireme/schema/resources';
 import type { DeviceRequestAllocationResult } from '@trireme/schema/types/resource/v1';
-import { eventAction, targetOf } from '../actions.ts';
+import { deleteAction, eventAction } from '../actions.ts';
 import {
   type Action,
   type Controller,
@@ -54,7 +54,7 @@ function reconcileClaim(key: string, view: View, nowMs: number): Plan {
   const actions = evictablePods(claim, view).flatMap((pod): readonly Action[] => [
     eventAction(pod, 'Normal', 'DeviceTaintManagerEviction', 'Marking for deletion'),
     markDisrupted(pod, 'DeletionByDeviceTaintManager', 'Device Taint manager: deleting due to NoExecute taint', nowMs),
-    { type: 'delete', ref: pods, target: targetOf(pod) },
+    deleteAction(pods, pod),
   ]);
   return { actions };
 }

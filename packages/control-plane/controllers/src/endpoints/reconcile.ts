@@ -1,14 +1,14 @@
 import { semanticEqual, splitObjectKey } from '@trireme/api-machinery';
 import { endpoints, pods, services } from '@trireme/schema/resources';
 import type { Endpoints, Service } from '@trireme/schema/types/core/v1';
-import { createAction, targetOf, updateAction } from '../actions.ts';
+import { headlessLabel } from '@trireme/service-proxy';
+import { createAction, deleteAction, updateAction } from '../actions.ts';
 import { type Controller, nothing, type Plan, type View, watchSelf } from '../controller.ts';
 import { backendsOf, isHeadless, isSelecting, podToServices } from '../service/backend.ts';
 import { countAddresses, maxAddresses, subsetsOf, truncate } from './subsets.ts';
 
 const managedByLabel = 'endpoints.kubernetes.io/managed-by';
 const managedBy = 'endpoint-controller';
-const headlessLabel = 'service.kubernetes.io/headless';
 const overCapacityAnnotation = 'endpoints.kubernetes.io/over-capacity';
 
 /** Writes the Endpoints object of each Service, the older form of EndpointSlices. */
@@ -28,7 +28,7 @@ export function reconcileEndpoints(key: string, view: View): Plan {
   if (!service) {
     // Endpoints without a service may belong to another program, so only own ones are deleted.
     if (known?.metadata.labels?.[managedByLabel] !== managedBy) return nothing;
-    return { actions: [{ type: 'delete', ref: endpoints, target: targetOf(known) }] };
+    return { actions: [deleteAction(endpoints, known)] };
   }
   if (!isSelecting(service) || service.metadata.deletionTimestamp) return nothing;
   const wanted = endpointsOf(service, known, view);

@@ -1,4 +1,4 @@
-import { ipFamilyOf } from '@trireme/base';
+import { compareText, ipFamilyOf } from '@trireme/base';
 import type { EndpointAddress, EndpointPort, EndpointSubset, Service } from '@trireme/schema/types/core/v1';
 import { addressTypesOf } from '../endpointslice/desired.ts';
 import { type Backend, hostnameOf, isHeadless, targetPortOn } from '../service/backend.ts';
@@ -20,7 +20,7 @@ export function subsetsOf(service: Service, backends: readonly Backend[]): reado
     const ip = backend.addresses.find((address) => ipFamilyOf(address) === family);
     return ip === undefined ? [] : [{ backend, ip }];
   });
-  for (const { backend, ip } of addressed.toSorted((a, b) => compare(a.ip, b.ip))) {
+  for (const { backend, ip } of addressed.toSorted((a, b) => compareText(a.ip, b.ip))) {
     // Pods that are being deleted appear only in EndpointSlices, unless the service publishes all addresses.
     if (backend.terminating && !service.spec.publishNotReadyAddresses) continue;
     const ports = portsOf(service, backend);
@@ -30,7 +30,7 @@ export function subsetsOf(service: Service, backends: readonly Backend[]): reado
     groups.set(key, group);
     (backend.ready ? group.ready : group.notReady).push(addressOf(service, backend, ip));
   }
-  return [...groups].toSorted(([a], [b]) => compare(a, b)).map(([, group]) => toSubset(group));
+  return [...groups].toSorted(([a], [b]) => compareText(a, b)).map(([, group]) => toSubset(group));
 }
 
 function toSubset({ ports, ready, notReady }: Group): EndpointSubset {
@@ -85,8 +85,4 @@ export function countAddresses(subsets: readonly EndpointSubset[]): number {
     (sum, { addresses, notReadyAddresses }) => sum + (addresses?.length ?? 0) + (notReadyAddresses?.length ?? 0),
     0,
   );
-}
-
-function compare(a: string, b: string): number {
-  return a < b ? -1 : a > b ? 1 : 0;
 }

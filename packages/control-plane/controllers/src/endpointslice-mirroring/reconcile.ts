@@ -2,12 +2,12 @@ import { joinObjectKey, newControllerRef, semanticEqual, splitObjectKey } from '
 import { endpointslices, endpoints as endpointsRef, services } from '@trireme/schema/resources';
 import type { Endpoints } from '@trireme/schema/types/core/v1';
 import type { EndpointSlice } from '@trireme/schema/types/discovery/v1';
-import { createAction, eventAction, targetOf, updateAction } from '../actions.ts';
+import { serviceNameLabel } from '@trireme/service-proxy';
+import { createAction, deleteAction, eventAction, updateAction } from '../actions.ts';
 import { type Action, type Controller, type Plan, type View, watchOf, watchSelf } from '../controller.ts';
 import { portsKey } from '../endpointslice/desired.ts';
 import { type MirroredGroup, maxAddressesPerSubset, mirroredGroups } from './mirrored-groups.ts';
 
-const serviceNameLabel = 'kubernetes.io/service-name';
 const managedByLabel = 'endpointslice.kubernetes.io/managed-by';
 const managedBy = 'endpointslicemirroring-controller.k8s.io';
 const skipMirrorLabel = 'endpointslice.kubernetes.io/skip-mirror';
@@ -94,7 +94,7 @@ function writeSlice(endpoints: Endpoints, group: MirroredGroup, known: EndpointS
 }
 
 function deleteSlice(slice: EndpointSlice): Action {
-  return { type: 'delete', ref: endpointslices, target: targetOf(slice) };
+  return deleteAction(endpointslices, slice);
 }
 
 function reportSkipped(endpoints: Endpoints): readonly Action[] {

@@ -3,7 +3,8 @@ import type { IpFamily } from '@trireme/base';
 import { endpointslices, nodes, pods, services } from '@trireme/schema/resources';
 import type { Service } from '@trireme/schema/types/core/v1';
 import type { Endpoint, EndpointPort, EndpointSlice } from '@trireme/schema/types/discovery/v1';
-import { createAction, eventAction, targetOf, updateAction } from '../actions.ts';
+import { headlessLabel, serviceNameLabel } from '@trireme/service-proxy';
+import { createAction, deleteAction, eventAction, updateAction } from '../actions.ts';
 import {
   type Action,
   type Controller,
@@ -19,10 +20,8 @@ import { addressTypesOf, lastChangeTime, type PortGroup, portGroups, portsKey } 
 import { packEndpoints } from './pack.ts';
 import { assignZones, capacityOf, wantsZoneHints, zoneLabel } from './zone-hints.ts';
 
-const serviceNameLabel = 'kubernetes.io/service-name';
 const managedByLabel = 'endpointslice.kubernetes.io/managed-by';
 const managedBy = 'endpointslice-controller.k8s.io';
-const headlessLabel = 'service.kubernetes.io/headless';
 const lastChangeAnnotation = 'endpoints.kubernetes.io/last-change-trigger-time';
 
 /** The maximum number of endpoints in a slice. */
@@ -189,5 +188,5 @@ function updateSlice(
 }
 
 function deleteSlice(slice: EndpointSlice): Action {
-  return { type: 'delete', ref: endpointslices, target: targetOf(slice) };
+  return deleteAction(endpointslices, slice);
 }

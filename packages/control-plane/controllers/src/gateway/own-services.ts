@@ -13,7 +13,7 @@ import {
 import type { ApiObject } from '@trireme/schema';
 import { endpointslices, services } from '@trireme/schema/resources';
 import type { Service } from '@trireme/schema/types/core/v1';
-import { createAction, eventAction, targetOf, updateAction } from '../actions.ts';
+import { createAction, deleteAction, eventAction, updateAction } from '../actions.ts';
 import { type Action, type Controller, nothing, type View, watchOf } from '../controller.ts';
 import { allOf, gatewayReads, watchListeners, watchPlacement } from './watches.ts';
 
@@ -46,10 +46,7 @@ export function createGatewayServiceController(type: OwnServiceType): Controller
         // A Gateway whose listeners are all invalid for a while keeps its address.
         if (placement || !present) return { actions: sliceActions(view, gateway, false) };
         return {
-          actions: [
-            { type: 'delete', ref: services, target: targetOf(present) },
-            ...sliceActions(view, gateway, false),
-          ],
+          actions: [deleteAction(services, present), ...sliceActions(view, gateway, false)],
         };
       }
       if (!present && view.get(services, ownServiceName(gateway), namespace)) {
@@ -106,8 +103,5 @@ function sliceActions(view: View, gateway: Gateway, isServed: boolean): readonly
     return semanticEqual(known, next) ? [] : [updateAction(endpointslices, next)];
   });
   const unwanted = present.filter((slice) => !wanted.some(({ metadata }) => metadata.name === slice.metadata.name));
-  return [
-    ...writes,
-    ...unwanted.map((slice): Action => ({ type: 'delete', ref: endpointslices, target: targetOf(slice) })),
-  ];
+  return [...writes, ...unwanted.map((slice) => deleteAction(endpointslices, slice))];
 }

@@ -1,14 +1,13 @@
 import { type NextRun, RetryLoop, TaskGroup } from '@trireme/async';
 import { messageOf } from '@trireme/base';
 import {
-  type ApiClient,
+  type ClientDeps,
   createEventRecorder,
   createWorkQueue,
   type InformerFactory,
   type WorkQueue,
   type WorkQueueOptions,
 } from '@trireme/client';
-import type { Logger, Random, Time } from '@trireme/ports';
 import type { ApiObject } from '@trireme/schema';
 import type { Controller, Plan, Watch } from '../controller.ts';
 import type { CloudCaller } from './cloud-caller.ts';
@@ -43,15 +42,11 @@ export interface ControllerRunner {
   metrics(): ControllerMetrics;
 }
 
-export interface ControllerRunnerDeps {
-  readonly client: ApiClient;
+export interface ControllerRunnerDeps extends ClientDeps {
   readonly informers: InformerFactory;
   readonly served: ServedResources;
   readonly cloud?: CloudCaller | undefined;
   readonly series: ControllerSeries;
-  readonly time: Time;
-  readonly random: Random;
-  readonly logger: Logger;
 }
 
 export interface ControllerRunnerOptions {

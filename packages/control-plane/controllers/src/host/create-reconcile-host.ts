@@ -1,7 +1,7 @@
 import { TaskGroup, unlessAborted } from '@trireme/async';
 import { messageOf } from '@trireme/base';
 import type { ApiClient, InformerFactory, WorkQueueOptions } from '@trireme/client';
-import type { Logger, Random, Time } from '@trireme/ports';
+import type { World } from '@trireme/ports';
 import type { Cloud } from '../cloud/cloud.ts';
 import type { Controller } from '../controller.ts';
 import { createCloudCaller } from './cloud-caller.ts';
@@ -22,15 +22,12 @@ export interface ReconcileHost {
   metrics(): Readonly<Record<string, ControllerMetrics>>;
 }
 
-export interface ReconcileHostDeps {
+export interface ReconcileHostDeps extends World {
   /** Reads what all controllers share. */
   readonly client: ApiClient;
   /** The client for the writes of a controller. Default: `client`. */
   readonly clientOf?: ((controller: Controller) => ApiClient | undefined) | undefined;
   readonly informers: InformerFactory;
-  readonly time: Time;
-  readonly random: Random;
-  readonly logger: Logger;
   readonly controllers: readonly Controller[];
   /** Needed for the controllers of a cloud. */
   readonly cloud?: Cloud | undefined;

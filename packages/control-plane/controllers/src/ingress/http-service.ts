@@ -2,7 +2,7 @@ import { equalJson } from '@trireme/base';
 import { httpService, publicPortNamed } from '@trireme/http-routing';
 import { endpointslices, services } from '@trireme/schema/resources';
 import type { Service, ServicePort } from '@trireme/schema/types/core/v1';
-import { createAction, targetOf, updateAction } from '../actions.ts';
+import { createAction, deleteAction, updateAction } from '../actions.ts';
 import { nothing, type Plan, type View } from '../controller.ts';
 
 /**
@@ -14,7 +14,7 @@ export function reconcileHttpService(view: View): Plan {
   const present = view.get(services, name, namespace);
   const ports = servedPorts(view);
   if (ports.length === 0) {
-    return present ? { actions: [{ type: 'delete', ref: services, target: targetOf(present) }] } : nothing;
+    return present ? { actions: [deleteAction(services, present)] } : nothing;
   }
   if (!present) return { actions: [createAction(services, serviceOf(ports), { ignoreExists: true })] };
   const presentPorts = present.spec?.ports ?? [];

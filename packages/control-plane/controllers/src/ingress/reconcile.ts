@@ -13,7 +13,7 @@ import {
 import { endpointslices, ingressclasses, ingresses, namespaces, secrets, services } from '@trireme/schema/resources';
 import type { Service } from '@trireme/schema/types/core/v1';
 import type { Ingress } from '@trireme/schema/types/networking/v1';
-import { createAction, eventAction, targetOf, updateStatusAction } from '../actions.ts';
+import { createAction, deleteAction, eventAction, updateStatusAction } from '../actions.ts';
 import { type Controller, nothing, type Plan, type View, watchOf, watchSelf } from '../controller.ts';
 import { reconcileHttpService } from './http-service.ts';
 
@@ -25,7 +25,7 @@ function reconcileIngressClass(view: View, serves: 'on' | 'off'): Plan {
   const present = view.get(ingressclasses, name);
   if (serves === 'off') {
     if (present?.spec.controller !== ingressController) return nothing;
-    return { actions: [{ type: 'delete', ref: ingressclasses, target: targetOf(present) }] };
+    return { actions: [deleteAction(ingressclasses, present)] };
   }
   if (present) return nothing;
   const hasDefault = view

@@ -15,7 +15,7 @@ import {
 } from '@trireme/rules/volumes';
 import { nodes, persistentvolumeclaims, persistentvolumes, storageclasses } from '@trireme/schema/resources';
 import type { PersistentVolume, PersistentVolumeClaim } from '@trireme/schema/types/core/v1';
-import { createAction, eventAction, inOrder, targetOf, updateAction } from '../actions.ts';
+import { createAction, deleteAction, eventAction, inOrder, updateAction } from '../actions.ts';
 import { type Action, type Controller, nothing, type Plan, type View, watchOf, watchSelf } from '../controller.ts';
 import { localVolume, provisioningProblem } from './local-volume.ts';
 
@@ -116,9 +116,7 @@ function clean(volume: PersistentVolume, view: View): Plan {
   }
   const finish: readonly Action[] = [
     ...(isMarked ? [updateAction(persistentvolumes, withoutFinalizer(volume, dataFinalizer))] : []),
-    ...(volume.metadata.deletionTimestamp
-      ? []
-      : [{ type: 'delete', ref: persistentvolumes, target: targetOf(volume) } as const]),
+    ...(volume.metadata.deletionTimestamp ? [] : [deleteAction(persistentvolumes, volume)]),
   ];
   const node = view.list(nodes).find((each) => isUsableOn(volume, each));
   if (!node) return { actions: finish };

@@ -7,10 +7,6 @@ import { type Action, type Controller, type Plan, type View, watchOf } from '../
 export interface NodeIpamOptions {
   /** One range, or one for each address family. */
   readonly clusterCidrs: readonly string[];
-  /** Default 24. */
-  readonly nodeMaskSizeIpv4?: number | undefined;
-  /** Default 64. */
-  readonly nodeMaskSizeIpv6?: number | undefined;
   /** Ranges that nodes must not receive, such as the one of Services. */
   readonly reservedCidrs?: readonly string[] | undefined;
 }
@@ -21,11 +17,11 @@ const retryMs = 30_000;
 
 /** Assigns each node a block of pod addresses from the cluster's range. */
 export function createNodeIpamController(options: NodeIpamOptions): Controller {
-  const { nodeMaskSizeIpv4 = 24, nodeMaskSizeIpv6 = 64, reservedCidrs = [] } = options;
+  const { reservedCidrs = [] } = options;
   const reserved = reservedCidrs.map(parseCidr);
   const ranges = options.clusterCidrs.map(parseCidr).map((range) => ({
     range,
-    prefix: range.bits === 32 ? nodeMaskSizeIpv4 : nodeMaskSizeIpv6,
+    prefix: range.bits === 32 ? 24 : 64,
   }));
   return {
     name: 'node-ipam',

@@ -35,18 +35,15 @@ function createHeartbeats(): Heartbeats {
   };
 }
 
-export interface NodeLifecycleOptions {
-  /** A node without a heartbeat for this long counts as lost. Default 40 000. */
-  readonly nodeMonitorGracePeriodMs?: number | undefined;
-  /** The same for a node that has never sent one. Default 60 000. */
-  readonly nodeStartupGracePeriodMs?: number | undefined;
-}
+/** A node without a heartbeat for this long counts as lost. */
+const nodeMonitorGracePeriodMs = 40_000;
+/** The same for a node that has never sent one. */
+const nodeStartupGracePeriodMs = 60_000;
 
 const watchedConditions = ['Ready', 'MemoryPressure', 'DiskPressure', 'PIDPressure'] as const;
 
 /** Detects nodes without heartbeats, and updates their conditions, their taints and the readiness of their pods. */
-export function createNodeLifecycleController(options: NodeLifecycleOptions = {}): Controller {
-  const { nodeMonitorGracePeriodMs = 40_000, nodeStartupGracePeriodMs = 60_000 } = options;
+export function createNodeLifecycleController(): Controller {
   const heartbeats = createHeartbeats();
   return {
     name: 'node-lifecycle',

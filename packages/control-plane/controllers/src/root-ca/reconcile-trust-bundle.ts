@@ -1,8 +1,8 @@
 import { pemBlocks, pemText } from '@trireme/base';
 import { clustertrustbundles, namespaces } from '@trireme/schema/resources';
 import type { ClusterTrustBundle } from '@trireme/schema/types/certificates/v1';
-import { after, createAction, targetOf } from '../actions.ts';
-import { type Action, type Controller, nothing, watchOf } from '../controller.ts';
+import { after, createAction, deleteAction } from '../actions.ts';
+import { type Controller, nothing, watchOf } from '../controller.ts';
 import { isCurrentBundle, type RootCaOptions } from './root-ca.ts';
 
 const signerName = 'kubernetes.io/kube-apiserver-serving';
@@ -34,7 +34,7 @@ export function createServingTrustBundleController(options: RootCaOptions): Cont
       const creation = kept ? [] : [createAction(clustertrustbundles, wanted)];
       const deletions = present
         .filter((bundle) => bundle !== kept && !bundle.metadata.deletionTimestamp)
-        .map((bundle): Action => ({ type: 'delete', ref: clustertrustbundles, target: targetOf(bundle) }));
+        .map((bundle) => deleteAction(clustertrustbundles, bundle));
       return { actions: [...creation, ...after(creation, deletions)] };
     },
   };

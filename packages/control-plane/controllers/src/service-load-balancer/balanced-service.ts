@@ -1,5 +1,5 @@
 import { hasFinalizer, objectKey } from '@trireme/api-machinery';
-import { ipFamilyOf } from '@trireme/base';
+import { compareText, ipFamilyOf } from '@trireme/base';
 import type { LoadBalancerIngress, Service, ServicePort } from '@trireme/schema/types/core/v1';
 
 /** Keeps a Service until its addresses are free. Upstream's service controller uses the same. */
@@ -59,11 +59,8 @@ export function portText({ port, protocol = 'TCP' }: Pick<ServicePort, 'port' | 
 }
 
 export function byAge(a: Service, b: Service): number {
-  const [left, right] = [a, b].map((each) => `${each.metadata.creationTimestamp} ${objectKey(each)}`) as [
-    string,
-    string,
-  ];
-  return left < right ? -1 : left > right ? 1 : 0;
+  const rank = (each: Service): string => `${each.metadata.creationTimestamp} ${objectKey(each)}`;
+  return compareText(rank(a), rank(b));
 }
 
 export function isOfFamily(address: string, family: string): boolean {

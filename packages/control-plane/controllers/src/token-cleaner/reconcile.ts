@@ -1,4 +1,5 @@
 import { dayText, joinObjectKey, objectKey, parseTime, splitObjectKey, tokenTracking } from '@trireme/api-machinery';
+import { dayMs } from '@trireme/base';
 import { podReferences } from '@trireme/rules/pods';
 import { configmaps, pods, secrets, serviceaccounts } from '@trireme/schema/resources';
 import type { Secret } from '@trireme/schema/types/core/v1';
@@ -6,7 +7,6 @@ import { unchangedTargetOf } from '../actions.ts';
 import { type Action, type Controller, nothing, type View, watchOf } from '../controller.ts';
 import { liveAccountOf, tokenType } from '../service-account-token/token-secret.ts';
 
-const dayMs = 86_400_000;
 const unusedMs = 365 * dayMs;
 
 /**

@@ -4,7 +4,7 @@ import { type ApiObject, builtinTypes, exactInteger, parseExactJson } from '@tri
 import { controllerrevisions } from '@trireme/schema/resources';
 import type { ControllerRevision } from '@trireme/schema/types/apps/v1';
 import type { PodTemplateSpec } from '@trireme/schema/types/core/v1';
-import { createAction, targetOf, updateAction } from '../actions.ts';
+import { createAction, deleteAction, updateAction } from '../actions.ts';
 import type { Action, View } from '../controller.ts';
 import type { OwnerKind } from './owner-kind.ts';
 
@@ -66,7 +66,7 @@ export function expiredRevisions(
 ): readonly Action[] {
   const unused = former.filter(({ metadata }) => !inUse.has(metadata.name));
   const surplus = unused.slice(0, Math.max(0, unused.length - limit));
-  return surplus.map((revision) => ({ type: 'delete', ref: controllerrevisions, target: targetOf(revision) }));
+  return surplus.map((revision) => deleteAction(controllerrevisions, revision));
 }
 
 /**

@@ -8,7 +8,7 @@ import {
   type Discovery,
   type EventRecorder,
 } from '@trireme/client';
-import { type CancelSignal, type Logger, type Random, sleep, type Time } from '@trireme/ports';
+import { type CancelSignal, sleep, type World } from '@trireme/ports';
 import { type ApiObject, apiVersionOf } from '@trireme/schema';
 import { type Ledger, noteFiles, noteWrites } from '../ledger.ts';
 import { changeLedger, ledgerReference } from './ledger-store.ts';
@@ -23,10 +23,7 @@ const lastKinds = ['MutatingWebhookConfiguration', 'ValidatingWebhookConfigurati
 
 export type { ManifestDirectory };
 
-export interface ManifestDeps {
-  readonly time: Time;
-  readonly random: Random;
-  readonly logger: Logger;
+export interface ManifestDeps extends World {
   readonly metrics: Metrics;
   readonly directory: ManifestDirectory;
   /** An administrator's client. Called when the first file appears. */

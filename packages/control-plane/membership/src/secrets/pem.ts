@@ -1,7 +1,7 @@
 import { hkdf } from '@noble/hashes/hkdf.js';
 import { sha256 } from '@noble/hashes/sha2.js';
 import { bytesToHex } from '@noble/hashes/utils.js';
-import { type Bytes, CodedError, fromBase64, toBase64, utf8 } from '@trireme/base';
+import { type Bytes, CodedError, fromBase64, toBase64Url, utf8 } from '@trireme/base';
 
 /** A certificate with its private key (PKCS #8), in PEM. */
 export interface CertifiedKey {
@@ -39,10 +39,6 @@ export function deriveSecret({ privateKeyPem }: Pick<Ca, 'privateKeyPem'>, purpo
 /** The `kid` of the service account tokens that a key signs. */
 export function tokenKeyId(publicKeyPem: string): string {
   return toBase64Url(sha256(contentOf(publicKeyPem, 'PUBLIC KEY')));
-}
-
-export function toBase64Url(bytes: Bytes): string {
-  return toBase64(bytes).replaceAll('+', '-').replaceAll('/', '_').replaceAll('=', '');
 }
 
 export function sha256Hex(text: string): string {

@@ -1,7 +1,7 @@
 import { hmac } from '@noble/hashes/hmac.js';
 import { sha256 } from '@noble/hashes/sha2.js';
-import { CodedError, utf8 } from '@trireme/base';
-import { type Ca, caHash, deriveSecret, sha256Hex, toBase64Url } from '../secrets/pem.ts';
+import { CodedError, toBase64Url, utf8 } from '@trireme/base';
+import { type Ca, caHash, deriveSecret, sha256Hex } from '../secrets/pem.ts';
 
 export type JoinRole = 'server' | 'agent';
 

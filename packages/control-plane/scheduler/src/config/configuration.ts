@@ -1,5 +1,5 @@
+import { anything, choice, flag, integer, listOf, record, text } from '@trireme/schema/terms';
 import type { JSONSchemaProps } from '@trireme/schema/types/apiextensions/v1';
-import { anything, choice, flag, integer, listOf, record, text } from './schema-terms.ts';
 
 /** KubeSchedulerConfiguration of kubescheduler.config.k8s.io/v1, as far as this scheduler reads it. */
 export interface SchedulerConfiguration {

@@ -1,5 +1,5 @@
 import { everything, type LabelSelector, nothing, selectorOf } from '@trireme/api-machinery';
-import { getOwn } from '@trireme/base';
+import { getOwn, remember } from '@trireme/base';
 import type { Pod, PodAffinityTerm } from '@trireme/schema/types/core/v1';
 
 /** A term of a pod's affinity or anti-affinity to other pods, with compiled selectors. */
@@ -21,16 +21,11 @@ export type NamespaceLabels = Readonly<Record<string, string>> | undefined;
 
 const noTerms: readonly AffinityTerm[] = [];
 
-const compiled = new WeakMap<Pod, readonly AffinityTerm[]>();
+const compileOnce = remember(compileTerms);
 
 /** Compiled once for each pod object. */
 export function affinityTermsOf(pod: Pod): readonly AffinityTerm[] {
-  if (!pod.spec.affinity) return noTerms;
-  const known = compiled.get(pod);
-  if (known) return known;
-  const terms = compileTerms(pod);
-  compiled.set(pod, terms);
-  return terms;
+  return pod.spec.affinity ? compileOnce(pod) : noTerms;
 }
 
 function compileTerms(pod: Pod): readonly AffinityTerm[] {

@@ -1,4 +1,5 @@
 import { parseResources, type Resources, resourceUnits } from '@trireme/api-machinery';
+import { remember } from '@trireme/base';
 import { heldRequests } from '@trireme/rules/pods';
 import type { Pod } from '@trireme/schema/types/core/v1';
 
@@ -30,16 +31,8 @@ export function addAmounts(a: Amounts, b: Amounts, factor = 1): Amounts {
   return sum;
 }
 
-const computedRequests = new WeakMap<Pod, Amounts>();
-
 /** Computed once for each pod object. */
-export function requestsOfPod(pod: Pod): Amounts {
-  const known = computedRequests.get(pod);
-  if (known) return known;
-  const requests = amountsIn(heldRequests(pod));
-  computedRequests.set(pod, requests);
-  return requests;
-}
+export const requestsOfPod = remember((pod: Pod): Amounts => amountsIn(heldRequests(pod)));
 
 /** Counted for a pod that requests none of a resource when nodes are scored, so that such pods are spread too. */
 export const assumedAmounts: Amounts = new Map([

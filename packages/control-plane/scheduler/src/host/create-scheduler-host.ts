@@ -1,8 +1,7 @@
 import { isStatus } from '@trireme/api-machinery';
 import { messageOf } from '@trireme/base';
-import type { ApiClient, EventRecorder, InformerFactory } from '@trireme/client';
+import type { ApiClient, ClientDeps, EventRecorder, InformerFactory } from '@trireme/client';
 import { createInformerView } from '@trireme/controllers/host';
-import type { Logger, Random, Time } from '@trireme/ports';
 import type { ApiObject, ResourceRef } from '@trireme/schema';
 import { nodes, pods, resourceclaims } from '@trireme/schema/resources';
 import type { Pod } from '@trireme/schema/types/core/v1';
@@ -29,13 +28,9 @@ export interface SchedulerHost {
   stop(): void;
 }
 
-export interface SchedulerHostDeps {
-  readonly client: ApiClient;
+export interface SchedulerHostDeps extends ClientDeps {
   readonly informers: InformerFactory;
   readonly events: EventRecorder;
-  readonly time: Time;
-  readonly random: Random;
-  readonly logger: Logger;
   /** Shared by all hosts of a process. By default, metrics are not shown. */
   readonly metrics?: SchedulerMetrics | undefined;
   /** Needed with extenders. */

@@ -1,8 +1,8 @@
 import { createHash } from 'node:crypto';
-import type { World } from '@trireme/adapter-system';
 import { parseDurationMs } from '@trireme/base';
 import type { Metrics } from '@trireme/base/metrics';
 import type { MemberAccess } from '@trireme/member';
+import type { World } from '@trireme/ports';
 import type { AccessOptions } from '../server-options.ts';
 import { followSettings } from './follow-settings.ts';
 import { readAuthentication } from './read-authentication.ts';

@@ -1,6 +1,5 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { World } from '@trireme/adapter-system';
 import {
   type Audit,
   type AuditPolicy,
@@ -12,9 +11,9 @@ import {
   legacyLine,
   readAuditPolicy,
 } from '@trireme/apiserver';
-import { CodedError, messageOf } from '@trireme/base';
+import { CodedError, dayMs, messageOf } from '@trireme/base';
 import type { Metrics } from '@trireme/base/metrics';
-import type { ConnectRemoteServer } from '@trireme/ports';
+import type { ConnectRemoteServer, World } from '@trireme/ports';
 import { defaults } from '@trireme/settings';
 import { readWebhookKubeconfig } from '../access/webhook-kubeconfig.ts';
 import type { AuditOptions } from '../server-options.ts';
@@ -32,8 +31,6 @@ export interface AuditSurroundings {
   readonly metrics: Metrics;
   readonly connectRemote: ConnectRemoteServer;
 }
-
-const dayMs = 24 * 60 * 60 * 1000;
 
 /** Opens the log, and the webhook if there is one. */
 export async function openAudit(

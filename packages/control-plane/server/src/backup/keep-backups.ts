@@ -1,11 +1,11 @@
 import { mkdir, rm, statfs } from 'node:fs/promises';
 import { join } from 'node:path';
 import { createRestic } from '@trireme/adapter-restic';
-import { namesIn, readJsonFile, type World, writeFileAtomically } from '@trireme/adapter-system';
+import { namesIn, readJsonFile, writeFileAtomically } from '@trireme/adapter-system';
 import { formatBytes } from '@trireme/adapter-terminal';
 import { CodedError, invariant, messageOf } from '@trireme/base';
 import type { Metrics } from '@trireme/base/metrics';
-import { sleep } from '@trireme/ports';
+import { sleep, type World } from '@trireme/ports';
 import type { Member } from '@trireme/store';
 import type { Identity } from '../identify.ts';
 import type { ServerOptions } from '../server-options.ts';

@@ -1,7 +1,6 @@
-import type { World } from '@trireme/adapter-system';
 import { messageOf } from '@trireme/base';
 import { type ApiClient, createLeaderElector } from '@trireme/client';
-import { type CancelSignal, sleep, type VirtualAddresses } from '@trireme/ports';
+import { type CancelSignal, sleep, type VirtualAddresses, type World } from '@trireme/ports';
 
 export interface VirtualAddressDeps extends World {
   /** Reaches this very member, so that only a member that can serve renews the lease. */

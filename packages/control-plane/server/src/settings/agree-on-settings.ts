@@ -1,10 +1,10 @@
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { readJsonFile, type World, writeFileDurably } from '@trireme/adapter-system';
+import { readJsonFile, writeFileDurably } from '@trireme/adapter-system';
 import { CodedError, fromUtf8, utf8 } from '@trireme/base';
 import type { Metrics } from '@trireme/base/metrics';
 import { BadRequest, type MemberRecord, type SettingsOffer, type SettingValues } from '@trireme/membership';
-import { type Kv, sleep } from '@trireme/ports';
+import { type Kv, sleep, type World } from '@trireme/ports';
 import { keyOf } from '@trireme/settings';
 import type { ServerOptions } from '../server-options.ts';
 import { changeOf, givenFixed, joinRefusal, planSettings, type SettingsNote, withChange } from './plan-settings.ts';

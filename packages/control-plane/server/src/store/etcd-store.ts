@@ -1,5 +1,5 @@
 import { createSecureContext } from 'node:tls';
-import { httpsUrl, type World } from '@trireme/adapter-system';
+import { httpsUrl } from '@trireme/adapter-system';
 import { readUserText } from '@trireme/adapter-terminal';
 import { CodedError, messageOf, utf8 } from '@trireme/base';
 import { createMetrics, type Reading } from '@trireme/base/metrics';
@@ -12,7 +12,7 @@ import {
   reportsProgressEarly,
 } from '@trireme/etcd-api';
 import { readNextStart } from '@trireme/membership/node';
-import { sleep } from '@trireme/ports';
+import { sleep, type World } from '@trireme/ports';
 import { defaults } from '@trireme/settings';
 import { clusterMark } from '../backup/passphrase.ts';
 import { probeTimeoutMs } from '../health/probe-members.ts';

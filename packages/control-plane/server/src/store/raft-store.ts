@@ -1,10 +1,11 @@
 import { join } from 'node:path';
 import { createTlsPeerTransport } from '@trireme/adapter-peer';
-import { httpsUrl, parseAddress, type World } from '@trireme/adapter-system';
+import { httpsUrl, parseAddress } from '@trireme/adapter-system';
 import type { Reading } from '@trireme/base/metrics';
 import { createStoreMetrics, storeOnDisk } from '@trireme/etcd-server';
 import { lostDataRemedy } from '@trireme/membership';
 import { findMovedPeers, peerCertificate } from '@trireme/membership/host';
+import type { World } from '@trireme/ports';
 import type { MemberStatus } from '@trireme/store';
 import { createRecentSyncs } from '../health/recent-syncs.ts';
 import { memberAddresses } from '../member-addresses.ts';

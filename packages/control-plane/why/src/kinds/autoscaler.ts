@@ -1,11 +1,12 @@
 import { getCondition } from '@trireme/api-machinery';
+import { counted } from '@trireme/base';
 import { horizontalpodautoscalers } from '@trireme/schema/resources';
 import type { HorizontalPodAutoscaler } from '@trireme/schema/types/autoscaling/v2';
 import { type Finding, failing, ok, waiting } from '../finding.ts';
 import { followReferences } from '../general/follow-references.ts';
 import type { Inquiry } from '../inquiry.ts';
 import { list, type Reading } from '../reads.ts';
-import { counted, present, titleOf } from '../wording.ts';
+import { present, titleOf } from '../wording.ts';
 
 export function* explainAutoscaler(scaler: HorizontalPodAutoscaler, inquiry: Inquiry): Reading<Finding> {
   const { conditions, desiredReplicas = 0 } = scaler.status ?? {};

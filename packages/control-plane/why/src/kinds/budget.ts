@@ -1,4 +1,5 @@
 import { formatLabelSelector, selectorOf } from '@trireme/api-machinery';
+import { counted } from '@trireme/base';
 import { poddisruptionbudgets } from '@trireme/schema/resources';
 import type { PodDisruptionBudget } from '@trireme/schema/types/policy/v1';
 import { type Finding, failing, ok, waiting } from '../finding.ts';
@@ -7,7 +8,7 @@ import type { Inquiry } from '../inquiry.ts';
 import { nearLabels } from '../near-labels.ts';
 import { followPods } from '../pod/pod-status.ts';
 import { list, type Reading } from '../reads.ts';
-import { counted, kubectlOn, present, titleOf } from '../wording.ts';
+import { kubectlOn, present, titleOf } from '../wording.ts';
 import { selectedPods, unobserved } from '../workloads/owned.ts';
 
 export function* explainBudget(budget: PodDisruptionBudget, inquiry: Inquiry): Reading<Finding> {

@@ -1,4 +1,5 @@
 import { objectKey } from '@trireme/api-machinery';
+import { counted } from '@trireme/base';
 import {
   allocate,
   alternativesOf,
@@ -25,7 +26,7 @@ import type { Inquiry } from '../inquiry.ts';
 import { missingObject } from '../missing.ts';
 import { followPods } from '../pod/pod-status.ts';
 import { collect, list, pause, type Reading } from '../reads.ts';
-import { counted, listed, present } from '../wording.ts';
+import { listed, present } from '../wording.ts';
 
 type Alternative = ReturnType<typeof alternativesOf>[number];
 

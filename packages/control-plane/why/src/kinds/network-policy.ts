@@ -1,4 +1,5 @@
 import { formatLabelSelector, selectorOf } from '@trireme/api-machinery';
+import { counted } from '@trireme/base';
 import { networkpolicies, pods } from '@trireme/schema/resources';
 import type { NetworkPolicy } from '@trireme/schema/types/networking/v1';
 import { admitsPort, isolationOf } from '@trireme/service-proxy';
@@ -6,7 +7,7 @@ import { type Finding, ok, waiting } from '../finding.ts';
 import { nearLabels } from '../near-labels.ts';
 import { admitsNobody, closedDns, ruleText, withoutPeers } from '../network/policies.ts';
 import { list, type Reading } from '../reads.ts';
-import { counted, kubectlOn, present } from '../wording.ts';
+import { kubectlOn, present } from '../wording.ts';
 
 export function* explainNetworkPolicy(policy: NetworkPolicy): Reading<Finding> {
   const { namespace } = policy.metadata;

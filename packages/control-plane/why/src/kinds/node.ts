@@ -1,4 +1,5 @@
 import { getCondition, isConditionTrue, selectorOf } from '@trireme/api-machinery';
+import { counted } from '@trireme/base';
 import { isNodeReady } from '@trireme/rules/nodes';
 import { isPodActive } from '@trireme/rules/pods';
 import { nodes, poddisruptionbudgets, pods } from '@trireme/schema/resources';
@@ -8,7 +9,7 @@ import { statusSigns } from '../general/status-signs.ts';
 import type { Inquiry } from '../inquiry.ts';
 import { missingObject } from '../missing.ts';
 import { collect, get, list, pause, type Reading } from '../reads.ts';
-import { counted, kubectlOn, listed, listedNames, present } from '../wording.ts';
+import { kubectlOn, listed, listedNames, present } from '../wording.ts';
 
 const troubles = [
   ['DiskPressure', 'has too little disk space', 'Free disk space on the machine: images, logs, files of pods.'],

@@ -1,8 +1,8 @@
-import { nearNames } from '@trireme/base';
+import { counted, nearNames } from '@trireme/base';
 import type { ClusterRole, Role } from '@trireme/schema/types/rbac/v1';
 import { type Finding, failing, ok } from '../finding.ts';
 import { allResources, type Reading } from '../reads.ts';
-import { counted, kubectlOn, listed } from '../wording.ts';
+import { kubectlOn, listed } from '../wording.ts';
 
 const verbs = ['get', 'list', 'watch', 'create', 'update', 'patch', 'delete', 'deletecollection'];
 /** They are easily taken for API groups. */

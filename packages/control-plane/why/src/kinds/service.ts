@@ -1,5 +1,5 @@
 import { type Labels, selectorOfLabels } from '@trireme/api-machinery';
-import { parseIp } from '@trireme/base';
+import { counted, parseIp } from '@trireme/base';
 import { isPodTerminal } from '@trireme/rules/pods';
 import { daemonsets, deployments, services, statefulsets } from '@trireme/schema/resources';
 import type { DaemonSet, Deployment, StatefulSet } from '@trireme/schema/types/apps/v1';
@@ -12,7 +12,7 @@ import { podsOf, slicesOf } from '../network/endpoints.ts';
 import { accessTo } from '../network/policies.ts';
 import { followPods } from '../pod/pod-status.ts';
 import { collect, get, list, type Reading } from '../reads.ts';
-import { counted, kubectlOn, labelsText, listed, present } from '../wording.ts';
+import { kubectlOn, labelsText, listed, present } from '../wording.ts';
 import { scaledToZero } from '../workloads/replicas.ts';
 import { mixedPods, undeclaredPort, unmatchedPortName, unservedPort } from './service-ports.ts';
 

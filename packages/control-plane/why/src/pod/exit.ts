@@ -1,9 +1,10 @@
+import { counted } from '@trireme/base';
 import type { Container, ContainerStateTerminated } from '@trireme/schema/types/core/v1';
 import { occurredSince } from '../events.ts';
 import { type Finding, failing } from '../finding.ts';
 import type { Inquiry } from '../inquiry.ts';
 import { logTail, type Reading } from '../reads.ts';
-import { counted, kubectlOn, present } from '../wording.ts';
+import { kubectlOn, present } from '../wording.ts';
 import { diagnose } from './diagnose.ts';
 import { shownLog } from './log-lines.ts';
 import { containerEvent, type PodContainer } from './pod-container.ts';

@@ -5,6 +5,7 @@ import {
   tryParseQuantity,
   zeroQuantity,
 } from '@trireme/api-machinery';
+import { counted } from '@trireme/base';
 import { containerStatusesOf, containersOf, isPodReady } from '@trireme/rules/pods';
 import type { Pod } from '@trireme/schema/types/core/v1';
 import { eventsOf } from '../events.ts';
@@ -12,7 +13,7 @@ import { type Finding, failing, ok, waiting } from '../finding.ts';
 import type { Inquiry } from '../inquiry.ts';
 import { lostNodeOf } from '../kinds/node.ts';
 import type { Reading } from '../reads.ts';
-import { counted, listed, present } from '../wording.ts';
+import { listed, present } from '../wording.ts';
 import { containerProblem } from './container.ts';
 import { missingReference } from './missing-reference.ts';
 import { simulationNote } from './pod-container.ts';

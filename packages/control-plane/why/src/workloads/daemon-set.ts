@@ -1,4 +1,5 @@
 import { nodeMatchesPod, untoleratedTaint } from '@trireme/api-machinery';
+import { counted } from '@trireme/base';
 import { nodes } from '@trireme/schema/resources';
 import type { DaemonSet } from '@trireme/schema/types/apps/v1';
 import type { Pod } from '@trireme/schema/types/core/v1';
@@ -6,7 +7,7 @@ import { type Finding, failing, ok, type RefusedNode } from '../finding.ts';
 import type { Inquiry } from '../inquiry.ts';
 import { refusalText } from '../pod/refusals.ts';
 import { list, type Reading } from '../reads.ts';
-import { counted, labelsText, present } from '../wording.ts';
+import { labelsText, present } from '../wording.ts';
 import { explainReplicas, outdatedPods } from './replicas.ts';
 
 export function* explainDaemonSet(set: DaemonSet, inquiry: Inquiry): Reading<Finding> {

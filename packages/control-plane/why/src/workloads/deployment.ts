@@ -1,4 +1,5 @@
 import { getCondition, isControlledBy } from '@trireme/api-machinery';
+import { counted } from '@trireme/base';
 import { isPodTerminal } from '@trireme/rules/pods';
 import { replicasets } from '@trireme/schema/resources';
 import type { Deployment, ReplicaSet } from '@trireme/schema/types/apps/v1';
@@ -6,7 +7,7 @@ import { type Finding, failing, firstCauses, waiting } from '../finding.ts';
 import type { Inquiry } from '../inquiry.ts';
 import { tryNodes } from '../pod/try-nodes.ts';
 import { collect, type Reading } from '../reads.ts';
-import { counted, kubectlOn } from '../wording.ts';
+import { kubectlOn } from '../wording.ts';
 import { ownedBy, selectedPods, unobserved } from './owned.ts';
 import { refusedCreation } from './refused-creation.ts';
 import { availability } from './replicas.ts';

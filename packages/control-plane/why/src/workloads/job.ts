@@ -1,4 +1,5 @@
 import { isConditionTrue } from '@trireme/api-machinery';
+import { counted } from '@trireme/base';
 import { pods } from '@trireme/schema/resources';
 import type { CronJob, Job } from '@trireme/schema/types/batch/v1';
 import { type Finding, failing, ok, waiting } from '../finding.ts';
@@ -7,7 +8,7 @@ import { lostNodeOf } from '../kinds/node.ts';
 import { simulationNote } from '../pod/pod-container.ts';
 import { followPods } from '../pod/pod-status.ts';
 import type { Reading } from '../reads.ts';
-import { counted, kubectlOn, present } from '../wording.ts';
+import { kubectlOn, present } from '../wording.ts';
 import { ownedBy } from './owned.ts';
 import { lastRefusal } from './refused-creation.ts';
 

@@ -1,4 +1,5 @@
 import { getCondition, selectorOfLabels } from '@trireme/api-machinery';
+import { counted } from '@trireme/base';
 import { isPodTerminal } from '@trireme/rules/pods';
 import type { ApiObject } from '@trireme/schema';
 import { pods, services } from '@trireme/schema/resources';
@@ -8,7 +9,7 @@ import type { Inquiry } from '../inquiry.ts';
 import { missingObject } from '../missing.ts';
 import { followPods } from '../pod/pod-status.ts';
 import { get, type Reading } from '../reads.ts';
-import { counted, kubectlOn, labelsText, present } from '../wording.ts';
+import { kubectlOn, labelsText, present } from '../wording.ts';
 import { ownedBy, unobserved } from './owned.ts';
 import { lastRefusal, refusedCreation } from './refused-creation.ts';
 

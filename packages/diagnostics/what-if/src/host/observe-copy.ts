@@ -1,4 +1,4 @@
-import { createInformerFactory, type InformerFactoryDeps } from '@trireme/client';
+import { type ClientDeps, createInformerFactory } from '@trireme/client';
 import { sleep } from '@trireme/ports';
 import { persistentvolumeclaims } from '@trireme/schema/resources';
 import { comparedResources } from '../difference/difference.ts';
@@ -23,7 +23,7 @@ const stepMs = 2500;
 const limitMs = 3_600_000;
 
 /** `real`: the snapshot that the copy was made from. It tells which kinds of routes exist. */
-export async function observeCopy(deps: InformerFactoryDeps, real?: ClusterSnapshot): Promise<CopyObserver> {
+export async function observeCopy(deps: ClientDeps, real?: ClusterSnapshot): Promise<CopyObserver> {
   const { time } = deps;
   const informers = createInformerFactory(deps);
   const routes = real?.resources.map(({ ref }) => ref).filter(isGatewayRoute) ?? [];

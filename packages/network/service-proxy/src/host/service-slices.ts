@@ -1,6 +1,7 @@
 import { joinObjectKey } from '@trireme/api-machinery';
 import type { Informer } from '@trireme/client';
 import type { EndpointSlice } from '@trireme/schema/types/discovery/v1';
+import { serviceNameLabel } from '../endpoints.ts';
 
 /** The EndpointSlices of each Service, by 'namespace/service'. */
 export interface ServiceSlices {
@@ -9,8 +10,6 @@ export interface ServiceSlices {
   takeChanged(): ReadonlySet<string>;
   stop(): void;
 }
-
-const serviceNameLabel = 'kubernetes.io/service-name';
 
 /** Follows the informer, so that a change costs no more in a larger cluster. */
 export function followServiceSlices(informer: Informer<EndpointSlice>, changed: () => void): ServiceSlices {

@@ -1,6 +1,6 @@
-import type { World } from '@trireme/adapter-system';
 import type { Metrics } from '@trireme/base/metrics';
 import type { ApiClient, InformerFactory } from '@trireme/client';
+import type { World } from '@trireme/ports';
 import type { NodeIdentity } from '../identity/node-identity.ts';
 import type { ProxyOptions } from './proxy-options.ts';
 

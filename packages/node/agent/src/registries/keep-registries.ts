@@ -1,7 +1,7 @@
 import { RetryLoop, type TaskGroup, untilAborted } from '@trireme/async';
 import { messageOf } from '@trireme/base';
-import { type ApiClient, createEventRecorder, createInformerFactory } from '@trireme/client';
-import { type Logger, type NodeFiles, type Random, sleep, type Time } from '@trireme/ports';
+import { type ClientDeps, createEventRecorder, createInformerFactory } from '@trireme/client';
+import { type NodeFiles, sleep } from '@trireme/ports';
 import {
   loopbackAddresses,
   noRegistries,
@@ -16,12 +16,8 @@ import type { Secret } from '@trireme/schema/types/core/v1';
 import { createLoopbackRelays } from './loopback-relays.ts';
 import { writeHostsFiles } from './write-hosts-files.ts';
 
-export interface RegistriesDeps {
-  readonly client: ApiClient;
+export interface RegistriesDeps extends ClientDeps {
   readonly files: NodeFiles;
-  readonly time: Time;
-  readonly random: Random;
-  readonly logger: Logger;
   readonly tasks: Pick<TaskGroup, 'start'>;
 }
 

@@ -1,10 +1,9 @@
-import type { World } from '@trireme/adapter-system';
 import { KeyedMutex } from '@trireme/async';
 import { CodedError, messageOf } from '@trireme/base';
 import type { Metrics } from '@trireme/base/metrics';
 import type { ApiClient } from '@trireme/client';
 import type { BackedUpVolume, VolumeBackupWork, VolumeCommand, VolumeCommandAnswer } from '@trireme/membership';
-import { type HttpTransport, sleep } from '@trireme/ports';
+import { type HttpTransport, sleep, type World } from '@trireme/ports';
 import { claimNamesOf, isPodTerminal } from '@trireme/rules/pods';
 import { pods } from '@trireme/schema/resources';
 import { createMissingVolumes, type MissingVolumes } from './missing-volumes.ts';

@@ -100,13 +100,6 @@ export interface KubeletOptions {
   /** The kubelet version in the node's status. Default: the version of Kubernetes. */
   readonly version?: string | undefined;
   /**
-   * Common names of client certificates that may use the whole HTTPS API. The API server decides about other clients.
-   * Default 'kube-apiserver-kubelet-client'.
-   */
-  readonly allowedNames?: readonly string[] | undefined;
-  /** Organizations of client certificates that may use the whole HTTPS API. Default 'system:masters'. */
-  readonly allowedOrganizations?: readonly string[] | undefined;
-  /**
    * When the node reports pressure, refuses pods and evicts them. Default: nothing is measured. `defaultEvictionPolicy` is
    * upstream's.
    */
@@ -134,10 +127,6 @@ export interface KubeletOptions {
   readonly usageMaxBytes?: number | undefined;
   /** The most disk space for the logs of removed containers; 0: none are kept. Default 256 MiB. */
   readonly logsMaxBytes?: number | undefined;
-  /** The period for listing the runtime. Default 1000. */
-  readonly relistMs?: number | undefined;
-  /** The period for updating volumes that are made from API objects. Default 60 000. */
-  readonly volumeRefreshMs?: number | undefined;
   /** The longest time between two reports of the node's status, if nothing changes. Default 300 000. */
   readonly statusReportMs?: number | undefined;
   /** The lease is renewed four times within its duration. Default 40. */
@@ -207,9 +196,8 @@ export function isolationPolicy(options: KubeletOptions, { features }: Container
   };
 }
 
-export function allowedClients({ allowedNames, allowedOrganizations }: KubeletOptions): AllowedClients {
-  return {
-    names: allowedNames ?? ['kube-apiserver-kubelet-client'],
-    organizations: allowedOrganizations ?? ['system:masters'],
-  };
-}
+/** Client certificates that may use the whole HTTPS API. The API server decides about other clients. */
+export const allowedClients: AllowedClients = {
+  names: ['kube-apiserver-kubelet-client'],
+  organizations: ['system:masters'],
+};

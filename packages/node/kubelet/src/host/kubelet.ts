@@ -124,7 +124,7 @@ export function createKubelet(ports: NodePorts, informers: InformerFactory, opti
         facts,
         configuration: kubeletConfiguration(options),
       },
-      createClientAccess({ client, time }, nodeName, allowedClients(options)),
+      createClientAccess({ client, time }, nodeName, allowedClients),
     ),
   };
 }

@@ -1,5 +1,5 @@
 import { timeText } from '@trireme/api-machinery';
-import { getOwn } from '@trireme/base';
+import { compareText, getOwn } from '@trireme/base';
 import type {
   ContainerState,
   ContainerStateWaiting,
@@ -42,7 +42,7 @@ export function containerStatuses(input: StatusInput, kinds: readonly ContainerK
       ...(allocatedResourcesStatus && { allocatedResourcesStatus }),
     };
   });
-  return kinds.includes('init') ? statuses : statuses.sort((a, b) => (a.name < b.name ? -1 : a.name > b.name ? 1 : 0));
+  return kinds.includes('init') ? statuses : statuses.sort((a, b) => compareText(a.name, b.name));
 }
 
 /** The runtime does not report what became of `IfPossible`, so the status leaves that open. */

@@ -1,8 +1,8 @@
-import { type Bytes, concatBytes, createAsyncQueue, fromUtf8, utf8 } from '@trireme/base';
+import { type Bytes, concatBytes, createAsyncQueue, fromUtf8, normalPath, utf8 } from '@trireme/base';
 import { expect, test } from 'vitest';
 import type { ExecSession } from '../behaviour.ts';
 import { fileCommand } from './file-commands.ts';
-import { createFileTree, normalPath } from './file-tree.ts';
+import { createFileTree } from './file-tree.ts';
 import { readTar, writeTar } from './tar.ts';
 
 const file = (text: string) => ({ kind: 'file', mode: 0o640, mtimeSeconds: 5, bytes: utf8(text) }) as const;

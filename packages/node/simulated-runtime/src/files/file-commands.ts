@@ -1,7 +1,7 @@
-import { type Bytes, concatBytes, getOwn, utf8 } from '@trireme/base';
+import { type Bytes, concatBytes, getOwn, normalPath, utf8 } from '@trireme/base';
 import type { ExecSession } from '../behaviour.ts';
 import { shellTokens } from '../process/shell-words.ts';
-import { type FileTree, normalPath } from './file-tree.ts';
+import type { FileTree } from './file-tree.ts';
 import { readTar, writeTar } from './tar.ts';
 
 /** The limit for the files of a container, plus the overhead of the archive. */

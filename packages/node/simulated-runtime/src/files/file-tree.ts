@@ -1,4 +1,4 @@
-import type { Bytes } from '@trireme/base';
+import { type Bytes, normalPath } from '@trireme/base';
 
 /** A file or a directory of a simulated container. */
 export type TreeEntry =
@@ -37,16 +37,6 @@ const usual = [
   '/usr',
   '/var',
 ];
-
-/** Normalizes '/a//b/../c/' to '/a/c'. */
-export function normalPath(path: string): string {
-  const names: string[] = [];
-  for (const name of path.split('/')) {
-    if (name === '..') names.pop();
-    else if (name !== '' && name !== '.') names.push(name);
-  }
-  return `/${names.join('/')}`;
-}
 
 const parentOf = (path: string): string => path.slice(0, path.lastIndexOf('/')) || '/';
 

@@ -1,3 +1,4 @@
+import { mebibyte } from '@trireme/base';
 import type { Usage, UsageResources, UsageSeries } from '../usage.ts';
 import { knownOf, peakOf } from './usage-values.ts';
 
@@ -15,7 +16,6 @@ export interface Suggestion {
 }
 
 const margin = 1.15;
-const mebibyte = 2 ** 20;
 
 /**
  * CPU: the 90th percentile of the steps, because a container that needs more only waits. Memory: the peak, because a container that

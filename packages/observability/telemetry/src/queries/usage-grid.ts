@@ -1,4 +1,5 @@
 import { statusErrors } from '@trireme/api-machinery';
+import { hourMs } from '@trireme/base';
 import { maxUsagePoints, type UsageLevel } from '../usage.ts';
 import { integerParameter, invalidParameter, timeParameter } from './parameters.ts';
 
@@ -12,8 +13,6 @@ export interface UsageGrid {
   readonly stepSeconds: number;
   readonly count: number;
 }
-
-const hourMs = 3_600_000;
 
 /** The grid that covers `since` to `until` of a query, with at most one step more than its `points`. */
 export function gridOf(query: URLSearchParams, nowMs: number): UsageGrid {

@@ -1,9 +1,10 @@
+import { dayMs } from '@trireme/base';
+
 const epochMs = Date.UTC(2025, 0);
 /** More than a store can write. */
 const revisionsPerMs = 100;
 /** etcd's advice for Kubernetes. */
 const fixedBump = 1_000_000_000;
-const dayMs = 86_400_000;
 
 const revisionAt = (unixMs: number): number => (Math.floor(unixMs) - epochMs) * revisionsPerMs;
 

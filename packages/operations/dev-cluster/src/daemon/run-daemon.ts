@@ -12,10 +12,10 @@ import {
   standbySpec,
   thisProgram,
 } from '@trireme/adapter-supervisor';
-import { createProcessTasks, createSystemWorld, type World } from '@trireme/adapter-system';
+import { createProcessTasks, createSystemWorld } from '@trireme/adapter-system';
 import { CodedError, messageOf } from '@trireme/base';
 import { trustIdOf } from '@trireme/membership';
-import type { Logger, Time } from '@trireme/ports';
+import type { Logger, Time, World } from '@trireme/ports';
 import { sleep } from '@trireme/ports';
 import { createSyncLoop, type SyncLoop } from '@trireme/service-proxy/host';
 import { adminTransport } from '../admin-client.ts';

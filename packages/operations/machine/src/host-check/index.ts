@@ -9,7 +9,7 @@
  */
 
 export { type Finding, formatFindings } from './finding.ts';
-export { type HostNeeds, portsOfRoles } from './host-needs.ts';
+export { portsOfRoles } from './host-needs.ts';
 export { installRclone } from './install-rclone.ts';
 export { checkHost } from './judge-machine.ts';
 export { checkContainerHost, installPackages, installTestPackages } from './system-packages.ts';

@@ -1,10 +1,9 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { basename, dirname, isAbsolute, join } from 'node:path';
-import type { World } from '@trireme/adapter-system';
 import { CodedError } from '@trireme/base';
 import { type ApiClient, createApiClient } from '@trireme/client';
 import { createCa, issue } from '@trireme/pki';
-import type { HttpTransport } from '@trireme/ports';
+import type { HttpTransport, World } from '@trireme/ports';
 import {
   clusterrolebindings,
   clusterroles,

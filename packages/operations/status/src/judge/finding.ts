@@ -1,10 +1,9 @@
 import { formatDuration } from '@trireme/adapter-terminal';
+import { dayMs } from '@trireme/base';
 import type { ClusterFacts, Finding } from '../cluster-status.ts';
 
 /** Judges one aspect of a cluster. `nowMs`: the clock of the machine that collected the facts. */
 export type Check = (facts: ClusterFacts, nowMs: number) => readonly Finding[];
-
-export const dayMs = 86_400_000;
 
 /** `status` and the alert rules share these limits. */
 export const limits = {

@@ -1,7 +1,7 @@
+import { dayMs } from '@trireme/base';
 import { expect, it } from 'vitest';
 import type { ClusterFacts, MemberStatus, NodeStatus } from '../cluster-status.ts';
 import type { BackupHealth, MemberHealth } from '../member-health.ts';
-import { dayMs } from './finding.ts';
 import { judge } from './judge.ts';
 
 const nowMs = 1000 * dayMs;

@@ -1,4 +1,4 @@
-import { parseDurationMs } from '@trireme/base';
+import { hourMs, parseDurationMs } from '@trireme/base';
 import type { Revision } from '@trireme/ports';
 
 /** The values of etcd's --auto-compaction-mode and --auto-compaction-retention. */
@@ -17,7 +17,6 @@ export interface CompactionPolicy {
   done(nowMs: number, revision: Revision): void;
 }
 
-const hourMs = 3_600_000;
 const revisionEveryMs = 300_000;
 
 export function createCompactionPolicy(options: AutoCompaction, nowMs: number): CompactionPolicy {

@@ -1,5 +1,5 @@
 import { type Bytes, concatBytes, invariant } from '@trireme/base';
-import { type CallOptions, type Clock, KvError, type StoreSnapshot } from '@trireme/ports';
+import { type CallOptions, type Clock, KvError, type StoreMemberInfo, type StoreSnapshot } from '@trireme/ports';
 import type { StoredCopy, StoredVersion } from '../member/storage/index.ts';
 import {
   createDatabaseWriter,
@@ -13,7 +13,6 @@ import {
   putVersion,
   type Sha256,
   type SnapshotFacts,
-  type SnapshotMember,
   sha256Bytes,
   writeFacts,
 } from '../snapshot-file/index.ts';
@@ -127,7 +126,7 @@ function factsOf({ meta }: StoredCopy, takenAtMs: number, newestVersion: number)
   const { index, term, config, addresses } = meta;
   const learners = new Set(config.learners);
   const members = addresses.map(
-    ({ id, name, peerUrls, clientUrls }): SnapshotMember => ({
+    ({ id, name, peerUrls, clientUrls }): StoreMemberInfo => ({
       id: BigInt(id),
       name,
       peerUrls,

@@ -29,7 +29,6 @@ export {
   ownBuckets,
   type ReadFacts,
   type SnapshotFacts,
-  type SnapshotMember,
   type TimeMark,
   writeFacts,
 } from './snapshot-facts.ts';

@@ -1,5 +1,5 @@
 import { type Bytes, compareBytes, fromUtf8, utf8 } from '@trireme/base';
-import type { AuthRole, AuthState, AuthUser } from '@trireme/ports';
+import type { AuthRole, AuthState, AuthUser, StoreMemberInfo } from '@trireme/ports';
 import { decodeRole, decodeUser, encodeRole, encodeUser } from './auth-records.ts';
 import type { DatabaseWriter } from './database-writer.ts';
 import {
@@ -36,14 +36,6 @@ export const ownBuckets = {
   archive: 'trireme_archive',
 } as const;
 
-export interface SnapshotMember {
-  readonly id: bigint;
-  readonly name: string;
-  readonly peerUrls: readonly string[];
-  readonly clientUrls: readonly string[];
-  readonly isLearner: boolean;
-}
-
 /** The newest revision at a time. */
 export interface TimeMark {
   readonly revision: number;
@@ -55,7 +47,7 @@ export interface SnapshotFacts {
   readonly revision: number;
   readonly compactRevision: number;
   readonly leases: readonly EtcdLease[];
-  readonly members: readonly SnapshotMember[];
+  readonly members: readonly StoreMemberInfo[];
   readonly consensus: { readonly index: number; readonly term: number };
   readonly clusterId: bigint;
   readonly takenAtMs: number;
@@ -160,7 +152,7 @@ function ownEntries({ revision, takenAtMs, clusterId }: SnapshotFacts): [string,
 }
 
 /** Encodes a member like etcd: as JSON with a numeric id. */
-function encodeMember({ id, name, peerUrls, clientUrls, isLearner }: SnapshotMember): string {
+function encodeMember({ id, name, peerUrls, clientUrls, isLearner }: StoreMemberInfo): string {
   const rest = JSON.stringify({
     peerURLs: peerUrls,
     ...(isLearner ? { isLearner } : {}),

@@ -7,7 +7,8 @@ import type {
   CustomResourceDefinitionVersion,
 } from '@trireme/schema/types/apiextensions/v1';
 import { fillDefaults, findValues, parseJsonPath, type SchemaNode, shapeOfSchema } from '@trireme/structural-schema';
-import type { FieldReader, Kind, Verb } from '../../kind.ts';
+import { allVerbs } from '../../define-kind.ts';
+import type { FieldReader, Kind } from '../../kind.ts';
 import { customColumns } from './columns.ts';
 import { customScale } from './scale.ts';
 import { validateChange, validateNew, validateStatusChange } from './validate.ts';
@@ -28,8 +29,6 @@ function* finalizerWarnings(object: ApiObject, old: ApiObject | undefined): Iter
     );
   }
 }
-
-const verbs: readonly Verb[] = ['create', 'delete', 'deletecollection', 'get', 'list', 'patch', 'update', 'watch'];
 
 export interface CustomVersion {
   readonly spec: CustomResourceDefinitionSpec;
@@ -55,7 +54,7 @@ export function customKind(custom: CustomVersion): Kind {
     singular: names.singular ?? kind.toLowerCase(),
     shortNames: names.shortNames ?? [],
     categories: names.categories ?? [],
-    verbs,
+    verbs: allVerbs,
     deprecation: deprecationOf(custom),
     hasStatus: status !== undefined,
     hasGeneration: true,

@@ -1,6 +1,5 @@
-import { formatLabelSelector } from '@trireme/api-machinery';
 import type { DaemonSet } from '@trireme/schema/types/apps/v1';
-import { ageColumn, containersColumn, formatLabels, imagesColumn, nameColumn } from '../../cells.ts';
+import { ageColumn, containersColumn, formatLabels, imagesColumn, nameColumn, selectorColumn } from '../../cells.ts';
 import { defineColumns } from '../../define-columns.ts';
 
 export const daemonSetColumns = defineColumns<DaemonSet>([
@@ -43,10 +42,5 @@ export const daemonSetColumns = defineColumns<DaemonSet>([
   ageColumn,
   containersColumn,
   imagesColumn,
-  {
-    name: 'Selector',
-    wide: true,
-    description: 'The label selector of the pods.',
-    cell: ({ spec }) => formatLabelSelector(spec.selector),
-  },
+  selectorColumn,
 ]);

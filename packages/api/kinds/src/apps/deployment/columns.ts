@@ -1,6 +1,5 @@
-import { formatLabelSelector } from '@trireme/api-machinery';
 import type { Deployment } from '@trireme/schema/types/apps/v1';
-import { ageColumn, containersColumn, imagesColumn, nameColumn } from '../../cells.ts';
+import { ageColumn, containersColumn, imagesColumn, nameColumn, selectorColumn } from '../../cells.ts';
 import { defineColumns } from '../../define-columns.ts';
 
 export const deploymentColumns = defineColumns<Deployment>([
@@ -23,10 +22,5 @@ export const deploymentColumns = defineColumns<Deployment>([
   ageColumn,
   containersColumn,
   imagesColumn,
-  {
-    name: 'Selector',
-    wide: true,
-    description: 'The label selector of the pods.',
-    cell: ({ spec }) => formatLabelSelector(spec.selector),
-  },
+  selectorColumn,
 ]);

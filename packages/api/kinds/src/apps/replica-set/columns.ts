@@ -1,6 +1,5 @@
-import { formatLabelSelector } from '@trireme/api-machinery';
 import type { ReplicaSet } from '@trireme/schema/types/apps/v1';
-import { ageColumn, containersColumn, imagesColumn, nameColumn } from '../../cells.ts';
+import { ageColumn, containersColumn, imagesColumn, nameColumn, selectorColumn } from '../../cells.ts';
 import { defineColumns, replicaColumns } from '../../define-columns.ts';
 
 export const replicaSetColumns = defineColumns<ReplicaSet>([
@@ -9,10 +8,5 @@ export const replicaSetColumns = defineColumns<ReplicaSet>([
   ageColumn,
   containersColumn,
   imagesColumn,
-  {
-    name: 'Selector',
-    wide: true,
-    description: 'The label selector of the pods.',
-    cell: ({ spec }) => formatLabelSelector(spec.selector),
-  },
+  selectorColumn,
 ]);

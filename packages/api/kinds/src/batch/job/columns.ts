@@ -1,6 +1,6 @@
-import { formatLabelSelector, humanDuration, isConditionTrue } from '@trireme/api-machinery';
+import { humanDuration, isConditionTrue } from '@trireme/api-machinery';
 import type { Job } from '@trireme/schema/types/batch/v1';
-import { ageColumn, containersColumn, imagesColumn, nameColumn } from '../../cells.ts';
+import { ageColumn, containersColumn, imagesColumn, nameColumn, selectorColumn } from '../../cells.ts';
 import { defineColumns } from '../../define-columns.ts';
 import type { Cell, TimedCell } from '../../row.ts';
 
@@ -34,10 +34,5 @@ export const jobColumns = defineColumns<Job>([
   ageColumn,
   containersColumn,
   imagesColumn,
-  {
-    name: 'Selector',
-    wide: true,
-    description: 'The label selector of the pods.',
-    cell: ({ spec }) => formatLabelSelector(spec.selector),
-  },
+  selectorColumn,
 ]);

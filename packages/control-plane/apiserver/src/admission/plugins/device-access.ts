@@ -1,10 +1,9 @@
-import { fieldErrors, forbiddenText, semanticEqual, statusErrors } from '@trireme/api-machinery';
+import { forbiddenText, semanticEqual } from '@trireme/api-machinery';
 import { namespaces, resourceclaims, resourceclaimtemplates } from '@trireme/schema/resources';
 import type { AllocationResult, ResourceClaim, ResourceClaimTemplate } from '@trireme/schema/types/resource/v1';
 import type { Authorizer, ResourceAttributes } from '../../authz/authorizer.ts';
 import type { ObjectStore } from '../../store/object-store.ts';
-import type { AdmissionPlugin, AdmissionRequest } from '../admission.ts';
-import { writesOf } from '../admission.ts';
+import { type AdmissionPlugin, type AdmissionRequest, refused, writesOf } from '../admission.ts';
 
 const adminLabel = 'resource.kubernetes.io/admin-access';
 const nodeNameKey = 'authentication.kubernetes.io/node-name';
@@ -33,10 +32,6 @@ export function deviceAccess(store: ObjectStore, authorizer: Authorizer): Admiss
       await mustBeAllowedToReport(authorizer, request);
     },
   };
-}
-
-function refused({ kind, name }: AdmissionRequest, field: string, why: string): Error {
-  return statusErrors.invalid(kind.ref, name, [fieldErrors.forbidden(field, why)]);
 }
 
 /** The first field that asks for administrative access. Undefined if there is none, or if it was granted before. */

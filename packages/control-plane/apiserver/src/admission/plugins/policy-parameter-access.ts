@@ -1,4 +1,4 @@
-import { fieldErrors, goPrint, semanticEqual, statusErrors } from '@trireme/api-machinery';
+import { goPrint, semanticEqual } from '@trireme/api-machinery';
 import { parseGvk } from '@trireme/schema';
 import {
   mutatingadmissionpolicies,
@@ -17,7 +17,7 @@ import { mastersGroup, type UserInfo } from '../../auth/user-info.ts';
 import type { Authorizer, ResourceAttributes } from '../../authz/authorizer.ts';
 import type { ApiCatalogue } from '../../catalogue/api-catalogue.ts';
 import type { ObjectStore } from '../../store/object-store.ts';
-import type { AdmissionPlugin, AdmissionRequest } from '../admission.ts';
+import { type AdmissionPlugin, type AdmissionRequest, refused } from '../admission.ts';
 
 type Policy = ValidatingAdmissionPolicy | MutatingAdmissionPolicy;
 type Binding = ValidatingAdmissionPolicyBinding | MutatingAdmissionPolicyBinding;
@@ -48,10 +48,6 @@ export function policyParameterAccess(deps: ParameterAccessDeps): AdmissionPlugi
       if (bindingKinds.has(request.kind.ref.kind)) await checkBinding(deps, request);
     },
   };
-}
-
-function refused({ kind, name }: AdmissionRequest, field: string, why: string): Error {
-  return statusErrors.invalid(kind.ref, name, [fieldErrors.forbidden(field, why)]);
 }
 
 /** A user as Go prints it. */

@@ -1,7 +1,7 @@
 import { goQuote, statusErrors } from '@trireme/api-machinery';
 import { hasCode, type JsonValue, messageOf } from '@trireme/base';
 import type { Kind } from '@trireme/kinds';
-import { type Logger, type Random, randomUuid, type Time } from '@trireme/ports';
+import { randomUuid, type World } from '@trireme/ports';
 import type { WebhookClient } from '../../webhook/webhook-client.ts';
 import type { AdmissionRequest } from '../admission.ts';
 import { createReview, type ReviewResponse, readReview, reviewVersionOf } from './admission-review.ts';
@@ -10,13 +10,10 @@ import { credentialsFor, type WebhookUsers } from './webhook-credentials.ts';
 import type { HookType, WebhookMetrics } from './webhook-metrics.ts';
 import type { Hook } from './webhook-table.ts';
 
-export interface CallDeps {
+export interface CallDeps extends World {
   readonly client: WebhookClient;
   /** Absent: webhooks get no credentials. */
   readonly users?: WebhookUsers | undefined;
-  readonly time: Time;
-  readonly random: Random;
-  readonly logger: Logger;
   readonly metrics: WebhookMetrics;
 }
 

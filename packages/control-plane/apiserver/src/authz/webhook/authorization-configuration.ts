@@ -1,4 +1,4 @@
-import { flag, listOf, record, text } from '../../configuration-schema.ts';
+import { flag, listOf, record, text } from '@trireme/schema/terms';
 
 /**
  * AuthorizationConfiguration of apiserver.config.k8s.io/v1, the file of `--authorization-config`.

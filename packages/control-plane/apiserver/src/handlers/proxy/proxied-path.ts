@@ -1,4 +1,4 @@
-import { utf8 } from '@trireme/base';
+import { normalPath, utf8 } from '@trireme/base';
 
 /** The path of a request to `.../proxy/<path>`, split at the end of `proxy`. */
 export interface ProxiedPath {
@@ -42,11 +42,6 @@ function sameEncoding(path: string): string {
 
 /** Resolves '.', '..' and repeated slashes. Keeps a slash at the end. */
 export function cleanPath(path: string): string {
-  const clean: string[] = [];
-  for (const segment of path.split('/')) {
-    if (segment === '..') clean.pop();
-    else if (segment !== '' && segment !== '.') clean.push(segment);
-  }
-  const joined = `/${clean.join('/')}`;
+  const joined = normalPath(path);
   return path.endsWith('/') && joined !== '/' ? `${joined}/` : joined;
 }

@@ -1,6 +1,6 @@
-import { fromUtf8, utf8 } from '@trireme/base';
+import { fromUtf8, toBase64Url, utf8 } from '@trireme/base';
 import { type Kv, type Op, prefixEnd, type Random } from '@trireme/ports';
-import { type Ca, sha256Hex, toBase64Url } from '../../secrets/pem.ts';
+import { type Ca, sha256Hex } from '../../secrets/pem.ts';
 import {
   isSignedToken,
   type JoinRole,

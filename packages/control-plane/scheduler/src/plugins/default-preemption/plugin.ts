@@ -1,8 +1,8 @@
 import { fieldErrors, getCondition } from '@trireme/api-machinery';
 import { remember } from '@trireme/base';
 import { poddisruptionbudgets, pods } from '@trireme/schema/resources';
+import { integer, record } from '@trireme/schema/terms';
 import type { Pod, PodCondition } from '@trireme/schema/types/core/v1';
-import { integer, record } from '../../config/schema-terms.ts';
 import type { Action } from '../../framework/action.ts';
 import { refusalMessage } from '../../framework/explain.ts';
 import type { NodeInfo } from '../../framework/node-info.ts';

@@ -8,9 +8,9 @@ import {
   withConsumer,
 } from '@trireme/rules/devices';
 import { deviceclasses, devicetaintrules, resourceclaims, resourceslices } from '@trireme/schema/resources';
+import { record, text } from '@trireme/schema/terms';
 import type { Pod } from '@trireme/schema/types/core/v1';
 import type { ResourceClaim } from '@trireme/schema/types/resource/v1';
-import { record, text } from '../../config/schema-terms.ts';
 import type { ObjectChange } from '../../framework/cluster-change.ts';
 import { definePlugin, type PostFilter } from '../../framework/plugin.ts';
 import { definePluginFactory } from '../../framework/plugin-factory.ts';

@@ -1,10 +1,10 @@
+import { mebibyte } from '@trireme/base';
 import { containersOf } from '@trireme/rules/pods';
 import { normalizedImageName } from '../../framework/node-info.ts';
 import { defineNodeSum } from '../../framework/node-sum.ts';
 import { definePlugin } from '../../framework/plugin.ts';
 import { maxScore } from '../../framework/scores.ts';
 
-const mebibyte = 1024 * 1024;
 const smallestBytes = 23 * mebibyte;
 const largestBytesPerContainer = 1000 * mebibyte;
 

@@ -1,7 +1,7 @@
 import { nothing, semanticEqual } from '@trireme/api-machinery';
 import { namespaces } from '@trireme/schema/resources';
+import { flag, integer, record } from '@trireme/schema/terms';
 import type { Pod } from '@trireme/schema/types/core/v1';
-import { flag, integer, record } from '../../config/schema-terms.ts';
 import { type AffinityTerm, affinityTermsOf } from '../../framework/affinity-term.ts';
 import { hasOtherLabels, objectHint, type RetryHints } from '../../framework/cluster-change.ts';
 import { definePlugin } from '../../framework/plugin.ts';

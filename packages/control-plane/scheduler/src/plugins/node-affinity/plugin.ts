@@ -1,6 +1,6 @@
 import { matchesNodeSelector, matchesTerm, nodeMatchesPod } from '@trireme/api-machinery';
+import { anything, record } from '@trireme/schema/terms';
 import type { NodeAffinity } from '@trireme/schema/types/core/v1';
-import { anything, record } from '../../config/schema-terms.ts';
 import { nodeHint } from '../../framework/cluster-change.ts';
 import { definePlugin } from '../../framework/plugin.ts';
 import { definePluginFactory } from '../../framework/plugin-factory.ts';

@@ -1,4 +1,4 @@
-import { integer, listOf, record, text } from '../../config/schema-terms.ts';
+import { integer, listOf, record, text } from '@trireme/schema/terms';
 import { definePlugin } from '../../framework/plugin.ts';
 import { definePluginFactory } from '../../framework/plugin-factory.ts';
 import { type Amounts, amountsKey, requestsOfPod } from '../../framework/resources.ts';

@@ -1,6 +1,6 @@
 import { deviceclasses } from '@trireme/schema/resources';
+import { listOf, record, text } from '@trireme/schema/terms';
 import type { Pod } from '@trireme/schema/types/core/v1';
-import { listOf, record, text } from '../../config/schema-terms.ts';
 import { objectHint } from '../../framework/cluster-change.ts';
 import type { NodeInfo } from '../../framework/node-info.ts';
 import { definePlugin } from '../../framework/plugin.ts';

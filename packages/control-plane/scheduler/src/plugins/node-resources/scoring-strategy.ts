@@ -1,5 +1,5 @@
 import { type FieldError, type FieldPath, fieldErrors } from '@trireme/api-machinery';
-import { choice, integer, listOf, record, text } from '../../config/schema-terms.ts';
+import { choice, integer, listOf, record, text } from '@trireme/schema/terms';
 import type { NodeInfo } from '../../framework/node-info.ts';
 import type { Amounts } from '../../framework/resources.ts';
 import { assumedAmounts } from '../../framework/resources.ts';

@@ -1,7 +1,7 @@
 import { fieldErrors, semanticEqual } from '@trireme/api-machinery';
 import { getOwn } from '@trireme/base';
+import { choice, integer, listOf, record, text } from '@trireme/schema/terms';
 import type { Node, Pod, TopologySpreadConstraint } from '@trireme/schema/types/core/v1';
-import { choice, integer, listOf, record, text } from '../../config/schema-terms.ts';
 import { hasOtherLabels } from '../../framework/cluster-change.ts';
 import { definePlugin } from '../../framework/plugin.ts';
 import { definePluginFactory } from '../../framework/plugin-factory.ts';

@@ -8,9 +8,9 @@ import {
   persistentvolumes,
   storageclasses,
 } from '@trireme/schema/resources';
+import { integer, record } from '@trireme/schema/terms';
 import type { PersistentVolume, PersistentVolumeClaim, Pod } from '@trireme/schema/types/core/v1';
 import type { CSIDriver } from '@trireme/schema/types/storage/v1';
-import { integer, record } from '../../config/schema-terms.ts';
 import { anyHint, type ObjectChange, objectHint } from '../../framework/cluster-change.ts';
 import type { NodeInfo } from '../../framework/node-info.ts';
 import { definePlugin, type PreBind } from '../../framework/plugin.ts';

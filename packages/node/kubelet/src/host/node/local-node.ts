@@ -1,5 +1,5 @@
-import type { ApiClient, EventRecorder } from '@trireme/client';
-import type { ContainerRuntime, Logger, Random, Time } from '@trireme/ports';
+import type { ClientDeps, EventRecorder } from '@trireme/client';
+import type { ContainerRuntime } from '@trireme/ports';
 import type { Node } from '@trireme/schema/types/core/v1';
 import type { DownwardFacts } from '../../container/downward-api.ts';
 import type { NodeSettings } from '../../node/node-status.ts';
@@ -32,13 +32,9 @@ export interface LocalNodeReporter extends LocalNode {
   stop(): Promise<void>;
 }
 
-export interface LocalNodeDeps {
-  readonly client: ApiClient;
+export interface LocalNodeDeps extends ClientDeps {
   readonly runtime: ContainerRuntime;
   readonly gauge: PressureGauge;
-  readonly time: Time;
-  readonly random: Random;
-  readonly logger: Logger;
   readonly recorder: EventRecorder;
   readonly fencing: PodFencing | undefined;
   readonly supply: Pick<DeviceSupply, 'counts' | 'subscribe'>;

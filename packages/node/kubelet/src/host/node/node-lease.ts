@@ -1,8 +1,7 @@
 import { isStatus, microTimeText } from '@trireme/api-machinery';
 import { type NextRun, RetryLoop } from '@trireme/async';
 import { messageOf } from '@trireme/base';
-import type { ApiClient } from '@trireme/client';
-import type { Logger, Random, Time } from '@trireme/ports';
+import type { ClientDeps } from '@trireme/client';
 import { fencingOf, nodeLeaseNamespace as namespace, withFencing } from '@trireme/rules/nodes';
 import { leases } from '@trireme/schema/resources';
 import type { Lease } from '@trireme/schema/types/coordination/v1';
@@ -19,11 +18,7 @@ export interface NodeLease {
   stop(): Promise<void>;
 }
 
-export interface NodeLeaseDeps {
-  readonly client: ApiClient;
-  readonly time: Time;
-  readonly random: Random;
-  readonly logger: Logger;
+export interface NodeLeaseDeps extends ClientDeps {
   readonly fencing: PodFencing | undefined;
 }
 

@@ -21,6 +21,8 @@ import type { VolumeManager } from '../volumes/volume-manager.ts';
 import { defaultLogLimits, rotateLog } from './log-rotation.ts';
 import type { PeriodicTask } from './periodic-task.ts';
 
+const relistMs = 1000;
+
 /** All periodic tasks of a node. */
 export function nodeTasks(
   ports: NodePorts,
@@ -31,15 +33,9 @@ export function nodeTasks(
   records: NodeRecords,
 ): readonly PeriodicTask[] {
   const { client, files, time, random, logger } = ports;
-  const {
-    nodeName,
-    staticPodPath,
-    relistMs = 1000,
-    imageDiskLimits: limits = defaultImageDiskLimits,
-    keptImages = [],
-  } = options;
+  const { nodeName, staticPodPath, imageDiskLimits: limits = defaultImageDiskLimits, keptImages = [] } = options;
   // Spread, so that nodes that started together do not read all their Secrets at the same moments.
-  const volumeRefreshMs = (options.volumeRefreshMs ?? 60_000) * (0.9 + 0.2 * random.float());
+  const volumeRefreshMs = 60_000 * (0.9 + 0.2 * random.float());
   const reclaimer = createDiskReclaimer(
     { runtime, files, view, time, logger, recorder, settings },
     { nodeName, limits, keptImages },

@@ -1,4 +1,4 @@
-import { type Bytes, fromUtf8, utf8 } from '@trireme/base';
+import { type Bytes, fromUtf8, normalPath, utf8 } from '@trireme/base';
 import {
   type CgroupLimits,
   type DiskSpace,
@@ -7,7 +7,7 @@ import {
   type NodeFiles,
   NodeFilesError,
 } from '@trireme/ports';
-import { contentOf, createMemoryTree, type Inode, type MemoryTree, normalize, statOf } from './memory-tree.ts';
+import { contentOf, createMemoryTree, type Inode, type MemoryTree, statOf } from './memory-tree.ts';
 
 /** The files of a simulated node, in memory. */
 export interface MemoryNodeFiles extends NodeFiles {
@@ -50,7 +50,7 @@ export function createMemoryNodeFiles(): MemoryNodeFiles {
     addSocket: (path) => void tree.make(path, 'socket', 0o755),
     addMount(path) {
       if (!tree.lookup(path)) tree.make(path, 'directory', 0o755);
-      mounted.add(normalize(path));
+      mounted.add(normalPath(path));
     },
     setSpace: (path, space) => void spaces.set(path, space),
     mountsBelow: async (path) => mountsBelow(mounted, path),
@@ -112,10 +112,10 @@ function fileWrites(tree: MemoryTree, mounted: Set<string>) {
       tree.remove(path);
     },
     async mountTmpfs(path: string, { mode }: { readonly mode: number }) {
-      if (mounted.has(normalize(path))) return;
+      if (mounted.has(normalPath(path))) return;
       tree.remove(path);
       tree.make(path, 'directory', mode);
-      mounted.add(normalize(path));
+      mounted.add(normalPath(path));
     },
     async pinBelow(root: string, path: string) {
       let at = root;
@@ -129,15 +129,15 @@ function fileWrites(tree: MemoryTree, mounted: Set<string>) {
     /** The target does not show the files of the source. */
     async bindDirectory(_source: string, target: string) {
       if (!tree.lookup(target)) tree.make(target, 'directory', 0o755);
-      mounted.add(normalize(target));
+      mounted.add(normalPath(target));
     },
     async unbindDirectory(target: string) {
-      mounted.delete(normalize(target));
+      mounted.delete(normalPath(target));
       if (tree.children(target).length > 0) throw new NodeFilesError('failed', `remove ${target}: it is not empty`);
       tree.remove(target);
     },
     async unmount(path: string) {
-      if (!mounted.delete(normalize(path))) return;
+      if (!mounted.delete(normalPath(path))) return;
       // The content is lost, and the empty directory stays.
       tree.remove(path);
       tree.make(path, 'directory', 0o755);
@@ -168,7 +168,7 @@ function fileReads(tree: MemoryTree) {
       return file?.type === 'file' ? openFile(file) : undefined;
     },
     async usedBytes(path) {
-      const below = [...tree.paths].filter((each) => each.startsWith(`${normalize(path)}/`));
+      const below = [...tree.paths].filter((each) => each.startsWith(`${normalPath(path)}/`));
       const inodes = below.map((each) => tree.lookup(each, false)).filter((inode) => inode !== undefined);
       return inodes.reduce((sum, inode) => sum + contentOf(inode).length, 0);
     },
@@ -181,7 +181,7 @@ function append(tree: MemoryTree, path: string, content: Bytes): void {
 }
 
 function mountsBelow(mounted: ReadonlySet<string>, path: string): readonly string[] {
-  const root = normalize(path);
+  const root = normalPath(path);
   const below = [...mounted].filter((mount) => mount === root || mount.startsWith(`${root}/`));
   return below.sort((a, b) => b.length - a.length || (a < b ? -1 : 1));
 }

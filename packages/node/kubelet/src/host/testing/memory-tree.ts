@@ -1,4 +1,4 @@
-import { type Bytes, concatBytes, emptyBytes } from '@trireme/base';
+import { type Bytes, concatBytes, emptyBytes, normalPath } from '@trireme/base';
 import { type FileStat, NodeFilesError } from '@trireme/ports';
 
 /** A file, directory or link of the memory file system. */
@@ -22,15 +22,6 @@ export interface MemoryTree {
   move(from: string, to: string): void;
   children(path: string): readonly string[];
   readonly paths: Iterable<string>;
-}
-
-export function normalize(path: string): string {
-  const parts: string[] = [];
-  for (const part of path.split('/')) {
-    if (part === '..') parts.pop();
-    else if (part !== '' && part !== '.') parts.push(part);
-  }
-  return `/${parts.join('/')}`;
 }
 
 const parentOf = (path: string): string => path.slice(0, path.lastIndexOf('/')) || '/';
@@ -84,7 +75,7 @@ export function createMemoryTree(): MemoryTree {
     },
     make(path, type, mode) {
       // A link at the path itself is replaced, not followed.
-      const real = resolve(path, false) ?? normalize(path);
+      const real = resolve(path, false) ?? normalPath(path);
       makeParents(real);
       const fresh = inode(type, mode);
       put(real, fresh);
@@ -96,7 +87,7 @@ export function createMemoryTree(): MemoryTree {
     },
     move(from, to) {
       const real = resolve(from, false);
-      const target = resolve(to, false) ?? normalize(to);
+      const target = resolve(to, false) ?? normalPath(to);
       if (real === undefined || !inodes.has(real))
         throw new NodeFilesError('failed', `rename ${from}: it does not exist`);
       makeParents(target);
@@ -128,7 +119,7 @@ function resolveIn(
   if (!direct && endsWithName.test(path) && inodes.get(parentOf(path))?.type === 'directory') return path;
   if (depth > 32) return undefined;
   let at = '/';
-  const parts = normalize(path).split('/').slice(1);
+  const parts = normalPath(path).split('/').slice(1);
   for (const [index, part] of parts.entries()) {
     if (part === '') continue;
     at = at === '/' ? `/${part}` : `${at}/${part}`;

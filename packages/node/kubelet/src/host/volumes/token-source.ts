@@ -1,4 +1,5 @@
 import { parseTime, timeText } from '@trireme/api-machinery';
+import { dayMs } from '@trireme/base';
 import type { ApiClient } from '@trireme/client';
 import type { Time } from '@trireme/ports';
 import { serviceaccounts } from '@trireme/schema/resources';
@@ -23,7 +24,6 @@ interface CachedToken extends IssuedToken {
   readonly renewAtMs: number;
 }
 
-const dayMs = 86_400_000;
 /** Each token costs the API server a signature. If all pods of many nodes asked at once, requests would miss their deadline. */
 const maxParallelRequests = 8;
 

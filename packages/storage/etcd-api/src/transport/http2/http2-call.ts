@@ -1,3 +1,4 @@
+import { remember } from '@trireme/base';
 import { encodeHeaders, type HeaderBlock, type Http2Request } from '@trireme/http2';
 import type { CallerCertificate } from '../../service/index.ts';
 import type { HttpCall, Page, PlainStream, Trailers } from '../http-call.ts';
@@ -17,16 +18,7 @@ const head = [
 const headBlock = encodeHeaders(head);
 
 /** Caches encoded trailers, since most answers have the same. */
-const knownTrailers = new WeakMap<Trailers, HeaderBlock>();
-
-function trailersBlock(trailers: Trailers): HeaderBlock {
-  let block = knownTrailers.get(trailers);
-  if (!block) {
-    block = encodeHeaders(Object.entries(trailers));
-    knownTrailers.set(trailers, block);
-  }
-  return block;
-}
+const trailersBlock = remember((trailers: Trailers): HeaderBlock => encodeHeaders(Object.entries(trailers)));
 
 /** A request by HTTP/2. */
 export class Http2Call implements HttpCall {

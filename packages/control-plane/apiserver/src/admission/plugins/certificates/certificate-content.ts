@@ -1,5 +1,5 @@
 import { type FieldError, fieldErrors, isConditionTrue, parseTime, statusErrors } from '@trireme/api-machinery';
-import { pemBlocks } from '@trireme/base';
+import { hourMs, pemBlocks } from '@trireme/base';
 import { podKeyTypes } from '@trireme/kinds';
 import type { CertificateFacts, PodCertificates, Time } from '@trireme/ports';
 import { clustertrustbundles, podcertificaterequests } from '@trireme/schema/resources';
@@ -65,7 +65,6 @@ async function keyError(tools: PodCertificates, { spec }: PodCertificateRequest)
   return invalid('unknown public key type; supported types are Ed25519, ECDSA, and RSA');
 }
 
-const hourMs = 3_600_000;
 const clockSkewMs = 300_000;
 
 async function chainError(

@@ -1,10 +1,10 @@
 import type { JsonObject } from '@trireme/base';
-import type { JSONSchemaProps } from '@trireme/schema/types/apiextensions/v1';
+import type { JSONSchemaProps } from './generated/types/apiextensions/v1.ts';
 
-/** Short forms for the schemas of the configuration and of the plugins' arguments. */
+/** Short forms for the schemas of configuration files. */
 export const text: JSONSchemaProps = { type: 'string' };
 export const flag: JSONSchemaProps = { type: 'boolean' };
-/** Values that the scheduler accepts and does not read. */
+/** Values that are accepted and not read. */
 export const anything: JSONSchemaProps = { type: 'object', 'x-kubernetes-preserve-unknown-fields': true };
 
 export function integer(minimum: number, maximum?: number): JSONSchemaProps {
