@@ -1,5 +1,6 @@
 import { basename, join, relative } from 'node:path';
 import { defineConfig } from 'vitest/config';
+import { BaseSequencer, type TestSpecification } from 'vitest/node';
 import { hangMs } from './packages/testing/programs/src/eventually.ts';
 import { compileCacheOf } from './tools/ci/compile-cache.ts';
 import { createTestReporter } from './tools/ci/report-tests.ts';
@@ -18,6 +19,20 @@ const testLimitMs = /^(test|tools)\b/.test(relative(workspaceRoot, process.cwd()
 
 process.env.NODE_COMPILE_CACHE ??= compileCacheOf(workspaceRoot);
 
+/**
+ * Tests of adapters wait for the kernel, so they run first, while the simulations keep the processors busy. The slow tests in a
+ * package's test/ follow, and the quick ones let all workers end together.
+ */
+class SlowFirst extends BaseSequencer {
+  override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
+    const rankOf = ({ moduleId }: TestSpecification): number =>
+      [/^packages\/adapters\//, /\/test\//, /^(apps|packages\/operations)\//, /./].findIndex((place) =>
+        place.test(relative(workspaceRoot, moduleId)),
+      );
+    return (await super.sort(files)).sort((a, b) => rankOf(a) - rankOf(b));
+  }
+}
+
 export default defineConfig({
   test: {
     include: isWorkspace ? [...unitTests] : ['**/*.test.ts'],
@@ -30,6 +45,7 @@ export default defineConfig({
     // Test files share loaded modules: loading them takes longer than most tests.
     isolate: false,
     restoreMocks: true,
+    sequence: { sequencer: SlowFirst },
     setupFiles: [join(workspaceRoot, 'tools/ci/prepare-file.ts')],
     // Only a test that hangs reaches these limits, even on a busy machine.
     testTimeout: testLimitMs,

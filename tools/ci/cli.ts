@@ -67,11 +67,16 @@ const options = {
 };
 
 const step = (name: string, ...command: readonly string[]): Step => ({ name, command, cwd: root });
+// Other steps use the other cores, and each further checker would repeat much of the work.
+const types = (name: string, project: string): Step => ({
+  ...step(name, 'tsc', '-p', project, '--checkers', '1'),
+  env: { GOGC: '400' },
+});
 const checks = [
-  step('types', 'tsc', '-p', 'tsconfig.json'),
+  types('types', 'tsconfig.json'),
   step('format and lint', 'biome', 'check', '.'),
-  step('types of the pure layers', 'tsc', '-p', 'tsconfig.core.json'),
-  step('types of the dashboard', 'tsc', '-p', 'apps/dashboard'),
+  types('types of the pure layers', 'tsconfig.core.json'),
+  types('types of the dashboard', 'apps/dashboard'),
   step('unused code', 'npm', 'run', '--silent', 'unused'),
   step('layers', process.execPath, 'tools/layers/cli.ts'),
   step('banned forms', process.execPath, 'tools/banned-forms/cli.ts'),
@@ -97,7 +102,7 @@ const stepOf = (task: TestTask, file?: string): Step => ({
 for (const stage of stages)
   await runSteps(
     stage.map((task) => stepOf(task)),
-    { ...options, parallel: cores },
+    { ...options, parallel: cores + 1 },
   );
 const first: Reports = new Map(tasks.map(({ project }) => [project, readReport(results, project)]));
 

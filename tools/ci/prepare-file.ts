@@ -1,3 +1,4 @@
+import { flushCompileCache } from 'node:module';
 import fc from 'fast-check';
 import { afterAll, vi } from 'vitest';
 
@@ -9,3 +10,6 @@ fc.configureGlobal({ seed: Number(process.env.TRIREME_TEST_SEED ?? 1) });
 
 // The next file runs in the same process.
 afterAll(() => void vi.unstubAllEnvs());
+
+// Node would write the cache only at its exit, too late for the other workers and for programs that tests start.
+afterAll(() => flushCompileCache());

@@ -16,7 +16,20 @@ export interface TestTask {
 }
 
 /** The unit tests of all packages in one run, so that it loads the product once. */
-const unitTask: TestTask = { project: 'unit', directory: '.', command: ['vitest', 'run', '--maxWorkers=100%'] };
+const unitTask: TestTask = {
+  project: 'unit',
+  directory: '.',
+  // All cores are busy, so helper threads gain nothing. With a large young generation, that saves a tenth of the CPU time.
+  command: [
+    process.execPath,
+    '--single-threaded-gc',
+    '--min-semi-space-size=128',
+    '--max-semi-space-size=128',
+    'node_modules/vitest/vitest.mjs',
+    'run',
+    '--maxWorkers=100%',
+  ],
+};
 
 /**
  * The tests of `--quick`: those beside the code in the layers that cannot use the machine, so they need neither root nor
@@ -29,16 +42,17 @@ export function quickTaskOf(root: string): TestTask {
   return { ...unitTask, files: [...files.sort(), 'packages/sdk/cluster/test/example.test.ts'] };
 }
 
-/** Only `--long` runs these files. Each starts real processes of its own, for half a minute or more. */
+/** Only `--long` runs these files. They start further real processes, take minutes on the shared cluster, or test the simulations' checkers. */
 export const longFiles: readonly string[] = [
   'test/bench/src/**/{bench-store,grpc-oracle,run,run-api}.test.ts',
   'test/clients/src/*.test.ts',
   'test/dashboard/src/*.test.ts',
-  'test/e2e/src/08-*.test.ts',
+  'test/e2e/src/{02-controllers,02-what-if,03-tutorials,06-node-crash,08-*}.test.ts',
   'test/ecosystem/src/{pod-traffic,programs/traefik}.test.ts',
   'test/etcd-compatibility/src/*.test.ts',
   'test/fault-injection/src/{disks,machines,members,network,processes}.test.ts',
   'test/machines/src/!(guide|upgrade|disk-image).test.ts',
+  'test/simulation/src/**/{calibrate,plant}.test.ts',
   'test/store-backup/src/*.test.ts',
   'tools/installed/*.test.ts',
 ];
@@ -56,6 +70,7 @@ export function stagesOf(root: string, { long, withProcesses }: RunChoice): read
   const tasks = globSync(['test/*/package.json', 'tools/package.json'], { cwd: root })
     .filter((manifest) => readManifest(join(root, manifest)).scripts?.e2e !== undefined)
     .map((manifest) => taskOf(root, dirname(manifest), long))
+    .flatMap(withUpgradeApart)
     .filter(({ files }) => files?.length !== 0)
     .sort((a, b) => rankOf(a) - rankOf(b) || a.project.localeCompare(b.project));
   const isSimulation = ({ project }: TestTask): boolean => project === 'simulation';
@@ -75,9 +90,20 @@ function taskOf(root: string, directory: string, long: boolean): TestTask {
   };
 }
 
+/** The files of a task run one after another. The upgrades mostly wait, so they run beside the other tests on machines. */
+function withUpgradeApart(task: TestTask): readonly TestTask[] {
+  const { own = [], upgrades = [] } = Object.groupBy(task.files ?? [], (file) =>
+    file.startsWith('test/machines/src/upgrade') ? 'upgrades' : 'own',
+  );
+  return [
+    { ...task, files: own },
+    { ...task, project: 'upgrades', files: upgrades },
+  ];
+}
+
 /** The longest tasks start first. */
 function rankOf({ project }: TestTask): number {
-  const order = ['e2e', 'machines', 'fault-injection', 'tools', 'dashboard', 'store-backup'];
+  const order = ['machines', 'e2e', 'upgrades', 'fault-injection', 'tools', 'dashboard', 'store-backup'];
   return order.includes(project) ? order.indexOf(project) : order.length;
 }
 

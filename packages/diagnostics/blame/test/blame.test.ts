@@ -16,7 +16,7 @@ import {
   running,
   service,
 } from '@trireme/why/test-objects';
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { afterEach, beforeEach, expect, it } from 'vitest';
 import { revertWrite } from '../src/host/index.ts';
 
 let cluster: SimulatedCluster;
@@ -121,61 +121,67 @@ const cases: Readonly<Record<string, Case>> = {
 };
 const rows = Object.entries(cases).map(([namespace, row]) => ({ ...row, namespace }));
 
-beforeAll(async () => {
-  const fussy = {
-    program: ({ env }: { env: ReadonlyMap<string, string> }) => (env.get('MODE') === 'good' ? [] : exitAfter(100, 1)),
-  };
+const fussy = {
+  program: ({ env }: { env: ReadonlyMap<string, string> }) => (env.get('MODE') === 'good' ? [] : exitAfter(100, 1)),
+};
+
+// A cluster for each test: every trial of `blame` runs a copy of the whole cluster.
+beforeEach(async () => {
   cluster = await createCluster({ time: 'virtual', images: { ...images, fussy } });
-  const spaces = rows.map(({ namespace }) => object('v1', 'Namespace', {}, { name: namespace }));
-  await applyIn(cluster, '', [object('v1', 'Node', {}, { name: 'node-1', labels: { disk: 'ssd' } }), ...spaces]);
-  await cluster.sleep(1000);
-  for (const { namespace, pod } of rows) {
-    await applyIn(cluster, namespace, [
-      object('v1', 'Secret', { stringData: { password: 'hunter2' } }, { name: 'db' }),
-      object('v1', 'ConfigMap', { data: { MODE: 'good' } }),
-      renamed('other', object('v1', 'ConfigMap')),
-      renamed('other', deployment(running(), { replicas: 0 })),
-      deployment(running({ image: 'fussy', ...needsPassword, envFrom: [{ configMapRef: { name: 'web' } }] }, pod)),
-      service(),
-    ]);
-  }
-  const everywhere = async (work: (row: (typeof rows)[number]) => Promise<unknown>, thenMs: number): Promise<void> => {
-    for (const row of rows) await work(row);
-    await cluster.sleep(thenMs);
-  };
-  await cluster.sleep(5000);
-  await everywhere(({ namespace }) => writer(namespace).noise(1), 10_000);
-  await everywhere(({ namespace, breakIt }) => breakIt(writer(namespace)), 3000);
-  await everywhere(({ namespace }) => writer(namespace).noise(2), 20_000);
-  await everywhere(({ namespace }) => writer(namespace).noise(3), 20_000);
 });
-afterAll(() => cluster.stop());
+afterEach(() => cluster.stop());
 
-it.each(rows)(
-  'names the write among others: $namespace',
-  async ({ namespace, ask = 'deploy', write, field = '', verdict = 'confirmed' }) => {
-    const found = await blame(cluster, { kind: ask, name: 'web', namespace });
-    const { type, resource, name, fields, author, revision = 0 } = found.write ?? {};
-    expect(`${found.verdict}: ${type} ${resource}/${name}`, JSON.stringify(found.notes)).toBe(`${verdict}: ${write}`);
-    expect(fields?.join()).toContain(field);
-    if (type !== 'deleted') expect(author?.manager).toBe('culprit');
-    expect(found.since?.revision).toBeGreaterThanOrEqual(revision);
-    expect(JSON.stringify(found)).not.toContain(btoa('hunter2'));
+/** Breaks a healthy workload with one write, between harmless ones. */
+async function prepare({ namespace, pod, breakIt }: (typeof rows)[number]): Promise<void> {
+  await applyIn(cluster, '', [
+    object('v1', 'Node', {}, { name: 'node-1', labels: { disk: 'ssd' } }),
+    object('v1', 'Namespace', {}, { name: namespace }),
+  ]);
+  await cluster.sleep(1000);
+  await applyIn(cluster, namespace, [
+    object('v1', 'Secret', { stringData: { password: 'hunter2' } }, { name: 'db' }),
+    object('v1', 'ConfigMap', { data: { MODE: 'good' } }),
+    renamed('other', object('v1', 'ConfigMap')),
+    renamed('other', deployment(running(), { replicas: 0 })),
+    deployment(running({ image: 'fussy', ...needsPassword, envFrom: [{ configMapRef: { name: 'web' } }] }, pod)),
+    service(),
+  ]);
+  const write = writer(namespace);
+  await cluster.sleep(5000);
+  await write.noise(1);
+  await cluster.sleep(10_000);
+  await breakIt(write);
+  await cluster.sleep(3000);
+  for (const round of [2, 3]) {
+    await write.noise(round);
+    await cluster.sleep(20_000);
+  }
+}
 
-    if (found.write) await cluster.run(revertWrite(cluster, found.write));
-    await cluster.waitFor(
-      'a cure',
-      async () => {
-        await cluster.sleep(10_000);
-        const { state, reason } = await cluster.why(`${ask}/web`, namespace);
-        return state === 'ok' || reason === 'PodsUnsettled';
-      },
-      { timeoutMs: 400_000 },
-    );
-    const { spec } = await cluster.client.resource(api.deployments).get({ namespace, name: 'web' });
-    expect(spec.template.metadata?.annotations).toEqual({ restartedAt: '3' });
-  },
-);
+it.each(rows)('names the write among others: $namespace', async (row) => {
+  const { namespace, ask = 'deploy', write, field = '', verdict = 'confirmed' } = row;
+  await prepare(row);
+  const found = await blame(cluster, { kind: ask, name: 'web', namespace });
+  const { type, resource, name, fields, author, revision = 0 } = found.write ?? {};
+  expect(`${found.verdict}: ${type} ${resource}/${name}`, JSON.stringify(found.notes)).toBe(`${verdict}: ${write}`);
+  expect(fields?.join()).toContain(field);
+  if (type !== 'deleted') expect(author?.manager).toBe('culprit');
+  expect(found.since?.revision).toBeGreaterThanOrEqual(revision);
+  expect(JSON.stringify(found)).not.toContain(btoa('hunter2'));
+
+  if (found.write) await cluster.run(revertWrite(cluster, found.write));
+  await cluster.waitFor(
+    'a cure',
+    async () => {
+      await cluster.sleep(10_000);
+      const { state, reason } = await cluster.why(`${ask}/web`, namespace);
+      return state === 'ok' || reason === 'PodsUnsettled';
+    },
+    { timeoutMs: 400_000 },
+  );
+  const { spec } = await cluster.client.resource(api.deployments).get({ namespace, name: 'web' });
+  expect(spec.template.metadata?.annotations).toEqual({ restartedAt: '3' });
+});
 
 it('blames no write for a healthy object, and names the last writers without a history', async () => {
   await applyIn(cluster, 'default', [service()]);

@@ -51,6 +51,9 @@ export function releasedProgram(commit: string): string {
     // Only `kubectl explain` needs the descriptions.
     mkdirSync(join(sources, 'dist'));
     writeFileSync(join(sources, 'dist/descriptions.json'), '{}');
+    // Source maps would take a quarter of the time.
+    for (const file of globSync(join(sources, 'tools/bundle/*.ts')))
+      writeFileSync(file, readFileSync(file, 'utf8').replace('sourcemap: true', 'sourcemap: false'));
     execFileSync(process.execPath, ['tools/bundle/cli.ts'], { cwd: sources, stdio: 'inherit' });
     for (const path of ['sources.tar', 'packages', 'apps', 'node_modules'])
       rmSync(join(sources, path), { recursive: true });

@@ -1,13 +1,11 @@
 import { describe, expect, it } from 'vitest';
-import { membershipBugs } from '../planted/membership.ts';
-import { calibrate } from '../run/calibrate.ts';
 import { runSeeds } from '../run/run-seeds.ts';
 import { describeSummary, summarize } from '../run/summary.ts';
 import { faultNames, simulate } from './simulate.ts';
 
 const seeds = Number(process.env.TRIREME_SEEDS ?? 80);
 
-describe('membership under faults', { timeout: 3_600_000 }, () => {
+describe('membership under faults', () => {
   it(`keeps its guarantees in ${seeds} seeds`, async ({ signal }) => {
     const startedMs = performance.now();
     const tally = await runSeeds({ subject: 'membership', from: 1, seeds, workers: 1, signal });
@@ -22,12 +20,6 @@ describe('membership under faults', { timeout: 3_600_000 }, () => {
         (name) => !tally.counts[name],
       ),
     ).toEqual([]);
-  });
-
-  it('finds a planted bug with each checker', async ({ signal }) => {
-    const bugs = [...new Map(membershipBugs.toReversed().map((bug) => [bug.checker, bug])).values()];
-    const found = await calibrate({ subject: 'membership', seeds: 200, bugs, signal });
-    expect(found.map(({ checker }) => checker)).toEqual(bugs.map(({ checker }) => checker));
   });
 
   it('repeats a seed, event by event', async () => {

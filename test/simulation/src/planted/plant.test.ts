@@ -18,5 +18,5 @@ describe('planted bugs', () => {
     expect(bugs).toHaveLength(names.length);
     const found = await calibrate({ seeds: 500, bugs, signal });
     expect(found.filter(({ seeds }) => seeds === undefined).map(({ bug }) => bug.name)).toEqual([]);
-  }, 3_600_000);
+  });
 });
