@@ -8,7 +8,9 @@ export function testAffected(root: string, base = defaultBase(root)): number {
     env: { ...process.env, TRIREME_EGRESS: 'off' },
     stdio: 'inherit',
   });
-  console.log('--affected left out the simulations and the tests on real clusters. ./trireme test runs them.');
+  console.log(
+    '--affected left out the simulations, real clusters, and whole-cluster tests of packages that do not import the change. ./trireme test runs them.',
+  );
   return status ?? 1;
 }
 

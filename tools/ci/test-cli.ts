@@ -3,11 +3,11 @@ import { existsSync, globSync } from 'node:fs';
 import { join, relative, resolve } from 'node:path';
 import { packageNameOf } from './unit-tests.ts';
 
-// npm run test: runs all unit tests with nx, which skips packages with unchanged inputs, or vitest in one package.
+// npm run test: runs all unit tests, or those of one package.
 const root = join(import.meta.dirname, '../..');
 const [name, ...options] = process.argv.slice(2);
 
-if (name === undefined) run('nx', ['run-many', '-t', 'test', '--output-style=static'], root);
+if (name === undefined) run('vitest', ['run'], root);
 if (name === '--help' || name === '-h') {
   console.log(`Runs all unit tests, the tests of one package, or one file.
 

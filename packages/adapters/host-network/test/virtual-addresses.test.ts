@@ -75,7 +75,7 @@ real('the kernel removes an address that is not extended', async () => {
   expect(held).toMatchObject({ local: '10.111.0.51', prefixlen: 32 });
   expect(held?.valid_life_time).toBeGreaterThan(900);
   await addresses.hold('10.111.0.51', 1);
-  await expect.poll(() => heldBy(one, '10.111.0.51'), { timeout: 20_000 }).toEqual([]);
+  await expect.poll(() => heldBy(one, '10.111.0.51')).toEqual([]);
   await addresses.release('10.111.0.51');
 });
 

@@ -5,6 +5,7 @@ import { pemBlocks, pemText } from '@trireme/base';
 import { createApiClient } from '@trireme/client';
 import { createCluster, type ServedCluster } from '@trireme/cluster/node';
 import { createCa, createPodCertificates, createPodKey, issue } from '@trireme/pki';
+import { waitFor } from '@trireme/programs';
 import { clustertrustbundles, podcertificaterequests, pods, secrets } from '@trireme/schema/resources';
 import type { PodCertificateRequest } from '@trireme/schema/types/certificates/v1';
 import { afterAll, beforeAll, expect, it } from 'vitest';
@@ -36,7 +37,7 @@ spec:
   nodeName: node-1
   containers: [{ name: web, image: example/web }]
   volumes: [{ name: tls, projected: { sources: [{ podCertificate: { credentialBundlePath: all.pem, ${source} } }] } }]`);
-  return await cluster.waitFor('a request', async () => {
+  return await waitFor(cluster, 'a request', async () => {
     const { items } = await cluster.client
       .resource(podcertificaterequests)
       .list({ fieldSelector: `spec.podName=${name}` });
@@ -47,7 +48,8 @@ spec:
 const bundlesOf = async (signerName: string) =>
   (await cluster.client.resource(clustertrustbundles).list({ fieldSelector: `spec.signerName=${signerName}` })).items;
 const runs = (name: string) =>
-  cluster.waitFor(
+  waitFor(
+    cluster,
     name,
     async () => (await cluster.client.resource(pods).get({ name, namespace })).status?.phase === 'Running',
   );
@@ -172,7 +174,8 @@ it('a trust bundle has only distinct CAs', async () => {
 });
 
 it('the CA of the API server is a trust bundle', async () => {
-  const { spec } = await cluster.waitFor(
+  const { spec } = await waitFor(
+    cluster,
     'the bundle',
     async () => (await bundlesOf('kubernetes.io/kube-apiserver-serving'))[0],
   );

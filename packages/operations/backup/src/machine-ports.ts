@@ -1,4 +1,4 @@
-import { cpSync, existsSync, mkdirSync, renameSync, rmSync } from 'node:fs';
+import { cpSync, existsSync, mkdirSync, readdirSync, renameSync, rmSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { dirname, join, relative } from 'node:path';
 import { isPeerListening } from '@trireme/adapter-peer';
@@ -79,7 +79,7 @@ function change(step: FileStep): unknown {
     case 'copy':
       return keepCopy(step.from, step.to);
     case 'set-aside':
-      return setAside(step.directory, step.prefix, step.nowMs);
+      return setAside(step.directory, step.prefix, step.nowMs, step);
     case 'install':
       // File by file, because log and state can be mount points.
       for (const path of pathsIn(step.from).flatMap(pathsIn))
@@ -100,6 +100,9 @@ function keepCopy(from: string, to: string): void {
   try {
     for (const name of ['member.json', 'pki', 'log', 'state'].filter((each) => existsSync(join(from, each))))
       cpSync(join(from, name), join(to, name), { recursive: true });
+    // The recovery rewrites the original, so the copy must be on the disk first.
+    for (const path of [...readdirSync(to, { recursive: true, encoding: 'utf8' }), '.', '..'])
+      syncDirectory(join(to, path));
   } catch (cause) {
     rmSync(to, { recursive: true, force: true });
     throw new CodedError('cannot-write', `keep a copy of the data: ${messageOf(cause)}. Nothing was changed`, {

@@ -52,6 +52,12 @@ it.each<[string, Partial<TargetRequest>, Partial<Sources>, string]>([
   ['$KUBECONFIG without a cluster here', { effect: 'saves' }, prod, 'prod, $KUBECONFIG'],
   ['~/.kube/config last', { ...user, ...changes }, {}, 'home, ~/.kube/config'],
   ['a node, if the command accepts it', { ...changes, accepts: 'node' }, node, 'joined, this machine'],
+  [
+    'no node that has not joined',
+    { accepts: 'node' },
+    { node: cluster('left', '', { cas: [] }) },
+    'home, ~/.kube/config',
+  ],
   ['no node otherwise', {}, node, 'home, ~/.kube/config'],
   ['an empty directory to fill', { ...machine, accepts: 'empty-directory' }, prod, 'trireme, this machine'],
   [
@@ -96,6 +102,9 @@ it("gives a user's kubeconfig the members of its own cluster only", () => {
   const spare = (variable: Target) => choose(user, { ...onlyShop, variable }).target.spareUrls;
   expect(spare(cluster('alias', 'shop'))).toEqual(['https://shop', 'https://m1']);
   expect(spare(cluster('shop', 'other'))).toEqual([]);
+  expect(choose({ ...user, ...changes }, { ...onlyShop, variable: cluster('drill', 'shop') }).target.spareUrls).toEqual(
+    [],
+  );
 });
 
 it('names the flag for another cluster of this machine', () => {

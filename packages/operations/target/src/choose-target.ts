@@ -12,8 +12,8 @@ export interface TargetRequest {
    */
   readonly as: 'user' | 'administrator' | 'machine';
   readonly effect: Effect;
-  /** The command also works without a member: on a machine with only a node, or on a directory that it fills. */
-  readonly accepts?: 'node' | 'empty-directory' | undefined;
+  /** The command also works without a member: on a machine with only a node, even one that has not joined, or on a directory that it fills. */
+  readonly accepts?: 'node' | 'any-node' | 'empty-directory' | undefined;
   /** For messages: the flag that gave `name`, and the flag for another cluster. Default: --name and --context. */
   readonly nameFlag?: '--cluster';
   readonly otherFlag?: '--kubeconfig';
@@ -79,7 +79,7 @@ export function chooseTarget(request: TargetRequest, sources: Sources): Choice {
     const isOwnContext = as === 'user' && hasCluster && !variable && hasCode(home, 'no-context');
     return isOwnContext ? fromMachine('--context') : { target: required(variable ?? home), source: '--context' };
   }
-  if (variable && as === 'user') return fromVariable(required(variable), own, sources);
+  if (variable && as === 'user') return fromVariable(request, required(variable), own, sources);
   if (hasCluster || as === 'machine')
     return { ...fromMachine('this machine'), other: otherInVariable(request, required(own), sources) };
   const current = variable ?? home;
@@ -111,7 +111,7 @@ export function noCluster(name: string, others: readonly string[]): CodedError {
 
 function ownCluster({ name: given, dataDir, accepts }: TargetRequest, { kept, server, node }: Sources): Found {
   const member = server.members.length > 0 || accepts === 'empty-directory' ? server : undefined;
-  const onlyNode = accepts === 'node' ? node : undefined;
+  const onlyNode = accepts === 'any-node' || (accepts === 'node' && node?.cas.length) ? node : undefined;
   if (dataDir !== undefined) {
     const why = `read ${dataDir}: it holds no member. Start one with: ./trireme server`;
     return member ?? onlyNode ?? new CodedError('no-member', why);
@@ -132,8 +132,9 @@ function asUser(own: Target, { ownContexts }: Sources): Target {
   return isSame(own, user) ? { ...own, login: user.login, urls: user.urls } : user;
 }
 
-function fromVariable(target: Target, own: Found, sources: Sources): Choice {
-  const twin = twinOf(target, sources);
+function fromVariable({ effect }: TargetRequest, target: Target, own: Found, sources: Sources): Choice {
+  // A restored copy has the CA of its original, so only a command that reads may turn to other members.
+  const twin = effect === 'reads' ? twinOf(target, sources) : undefined;
   const known = twin ? [...twin.urls, ...twin.knownMembers.map(({ url }) => url)] : [];
   const spareUrls = [...new Set(known)].filter((url) => !target.urls.includes(url));
   const isOther = !(own instanceof Error) && differs(own, target);

@@ -1,4 +1,5 @@
 import { createHttpsTransport } from '@trireme/adapter-http';
+import { waitFor, waitLimit } from '@trireme/programs';
 import { logLines } from '@trireme/simulated-runtime';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { createCluster, type ServedCluster } from '../src/node/index.ts';
@@ -49,7 +50,7 @@ describe('a cluster over HTTPS', () => {
 
   withKubectl('takes manifests, logs and commands from kubectl', async () => {
     expect(await kubectl(['apply', '-f', '-'], webManifest)).toBe('deployment.apps/web created\nservice/web created\n');
-    const rollout = await kubectl(['rollout', 'status', 'deployment/web', '--timeout=100s']);
+    const rollout = await kubectl(['rollout', 'status', 'deployment/web', waitLimit]);
     expect(rollout).toMatch(/successfully rolled out\n$/);
     expect(await kubectl(['logs', 'deployment/web'])).toBe('hi\n');
     expect(await kubectl(['exec', 'deployment/web', '--', 'echo', 'out of the pod'])).toBe('out of the pod\n');
@@ -57,7 +58,7 @@ describe('a cluster over HTTPS', () => {
 
   withKubectl('keeps its address when a member dies', async () => {
     cluster.members[0]?.kill();
-    await cluster.waitFor('a leader', () => cluster.leader());
+    await waitFor(cluster, 'a leader', () => cluster.leader());
     expect(await kubectl(['get', 'deployment', 'web', '-o', 'name'])).toBe('deployment.apps/web\n');
   });
 });

@@ -9,7 +9,7 @@ const run = promisify(execFile);
 /** The kubectl in the environment variable KUBECTL, or on PATH; undefined if there is none. */
 export function findKubectl(): string | undefined {
   const path = process.env.KUBECTL || 'kubectl';
-  return spawnSync(path, ['version', '--client'], { timeout: 60_000 }).status === 0 ? path : undefined;
+  return spawnSync(path, ['version', '--client']).status === 0 ? path : undefined;
 }
 
 /** kubectl with a separate kubeconfig and home directory. */
@@ -31,7 +31,7 @@ export function createKubectl(path: string, kubeconfig: string): Kubectl {
   writeFileSync(file, kubeconfig, { mode: 0o600 });
   const env = { PATH: process.env.PATH, HOME: home, KUBECONFIG: file };
   const finish = (args: readonly string[], input: string): Promise<Printed> => {
-    const running = run(path, [...args], { env, timeout: 110_000 });
+    const running = run(path, [...args], { env });
     running.child.stdin?.end(input);
     return running;
   };

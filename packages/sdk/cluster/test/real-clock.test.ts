@@ -1,4 +1,5 @@
 import { createHttpsTransport } from '@trireme/adapter-http';
+import { waitFor } from '@trireme/programs';
 import { endpointslices, pods } from '@trireme/schema/resources';
 import type { Service } from '@trireme/schema/types/core/v1';
 import { exitAfter, logLines } from '@trireme/simulated-runtime';
@@ -28,12 +29,12 @@ describe('a cluster on the real clock, without a socket', () => {
 
   it('rolls out a Deployment on both nodes', async () => {
     await cluster.apply(webManifest);
-    const web = await cluster.waitFor('the rollout', () => rolledOut(cluster));
+    const web = await waitFor(cluster, 'the rollout', () => rolledOut(cluster));
     expect(web.status?.readyReplicas).toBe(3);
     const found = await podsOf(cluster);
     expect(found.every(isReady)).toBe(true);
     expect(new Set(found.map(({ spec }) => spec.nodeName))).toEqual(new Set(['node-1', 'node-2']));
-    const served = await cluster.waitFor('three endpoints', async () => {
+    const served = await waitFor(cluster, 'three endpoints', async () => {
       const ips = await servedBy(cluster);
       return ips.length === 3 && ips;
     });
@@ -51,7 +52,7 @@ describe('a cluster on the real clock, without a socket', () => {
     expect(clusterIPs).toEqual([expect.stringMatching(/^10\.96\./), expect.stringMatching(/^fd00:10:96::/)]);
     const wanted = (await podsOf(cluster)).flatMap(({ status }) => status?.podIPs?.map(({ ip }) => ip) ?? []);
     expect(wanted).toHaveLength(6);
-    await cluster.waitFor('endpoints of both families', async () => {
+    await waitFor(cluster, 'endpoints of both families', async () => {
       const slices = await cluster.client.resource(endpointslices).list({ namespace: 'default' });
       const own = slices.items.filter(({ metadata }) => metadata.labels?.['kubernetes.io/service-name'] === 'both');
       const served = own.flatMap(({ endpoints = [] }) => endpoints.flatMap(({ addresses }) => addresses));
@@ -64,9 +65,9 @@ describe('a cluster on the real clock, without a socket', () => {
     await cluster.apply(pod('talks', 'example/talks'));
     const phaseOf = async (name: string) =>
       (await cluster.client.resource(pods).get({ namespace: 'default', name })).status?.phase;
-    await cluster.waitFor('the end of the task', async () => (await phaseOf('task')) === 'Succeeded');
-    await cluster.waitFor('a pod that talks', async () => (await phaseOf('talks')) === 'Running');
-    await cluster.waitFor('its words', async () => (await logs(cluster, 'talks')) === 'hello\nworld\n');
+    await waitFor(cluster, 'the end of the task', async () => (await phaseOf('task')) === 'Succeeded');
+    await waitFor(cluster, 'a pod that talks', async () => (await phaseOf('talks')) === 'Running');
+    await waitFor(cluster, 'its words', async () => (await logs(cluster, 'talks')) === 'hello\nworld\n');
   });
 
   it('tells each request with its user, its object and its outcome', async () => {
@@ -89,7 +90,7 @@ describe('a cluster on the real clock, without a socket', () => {
   });
 
   it('continues without its dead leader, which later returns with its data', async () => {
-    const dead = await cluster.waitFor('a leader', () => cluster.leader());
+    const dead = await waitFor(cluster, 'a leader', () => cluster.leader());
     dead.kill();
     expect(dead.running).toBe(false);
     await expect(dead.handler({ method: 'GET', path: '/version', headers: {} }, { address: '' })).rejects.toMatchObject(
@@ -97,10 +98,10 @@ describe('a cluster on the real clock, without a socket', () => {
         code: 'unreachable',
       },
     );
-    await cluster.waitFor('another leader', () => cluster.leader());
+    await waitFor(cluster, 'another leader', () => cluster.leader());
     await cluster.apply(pod('meanwhile', 'example/talks'));
     await dead.restart();
-    const answer = await cluster.waitFor('the data on the restarted member', async () => {
+    const answer = await waitFor(cluster, 'the data on the restarted member', async () => {
       const { status } = await dead.handler(
         { method: 'GET', path: '/api/v1/namespaces/default/pods/meanwhile', headers: {} },
         { address: '', certificate: { commonName: 'test', organizations: ['system:masters'], fingerprint: '' } },

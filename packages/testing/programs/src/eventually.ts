@@ -25,3 +25,15 @@ export async function eventually<T>(what: string, ask: () => Promise<T | undefin
     await sleep(pauseAfter(waitedMs));
   }
 }
+
+/** `waitFor` of a cluster on the real clock, whose own default limit is too short for a busy machine. */
+export function waitFor<T>(
+  cluster: { waitFor<R>(what: string, condition: () => Promised<R>, options: { timeoutMs: number }): Promise<R> },
+  what: string,
+  condition: () => Promised<T>,
+): Promise<T> {
+  return cluster.waitFor(what, condition, { timeoutMs: hangMs });
+}
+
+type Absent = undefined | null | false;
+type Promised<T> = Absent | T | Promise<Absent | T>;

@@ -12,7 +12,7 @@
 
 export { bundledProgram } from './bundled-program.ts';
 export { type EtcdProcess, startEtcd } from './etcd.ts';
-export { eventually, hangMs, waitLimit } from './eventually.ts';
+export { eventually, hangMs, waitFor, waitLimit } from './eventually.ts';
 export { freePorts } from './free-ports.ts';
 export { canRunContainers, hasPrograms } from './has-programs.ts';
 export { hasCommit, releasedProgram } from './released-program.ts';

@@ -32,7 +32,7 @@ async function findLog(part: MemberPart | NodePart | 'up', options: LogsOptions)
   const memberPart = memberParts.find((each) => each === part);
   const ownNode = nodePart && options.dataDir === undefined ? logOfOwnNode(nodePart, options) : undefined;
   // A machine that is only a node has no kubeconfig of its cluster.
-  const cluster = options.target({ accepts: ownNode?.source && 'node' });
+  const cluster = options.target({ accepts: ownNode?.source && 'any-node' });
   const open = (source: LogSource) =>
     openLog(source, options).catch((cause: unknown) => notOpened(cluster.name, cause));
   if (cluster.keeper) return open(logOfUp(requireSpec(cluster.name), part, options));

@@ -205,17 +205,21 @@ it.for(rows)('with two clusters, %s %s takes that of the %s, and names both', as
   expect(asked).toEqual(isOffline(name, args) ? [] : [means === 'machine' ? 'machine as admin' : 'variable as ann']);
 });
 
-it.for(rows)('with one cluster and a dead address, %s %s reaches it', async ([name, args, means, says]) => {
-  const dead = 'https://127.0.0.1:1';
-  const { lines, asked } = await run(name, args, own.configOf(own.ann, dead));
-  const chosen = means === 'machine' ? `${own.url} (from this machine)` : `${dead} (from $KUBECONFIG)`;
-  const isSpared = means === 'variable' && !isOffline(name, args);
-  expect(lines).toEqual([
-    ...(says ? [`Using the cluster trireme at ${chosen}.\n`] : []),
-    ...(isSpared ? [expect.stringContaining(`${dead} of $KUBECONFIG does not answer`)] : []),
-  ]);
-  expect(asked).toEqual(isOffline(name, args) ? [] : [means === 'machine' ? 'machine as admin' : 'machine as ann']);
-});
+it.for(rows)(
+  'with one cluster and a dead address, %s %s reaches it unless it writes as the user',
+  async ([name, args, means, says]) => {
+    const dead = 'https://127.0.0.1:1';
+    const { lines, asked } = await run(name, args, own.configOf(own.ann, dead));
+    const chosen = means === 'machine' ? `${own.url} (from this machine)` : `${dead} (from $KUBECONFIG)`;
+    const isSpared = means === 'variable' && !isOffline(name, args) && !says;
+    expect(lines).toEqual([
+      ...(says ? [`Using the cluster trireme at ${chosen}.\n`] : []),
+      ...(isSpared ? [expect.stringContaining(`${dead} of $KUBECONFIG does not answer`)] : []),
+    ]);
+    const isAdministrator = means === 'machine' && !isOffline(name, args);
+    expect(asked).toEqual(isAdministrator ? ['machine as admin'] : isSpared ? ['machine as ann'] : []);
+  },
+);
 
 it.each(flagged)('%s names the cluster of its flag', async (name, args) => {
   const { lines } = await run(name, args, other.configOf(other.ann));

@@ -18,6 +18,7 @@ export {
   awaitsNetworkPlugin,
   isNodeReady,
   isNodeSimulated,
+  networkNotReady,
   networkPoliciesAnnotation,
   simulatedUsageNote,
 } from './node-state.ts';

@@ -6,10 +6,13 @@ export function isNodeReady({ status }: Pick<Node, 'status'>): boolean {
   return isConditionTrue(status?.conditions, 'Ready');
 }
 
+/** The start of a Ready condition's message, as upstream's kubelet writes it. */
+export const networkNotReady = 'container runtime network not ready';
+
 /** The node would be Ready if its runtime had a network for pods. The kubelet lists the runtime's own problems first. */
 export function awaitsNetworkPlugin(node: Node | undefined): boolean {
   const ready = node?.status?.conditions?.find(({ type }) => type === 'Ready');
-  return ready?.status === 'False' && ready.message?.startsWith('container runtime network not ready') === true;
+  return ready?.status === 'False' && ready.message?.startsWith(networkNotReady) === true;
 }
 
 /** On a Node: 'off' if it leaves NetworkPolicies to a network plugin. */

@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs';
-import { basename, join, relative } from 'node:path';
+import { basename, dirname, join, relative } from 'node:path';
 import { moveDurably, pathsIn, timeInName } from '@trireme/adapter-system';
 import { hasLogIn } from '@trireme/etcd-server';
 import type { DirectoryFacts } from '@trireme/membership';
@@ -45,8 +45,13 @@ export async function inspectDirectory(directory: string): Promise<DirectoryFact
  * Moves a member's files into a new directory PREFIX-TIME inside its data directory, and returns its path. Undefined if there are
  * none. The record goes first, so an interruption leaves a directory on which no member starts.
  */
-export function setAside(directory: string, prefix: string, nowMs: number): string | undefined {
-  const files = pathsOfMember(directory);
+export function setAside(
+  directory: string,
+  prefix: string,
+  nowMs: number,
+  { keepsKeys = false } = {},
+): string | undefined {
+  const files = pathsOfMember(directory).filter((file) => !keepsKeys || dirname(file) !== join(directory, 'pki'));
   if (files.length === 0) return undefined;
   const kept = join(directory, `${prefix}-${timeInName(nowMs)}`);
   for (const file of files) moveDurably(file, join(kept, relative(directory, file)));

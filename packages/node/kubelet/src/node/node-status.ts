@@ -1,6 +1,6 @@
 import { canonicalQuantity, timeText } from '@trireme/api-machinery';
 import type { ImageInfo, RuntimeCondition, RuntimeFeatures } from '@trireme/ports';
-import { type CloudNode, cloudNodeSpec } from '@trireme/rules/nodes';
+import { type CloudNode, cloudNodeSpec, networkNotReady } from '@trireme/rules/nodes';
 import { declaredFeatures } from '@trireme/rules/pods';
 import type {
   Node,
@@ -16,7 +16,7 @@ import { type PressureCondition, pressureConditions } from './node-pressure.ts';
 /** The conditions that every CRI runtime must report. Others do not affect the node. */
 const required = [
   { type: 'RuntimeReady', what: 'container runtime not ready' },
-  { type: 'NetworkReady', what: 'container runtime network not ready' },
+  { type: 'NetworkReady', what: networkNotReady },
 ] as const;
 
 /** The properties of a machine. They do not change while the kubelet runs. */

@@ -94,6 +94,11 @@ it.each([
   expect(steps.find((step) => step.type === 'secrets')?.secrets.encryptionKey).toEqual(encryptionKey);
 });
 
+it('never leaves a cluster of up without its keys', () => {
+  const { steps } = plan({ destination: cluster }, { directories: both });
+  expect(steps.filter(({ type }) => type === 'set-aside')).toMatchObject([{ keepsKeys: true }, { keepsKeys: true }]);
+});
+
 it('raises the revision by one rule for every entrance, unless a flag says by how much', () => {
   const raises = (bumpRevision?: number) =>
     [

@@ -58,7 +58,8 @@ export function planRestore(request: Request, facts: SnapshotFacts, names: Names
   const replace = (directory: string): readonly Step[] => [
     // Until this note changes, no server starts here.
     { type: 'note', directory, note: { type: 'outdated' } },
-    { type: 'set-aside', directory, prefix: keptPrefix, nowMs },
+    // A cluster of `up` keeps its CAs, so they must also survive a restore that is interrupted.
+    { type: 'set-aside', directory, prefix: keptPrefix, nowMs, keepsKeys: destination.type === 'cluster' },
     { type: 'install', from: scratchOf(directory), to: directory },
     { type: 'secrets', directory, secrets },
   ];

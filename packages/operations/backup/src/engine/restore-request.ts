@@ -91,8 +91,14 @@ export type FileStep =
   | { readonly type: 'rename'; readonly from: string; readonly to: string }
   /** Copies record, keys, log and state. */
   | { readonly type: 'copy'; readonly from: string; readonly to: string }
-  /** Moves the same files into PREFIX-TIME in the directory. */
-  | { readonly type: 'set-aside'; readonly directory: string; readonly prefix: string; readonly nowMs: number }
+  /** Moves the same files into PREFIX-TIME in the directory. With `keepsKeys`, the keys stay. */
+  | {
+      readonly type: 'set-aside';
+      readonly directory: string;
+      readonly prefix: string;
+      readonly nowMs: number;
+      readonly keepsKeys: boolean;
+    }
   /** Moves log and state. */
   | { readonly type: 'install'; readonly from: string; readonly to: string }
   | { readonly type: 'note'; readonly directory: string; readonly note: NextStart | undefined }

@@ -16,7 +16,7 @@ import { createSystemTime, pathsIn } from '@trireme/adapter-system';
 import { createProgress, type Progress } from '@trireme/adapter-terminal';
 import { readNodeIdentity } from '@trireme/agent';
 import { CodedError, messageOf } from '@trireme/base';
-import { writeNextStart } from '@trireme/membership/node';
+import { readMemberRecord, writeNextStart } from '@trireme/membership/node';
 import type { FlagReader, UninstallOptions } from '../setup-request.ts';
 import { findInstallation, type Installation } from './find-installation.ts';
 import { type Departure, leaveCluster, readStanding, type Standing } from './leave-cluster.ts';
@@ -43,10 +43,11 @@ export async function runUninstall(flags: FlagReader, options: UninstallOptions)
   const hasUnit = parts.some((part) => existsSync(serviceFiles(part).unit));
   if (!hasUnit && dataPaths(installation).length === 0 && !programPaths().includes('/opt/trireme'))
     return progress.line('This machine has no server and no node. To remove a cluster of `up`: ./trireme down --purge');
-  const standing = await readStanding(
-    server,
-    nodes.flatMap(({ paths }) => readNodeIdentity(paths.root)?.endpoints ?? []),
-  );
+  const identities = nodes.flatMap(({ paths }) => readNodeIdentity(paths.root) ?? []);
+  const endpoints = identities.flatMap((identity) => identity.endpoints);
+  const name = readMemberRecord(server.dataDir)?.clusterName ?? identities[0]?.clusterName;
+  if (name) progress.line(`Using the cluster ${name}${endpoints[0] ? ` at ${endpoints[0]}` : ''} (from this machine).`);
+  const standing = await readStanding(server, endpoints);
   const deletesData = await decideOnData(installation, standing, options);
   const failures: string[] = [];
   const departure = await takeDown(progress, installation, standing, failures);

@@ -67,7 +67,10 @@ export interface CreateClusterOptions {
   readonly admission?: AdmissionControl;
   /** Versions of the built-in API to switch on or off, as kube-apiserver's `--runtime-config`. */
   readonly runtimeConfig?: string;
-  /** @deprecated Has no effect: every cluster marks a pod before it removes it. */
+  /**
+   * Has no effect: every cluster marks a pod before it removes it.
+   * @deprecated
+   */
   readonly podRemovalDelayMs?: number;
   /** Signs service account tokens. Default: a signer whose tokens only this cluster can verify. */
   readonly tokenSigner?: TokenSigner;

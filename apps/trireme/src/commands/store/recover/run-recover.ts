@@ -13,8 +13,14 @@ export async function runRecover(options: RecoverOptions & ClusterOptions): Prom
 
 function placeOf(options: RecoverOptions & ClusterOptions): Target | string {
   const { cluster, member, dataDir } = options;
-  if (cluster !== undefined && member !== undefined)
-    return options.target({ name: cluster, nameFlag: '--cluster', dataDir: undefined });
+  if (cluster !== undefined && member !== undefined) {
+    const target = options.target({ name: cluster, nameFlag: '--cluster', dataDir: undefined });
+    if (target.keeper) return target;
+    throw new CodedError(
+      'no-cluster',
+      `recover member ${member}: ${cluster} is not a cluster of up. On the server to keep, run: ./trireme recover`,
+    );
+  }
   if (dataDir === undefined || cluster !== undefined)
     throw new CodedError('bad-flag', 'recover a member: give --data-dir, or --cluster with --member.');
   // The record of `store serve` has the same file name, one directory further down.
