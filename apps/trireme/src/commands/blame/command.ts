@@ -22,7 +22,7 @@ export function registerBlame(program: Command): void {
       ),
     ({ revert }) => (revert !== undefined || process.stdin.isTTY ? 'changes' : 'reads'),
   ).action(async (object: string, name: string | undefined, options: BlameOptions) => {
-    const { runBlame } = await import('./run-blame.ts');
+    const { runBlame } = await import('../on-simulated-cluster.ts');
     await runBlame(name === undefined ? object : `${object}/${name}`, options);
   });
 }

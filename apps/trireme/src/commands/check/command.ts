@@ -56,7 +56,7 @@ Only reads the cluster, which can be any Kubernetes. Exits with 1 if a loss leav
       ),
     'reads',
   ).action(async (options: CheckClusterOptions) => {
-    const { runCheckResilience } = await import('./check-resilience.ts');
+    const { runCheckResilience } = await import('../on-simulated-cluster.ts');
     await runCheckResilience(options);
   });
 }

@@ -7,7 +7,7 @@ import { homeOf } from '@trireme/dev-cluster';
 import { createCa, issue, kubeconfig } from '@trireme/pki';
 import { silentLogger } from '@trireme/ports';
 import type { Command } from 'commander';
-import { afterAll, beforeAll, beforeEach, expect, it, vi } from 'vitest';
+import { afterAll, afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { createProgram } from '../../program.ts';
 import type { ClusterOptions } from './cluster-options.ts';
 
@@ -120,10 +120,9 @@ function write(file: string, text: string): void {
   writeFileSync(file, text);
 }
 
-beforeAll(async () => {
+// New clusters for each test: a command that has failed can still send requests.
+beforeEach(async () => {
   [own, other] = await Promise.all([startCluster('machine'), startCluster('variable')]);
-});
-beforeEach(() => {
   vi.stubEnv('HOME', directory);
   vi.stubEnv('TRIREME_HOME', join(directory, 'home'));
   vi.stubEnv('KUBECONFIG', join(directory, 'kubeconfig'));
@@ -141,10 +140,8 @@ beforeEach(() => {
   );
   write(join(directory, 'registries'), 'mirrors: { docker.io: { endpoint: ["https://127.0.0.1:1"] } }');
 });
-afterAll(async () => {
-  await Promise.all([own.server.close(0), other.server.close(0)]);
-  rmSync(directory, { recursive: true });
-});
+afterEach(() => Promise.all([own.server.close(0), other.server.close(0)]));
+afterAll(() => rmSync(directory, { recursive: true }));
 
 /** Returns the lines about the choice, and who was asked as whom. */
 async function run(name: string, args: string, variable: string) {

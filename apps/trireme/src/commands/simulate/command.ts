@@ -58,7 +58,7 @@ export function registerSimulate(program: Command): void {
       ),
     )
     .action(async (command: readonly string[], flags: SimulateFlags) => {
-      const { runSimulate } = await import('./run-simulate.ts');
+      const { runSimulate } = await import('../on-simulated-cluster.ts');
       await runSimulate(command, steps, flags);
     });
 }

@@ -20,7 +20,7 @@ export function registerTypes(program: Command): void {
     .addHelpText('after', examples('types config/crd/bases > src/resources.ts'))
     .action(async (paths: readonly string[], { recursive = false, library }: TypesFlags) => {
       const { readManifestFiles } = await import('../options/manifest-files.ts');
-      const { generateTypes } = await import('@trireme/cluster/node');
+      const { generateTypes } = await import('../on-simulated-cluster.ts');
       const manifests = await readManifestFiles(paths, { recursive });
       process.stdout.write(generateTypes(manifests, library));
     });

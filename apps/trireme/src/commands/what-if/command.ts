@@ -29,7 +29,7 @@ export function registerWhatIf(program: Command): void {
       ),
     ({ save }) => (save ? 'saves' : 'reads'),
   ).action(async (drain: string | undefined, nodes: readonly string[], options: WhatIfOptions) => {
-    const { runWhatIf } = await import('./run-what-if.ts');
+    const { runWhatIf } = await import('../on-simulated-cluster.ts');
     await runWhatIf(drain === undefined ? undefined : nodes, options);
   });
 }
