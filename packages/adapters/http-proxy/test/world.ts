@@ -4,6 +4,7 @@ import { type AddressInfo, connect, createServer as createTcpServer, type Socket
 import type { Metrics } from '@trireme/base/metrics';
 import type { HttpListener, HttpRule } from '@trireme/http-routing';
 import { silentLogger } from '@trireme/ports';
+import { freePorts } from '@trireme/programs';
 import { matchesPassword } from '../src/access/matches-password.ts';
 import type { HttpProxyOptions } from '../src/create-http-proxy.ts';
 import { createHttpProxy, type HttpProxy } from '../src/index.ts';
@@ -64,13 +65,9 @@ export async function startProxy(
   };
 }
 
-/** A port that nothing listens on. */
+/** A port that nothing listens on, and that no other test takes. */
 export async function freePort(): Promise<number> {
-  const server = createTcpServer().listen(0, host);
-  await once(server, 'listening');
-  const { port } = server.address() as AddressInfo;
-  server.close();
-  await once(server, 'close');
+  const [port = 0] = await freePorts(1);
   return port;
 }
 

@@ -141,7 +141,7 @@ function installNode(node: string, target: string): void {
   if (!system) {
     writeReleaseFile(target, readFileSync(node), 0o755);
     // A build that loads libraries from beside its own file works only there.
-    if (spawnSync(target, ['--version']).status === 0) return;
+    if (startProblem(target) === undefined) return;
     rmSync(target);
   }
   symlinkSync(system ?? node, target);
@@ -154,9 +154,12 @@ function writeReleaseFile(file: string, content: Uint8Array | string, mode: numb
   chmodSync(file, mode);
 }
 
-/** Why the command of a release does not start; undefined if it does. */
-export function startProblem(command: string): string | undefined {
+/** Why a program does not start; undefined if it does. */
+export function startProblem(command: string, attempts = 1000): string | undefined {
   const { error, status, stderr } = spawnSync(command, ['--version'], { encoding: 'utf8' });
+  // A child that another thread forked while the file was written holds it open for a moment.
+  if ((error as NodeJS.ErrnoException | undefined)?.code === 'ETXTBSY' && attempts > 1)
+    return startProblem(command, attempts - 1);
   return status === 0 ? undefined : (error?.message ?? stderr.trim());
 }
 
