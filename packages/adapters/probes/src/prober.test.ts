@@ -2,6 +2,7 @@ import { createServer, type Server } from 'node:http';
 import { createServer as createHttp2Server, type ServerHttp2Stream } from 'node:http2';
 import { type AddressInfo, createServer as createTcpServer, type Server as NetServer } from 'node:net';
 import { kubernetesMinor } from '@trireme/base/kubernetes-release';
+import { freePorts } from '@trireme/programs';
 import { afterEach, describe, expect, it } from 'vitest';
 import { createProber } from './prober.ts';
 
@@ -15,11 +16,9 @@ async function listen(server: NetServer): Promise<number> {
   return (server.address() as AddressInfo).port;
 }
 
-/** A port on which nothing listens any more. */
+/** A port that nothing listens on, and that no other test takes. */
 async function closedPort(): Promise<number> {
-  const server = createTcpServer();
-  const port = await listen(server);
-  await new Promise((resolve) => server.close(resolve));
+  const [port = 0] = await freePorts(1);
   return port;
 }
 

@@ -113,6 +113,22 @@ it('mounts an attached volume, and releases it after its last pod', async () => 
   expect(await inUse(node)).toEqual([]);
 });
 
+it('unstages a volume once, also if the periodic clean-up finds it meanwhile', async () => {
+  const node = await createTestNode();
+  const disks = node.drivers.start(driver, { capabilities: ['STAGE_UNSTAGE_VOLUME'] });
+  await settings(node, { attachRequired: false });
+  await bind(node);
+  await node.run('web', { volumes, containers });
+  await node.until('web', ({ status }) => status?.phase === 'Running', 60_000, 'web runs');
+  const slow = Promise.withResolvers<void>();
+  disks.delayUnstage(slow.promise);
+  await node.api.resource(pods).delete({ name: 'web', namespace: 'default' });
+  await node.time.advance(60_000);
+  slow.resolve();
+  await node.time.advance(20_000);
+  expect(disks.calls).toEqual(['stage disk-1', 'publish disk-1', 'unpublish disk-1', 'unstage disk-1']);
+});
+
 it('releases volumes after a restart in the middle of a step', async () => {
   const node = await createTestNode();
   const disks = node.drivers.start(driver, { capabilities: ['STAGE_UNSTAGE_VOLUME'] });

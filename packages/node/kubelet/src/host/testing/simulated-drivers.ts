@@ -18,6 +18,8 @@ export interface SimulatedDriver {
   readonly last: { stage?: StageRequest; publish?: PublishRequest };
   /** Makes these calls fail with a message: `{ stage: 'disk is broken' }`. 'NotFound' is that status. */
   fail(messages: Readonly<Record<string, string>>): void;
+  /** Calls of `unstage` return only after this. */
+  delayUnstage(until: Promise<unknown>): void;
 }
 
 export interface SimulatedDrivers extends StorageDrivers {
@@ -65,6 +67,7 @@ function createDriver(files: MemoryNodeFiles, name: string, { capabilities = [],
   const last: SimulatedDriver['last'] = {};
   const staged = new Set<string>();
   let failures: Readonly<Record<string, string>> = {};
+  let unstaged: Promise<unknown> | undefined;
 
   const enter = (call: string, volumeId: string): void => {
     const message = failures[call];
@@ -83,6 +86,7 @@ function createDriver(files: MemoryNodeFiles, name: string, { capabilities = [],
     },
     async unstage({ volumeId, stagingTargetPath }) {
       enter('unstage', volumeId);
+      await unstaged;
       staged.delete(stagingTargetPath);
     },
     async publish(request) {
@@ -109,6 +113,9 @@ function createDriver(files: MemoryNodeFiles, name: string, { capabilities = [],
     last,
     fail(messages) {
       failures = messages;
+    },
+    delayUnstage(until) {
+      unstaged = until;
     },
   };
   return { driver, control };

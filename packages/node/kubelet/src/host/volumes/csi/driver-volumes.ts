@@ -74,6 +74,8 @@ export function createDriverVolumes(deps: DriverVolumesDeps, nodeName: string, p
     const { driverName, volumeHandle, directory } = staged;
     await mutex
       .run(keyOf(staged), async () => {
+        // The end of a pod and the periodic clean-up can both have found the volume.
+        if (!(await records.read(directory))) return;
         if ((await records.ofPods()).some((user) => keyOf(user) === keyOf(staged))) return;
         const request = { volumeId: volumeHandle, stagingTargetPath: `${directory}/globalmount` };
         await released(files, directory, registry.find(driverName).unstage(request));
