@@ -38,7 +38,10 @@ export default defineConfig({
     include: isWorkspace ? [...unitTests] : ['**/*.test.ts'],
     passWithNoTests: true,
     reporters: ['default', createTestReporter({ workspaceRoot, reportFile })],
-    pool: 'threads',
+    // Not threads: while one thread starts a program, the child holds the sockets and files that another has just closed.
+    pool: 'forks',
+    // All cores are busy, so helper threads gain nothing. With a large young generation, that saves a tenth of the CPU time.
+    execArgv: isWorkspace ? ['--single-threaded-gc', '--min-semi-space-size=128', '--max-semi-space-size=128'] : [],
     // Node loads the sources itself, as in production, and keeps the compiled code for other files and packages. That takes
     // half the CPU time of vite's module runner. `vi.mock` and `vi.resetModules` do not work with it.
     experimental: { viteModuleRunner: false, nodeLoader: false },

@@ -19,16 +19,7 @@ export interface TestTask {
 const unitTask: TestTask = {
   project: 'unit',
   directory: '.',
-  // All cores are busy, so helper threads gain nothing. With a large young generation, that saves a tenth of the CPU time.
-  command: [
-    process.execPath,
-    '--single-threaded-gc',
-    '--min-semi-space-size=128',
-    '--max-semi-space-size=128',
-    'node_modules/vitest/vitest.mjs',
-    'run',
-    '--maxWorkers=100%',
-  ],
+  command: [process.execPath, 'node_modules/vitest/vitest.mjs', 'run', '--maxWorkers=100%'],
 };
 
 /**
