@@ -101,8 +101,8 @@ export const controlPlaneBugs: readonly ControlPlaneBug[] = [
     checker: 'converges',
     edit: {
       file: 'packages/control-plane/controllers/src/statefulset/rolling-update.ts',
-      find: "limits?.maxUnavailable ?? ''",
-      replace: 'limits?.maxUnavailable ?? 1',
+      find: "scaledValue(limit, replicas.length, 'down')",
+      replace: '1',
     },
   },
   {

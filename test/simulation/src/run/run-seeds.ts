@@ -11,6 +11,8 @@ export interface RunOptions {
   readonly subject?: SubjectName;
   readonly from: number;
   readonly seeds: number;
+  /** Single seeds to run after that range. */
+  readonly further?: readonly number[];
   /** No seed starts after this many minutes. */
   readonly minutes?: number | undefined;
   readonly workers?: number | undefined;
@@ -46,13 +48,14 @@ export async function runSeeds(options: RunOptions): Promise<Tally> {
   const tally = createTally();
   let next = options.from;
   const end = options.from + options.seeds;
+  const further = [...(options.further ?? [])];
   const takeChunk = (): Chunk | undefined => {
-    if (next >= end || performance.now() >= deadlineMs) return undefined;
+    const from = next < end ? next : further.shift();
+    if (from === undefined || performance.now() >= deadlineMs) return undefined;
     if (options.untilFailure && tally.failures.length > 0) return undefined;
-    const count = Math.min(seedsPerChunk, end - next);
-    const chunk = { from: next, count, options: options.plan ?? {}, untilFailure: options.untilFailure ?? false };
+    const count = next < end ? Math.min(seedsPerChunk, end - next) : 1;
     next += count;
-    return chunk;
+    return { from, count, options: options.plan ?? {}, untilFailure: options.untilFailure ?? false };
   };
   const done = (part: Tally): void => {
     addTally(tally, part);
