@@ -37,7 +37,7 @@ if (values.help) {
 
 Usage: ./trireme test [--affected [--base COMMIT] | --quick | --long] [--no-e2e] [--no-install]
 
-  --affected    only the checks, and the tests of the packages that your change can affect
+  --affected    only the checks, the tests of the changed packages, and the quick tests of their importers
   --base        the change starts at this commit (default: the upstream branch, else the last commit)
   --quick       only the tests that need neither root nor system packages, in about three minutes
   --long        also the longer tests on real processes and machines, and more seeds of the simulations

@@ -8,6 +8,9 @@ import { afterAll, vi } from 'vitest';
 // to try other seeds.
 fc.configureGlobal({ seed: Number(process.env.TRIREME_TEST_SEED ?? 1) });
 
+// nx and some terminals set this, and it would colour the output that tests compare.
+delete process.env.FORCE_COLOR;
+
 // The next file runs in the same process.
 afterAll(() => void vi.unstubAllEnvs());
 
