@@ -67,12 +67,15 @@ it('a client may begin with HTTP/2 at a port without TLS', async () => {
   expect(headers).toMatchObject({ ':status': 200 });
 });
 
-it('an answer that is shorter than its length ends the connection of the client', async () => {
+it.each([
+  ['is shorter than its length', [0x5c, 1, 0x39], /content-length: 9\r\n\r\nok$/],
+  ['has no length and is reset', [], /chunked\r\n\r\n2\r\nok\r\n$/],
+])('an answer that %s ends the connection of the client', async (_, length, end) => {
   const frame = (type: number, flags: number, stream: number, payload: readonly number[] = []): Buffer =>
     Buffer.from([0, 0, payload.length, type, flags, 0, 0, 0, stream, ...payload]);
   const [settings, settingsAck] = [frame(4, 0, 0), frame(4, 1, 0)];
-  // Status 200 with Content-Length 9, the body 'ok', and a reset without an error.
-  const answer = [frame(1, 4, 1, [0x88, 0x5c, 1, 0x39]), frame(0, 0, 1, [0x6f, 0x6b]), frame(3, 0, 1, [0, 0, 0, 0])];
+  // Status 200, the body 'ok', and a reset without an error.
+  const answer = [frame(1, 4, 1, [0x88, ...length]), frame(0, 0, 1, [0x6f, 0x6b]), frame(3, 0, 1, [0, 0, 0, 0])];
   const short = await startRawEndpoint((socket) => {
     socket.write(settings);
     socket.on('data', (bytes: Buffer) => bytes.includes(settingsAck) && socket.write(Buffer.concat(answer)));
@@ -85,5 +88,5 @@ it('an answer that is shorter than its length ends the connection of the client'
   own.setBackends([['default/web:80', { protocol: 'h2c', endpoints: [{ address: host, port: short.port }] }]]);
   const next = 'GET a HTTP/1.1\r\nHost: a\r\n\r\n';
   const received = await sendRaw(own.portOf(80), `GET / HTTP/1.1\r\nHost: a\r\n\r\n${next}`);
-  expect(received).toMatch(/content-length: 9\r\n\r\nok$/);
+  expect(received).toMatch(end);
 });

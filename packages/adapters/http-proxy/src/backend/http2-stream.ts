@@ -21,9 +21,11 @@ export class Http2BackendStream implements BackendStream {
   /** Undefined after its last call. */
   #listener: BackendListener | undefined;
   #hasAnswer = false;
-  /** The part of the announced Content-Length that has not arrived. Not above 0 for an answer without a length. */
-  #missingBytes = 0;
+  /** The part of the announced Content-Length that has not arrived. Undefined for an answer without a length. */
+  #missingBytes: number | undefined;
   #trailers: Fields | undefined;
+  /** The endpoint has sent END_STREAM. */
+  #hasEnded = false;
 
   constructor(stream: ClientHttp2Stream, request: Http2RequestFacts, listener: BackendListener) {
     this.#stream = stream;
@@ -32,12 +34,18 @@ export class Http2BackendStream implements BackendStream {
     stream.setTimeout(request.silenceMs, () => this.#fail('the endpoint did not answer in time', 'timeout'));
     stream.on('response', (headers, flags) => this.#answer(headers, (flags & endStreamFlag) !== 0));
     stream.on('data', (chunk: Buffer) => {
-      this.#missingBytes -= chunk.length;
+      if (this.#missingBytes !== undefined) this.#missingBytes -= chunk.length;
       this.#listener?.onAnswerBody(chunk);
     });
     stream.on('trailers', (headers) => {
       this.#trailers = fieldsOf(headers);
     });
+    // No event tells END_STREAM from a reset without an error. But after a reset, Node.js closes the stream before it ends the data.
+    const push = stream.push.bind(stream);
+    stream.push = (chunk: unknown, encoding) => {
+      if (chunk === null && !stream.closed) this.#hasEnded = true;
+      return push(chunk, encoding);
+    };
     // 'end' also follows a reset. Trailers prove that the answer is complete, even if the client is still sending.
     stream.on('end', () => {
       if (this.#trailers) this.#complete();
@@ -45,8 +53,8 @@ export class Http2BackendStream implements BackendStream {
     stream.on('drain', () => this.#listener?.onEndpointRoom());
     stream.on('error', (error) => this.#fail(messageOf(error)));
     stream.on('close', () => {
-      // A reset without an error can cut the body short too.
-      if (this.#hasAnswer && this.#missingBytes <= 0 && stream.rstCode === errorCodes.noError) this.#complete();
+      const isWhole = this.#missingBytes === undefined ? this.#hasEnded : this.#missingBytes <= 0;
+      if (this.#hasAnswer && isWhole && stream.rstCode === errorCodes.noError) this.#complete();
       else this.#fail('the endpoint reset the request');
     });
   }
