@@ -136,7 +136,7 @@ type Effect =
       readonly subresource?: string | undefined;
       readonly onlyIfGone?: readonly Gone[];
       readonly onlyIfLive?: Live;
-      readonly onlyWithoutDependents?: Dependents | undefined;
+      readonly onlyWithoutDependents?: readonly Dependents[];
     }
   | {
       readonly type: 'delete';
@@ -223,7 +223,7 @@ export type ApiAnswer =
 /** Objects in the target's namespace. If the target still owns any of them, the action fails as a conflict. */
 export interface Dependents {
   readonly ref: ResourceRef<ApiObject>;
-  readonly labelSelector: string;
+  readonly labelSelector?: string;
 }
 
 export interface ActionTarget {

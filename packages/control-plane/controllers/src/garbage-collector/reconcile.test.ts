@@ -114,7 +114,14 @@ describe('garbage collector', () => {
       spec: { selector: { matchLabels: { app: 'a' } } },
     };
     expect(judge(setKey, owner).actions).toMatchObject([
-      { onlyWithoutDependents: { ref: pods, labelSelector: 'app=a' } },
+      { onlyWithoutDependents: [{ ref: deployments }, { ref: replicasets }, { ref: pods, labelSelector: 'app=a' }] },
+    ]);
+  });
+
+  it('asks for every resource before it releases an orphaning owner without a namespace', () => {
+    const owner = object('Node', 'n', { ...deleting, finalizers: ['orphan'] });
+    expect(judge('/v1/nodes|n', owner).actions).toMatchObject([
+      { onlyWithoutDependents: served.map((ref) => ({ ref })) },
     ]);
   });
 

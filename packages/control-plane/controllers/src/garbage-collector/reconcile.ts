@@ -25,15 +25,16 @@ const createdBy: Readonly<Record<string, ResourceRef<ApiObject>>> = {
   'batch/jobs': pods,
 };
 
-/**
- * The resource and selector that list the dependents of a workload. Undefined for other owners, whose dependents can be
- * of any resource.
- */
-function ownDependents({ group, resource }: ResourceRef<ApiObject>, owner: ApiObject): Dependents | undefined {
-  const ref = createdBy[`${group}/${resource}`];
-  if (!ref) return undefined;
-  const labels = Object.entries((owner as Partial<ReplicaSet>).spec?.selector?.matchLabels ?? {});
-  return { ref, labelSelector: labels.map(([key, value]) => `${key}=${value}`).join() };
+/** The lists in which the owner can have dependents. A workload's selector keeps the list of its pods short. */
+function possibleDependents({ resources }: Graph, { ref: owner, object }: Dependent): readonly Dependents[] {
+  const created = createdBy[`${owner.group}/${owner.resource}`];
+  const labels = Object.entries((created && (object as Partial<ReplicaSet>).spec?.selector?.matchLabels) ?? {});
+  const labelSelector = labels.map(([key, value]) => `${key}=${value}`).join();
+  return resources
+    .filter(({ namespaced }) => namespaced || !owner.namespaced)
+    .map((ref) =>
+      ref.group === created?.group && ref.resource === created.resource ? { ref, labelSelector } : { ref },
+    );
 }
 
 /**
@@ -116,7 +117,9 @@ function orphanDependents(graph: Graph, { ref, object }: Dependent, view: View):
   const dependents = graph.dependentsOf(object.metadata.uid, view);
   // The view may not show a new dependent yet, which would be collected once its owner is gone.
   if (dependents.length === 0)
-    return [{ ...dropFinalizer(ref, object, 'orphan'), onlyWithoutDependents: ownDependents(ref, object) }];
+    return [
+      { ...dropFinalizer(ref, object, 'orphan'), onlyWithoutDependents: possibleDependents(graph, { ref, object }) },
+    ];
   return dependents.map((dependent) => {
     const owners = (dependent.object.metadata.ownerReferences ?? []).filter(({ uid }) => uid !== object.metadata.uid);
     return patchOwners(dependent.ref, dependent.object, owners);

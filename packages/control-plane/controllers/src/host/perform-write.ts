@@ -90,12 +90,12 @@ async function assertEmpty(
 
 /** Asks the server. Throws a conflict if the target still owns one of the objects. */
 async function assertNoDependents(client: ApiClient, action: Extract<Action, { type: 'patch' }>): Promise<void> {
-  if (!action.onlyWithoutDependents) return;
-  const { ref, labelSelector } = action.onlyWithoutDependents;
   const { namespace, uid } = action.target;
-  const { items } = await client.resource(ref).listAll({ namespace, labelSelector });
-  const found = items.find(({ metadata }) => metadata.ownerReferences?.some((owner) => owner.uid === uid));
-  if (found) throw statusErrors.conflict(ref, found.metadata.name, 'it still has its owner; reconcile again');
+  for (const { ref, labelSelector } of action.onlyWithoutDependents ?? []) {
+    const { items } = await client.resource(ref).listAll({ namespace, labelSelector });
+    const found = items.find(({ metadata }) => metadata.ownerReferences?.some((owner) => owner.uid === uid));
+    if (found) throw statusErrors.conflict(ref, found.metadata.name, 'it still has its owner; reconcile again');
+  }
 }
 
 /** Throws an ordinary error and no conflict, so that the namespace's status reports it. */

@@ -53,7 +53,7 @@ describe('plan executor', () => {
     const { metadata: target } = await stored('owner');
     const ownerReferences = [{ apiVersion: 'v1', kind: 'Pod', name: 'owner', uid: target.uid ?? '' }];
     const { metadata } = await client.create({ ...pod('p'), metadata: { ...pod('p').metadata, ownerReferences } });
-    const onlyWithoutDependents = { ref: pods, labelSelector: '' };
+    const onlyWithoutDependents = [{ ref: pods, labelSelector: 'app=other' }, { ref: pods }];
     const release: Action = { type: 'patch', ref: pods, target, patch: {}, onlyWithoutDependents };
     expect(await perform(release)).toMatchObject({ conflict: true, performed: 0 });
     await client.patch(metadata, { type: 'merge', body: { metadata: { ownerReferences: null } } });
