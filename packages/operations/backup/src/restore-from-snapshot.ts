@@ -78,9 +78,12 @@ export function clusterText({ name, directory = '' }: Target, { keyName, kept }:
   return `${key}All members of ${name} are restored${former}. Now start it: ./trireme up --name ${name}`;
 }
 
+const goneBack =
+  'Join tokens, users and nodes that you revoked after this state are valid again: revoke them again. The data in volumes has not gone back.';
+
 export function serverText({ directory = '' }: Target, { kept }: Restored): string {
   const former = kept ? ` What it had is kept in ${join(directory, kept)}.` : '';
-  return `The server is restored in ${directory}, as the only member of its cluster.${former}`;
+  return `The server is restored in ${directory}, as the only member of its cluster.${former}\n${goneBack}`;
 }
 
 function storeText({ directory, record: { name, peers } }: Store, { keyName }: Restored): string {

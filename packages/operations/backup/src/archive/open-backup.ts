@@ -7,7 +7,7 @@ import type { OpenedSnapshot } from '@trireme/store';
 import { Decrypter } from 'age-encryption';
 import { createTarDecoder } from 'modern-tar';
 import { secretsWithKey } from '../engine/plan-restore.ts';
-import { keyOfSnapshot } from '../engine/snapshot-records.ts';
+import { recordsOfSnapshot } from '../engine/snapshot-records.ts';
 import { names } from '../machine-ports.ts';
 import { openSnapshotIn } from '../snapshot-disk-file.ts';
 import { entryNames, formatVersion, type Manifest } from './format.ts';
@@ -36,7 +36,7 @@ export async function withBackup<T>(source: BackupSource, use: (backup: OpenedBa
   try {
     const contents = await unpack(source, scratch);
     const snapshot = await openSnapshotIn(scratch, {});
-    secretsWithKey(contents.secrets, await keyOfSnapshot(snapshot), contents, names);
+    secretsWithKey(contents.secrets, (await recordsOfSnapshot(snapshot)).keyName, contents, names);
     return await use({ contents, snapshot });
   } finally {
     await scratch.close();

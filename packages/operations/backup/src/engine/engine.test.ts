@@ -7,7 +7,7 @@ import { MemoryLevel } from 'memory-level';
 import { expect, it } from 'vitest';
 import { perform, prepareRecovery, type RestorePorts, restore } from './engine.ts';
 
-const key = utf8('key');
+const key = utf8('/registry/core/namespaces/kube-system');
 const destination = { type: 'server', directory: '/1' } as const;
 
 /** Members under virtual time, and the ports of the engine on their directories. The engine's clock stands at `nowMs`. */
@@ -69,7 +69,16 @@ function createWorld(nowMs: number, checkpointEntries: number) {
     await run(watch.next());
     return (await run(watch.next())).value?.type;
   };
-  return { time, ports, restored, run, start, write, resume };
+  const save = async (member: Member) => {
+    const pieces: Bytes[] = [];
+    const collect = async (): Promise<void> => {
+      for await (const piece of (await member.snapshot()).pieces) pieces.push(piece);
+    };
+    await run(collect());
+    const file = concatBytes(pieces);
+    return openSnapshot({ sizeBytes: file.length, read: async (at, size) => file.subarray(at, at + size) });
+  };
+  return { time, ports, restored, run, start, write, resume, save };
 }
 
 const clocks = [
@@ -102,19 +111,10 @@ it.each(clocks)('a lagging member with %s recovers above all revisions that clie
 });
 
 it.each(clocks)('the same snapshot, restored twice with %s, repeats no revision', async (_, nowMs) => {
-  const { ports, restored, run, start, write, resume } = createWorld(nowMs, 5);
+  const { ports, restored, run, start, write, resume, save } = createWorld(nowMs, 5);
   let member = await start(1n, [1n]);
   await write(member, 3);
-  const pieces: Bytes[] = [];
-  const save = async (): Promise<void> => {
-    for await (const piece of (await member.snapshot()).pieces) pieces.push(piece);
-  };
-  await run(save());
-  const file = concatBytes(pieces);
-  const snapshot = await openSnapshot({
-    sizeBytes: file.length,
-    read: async (at, size) => file.subarray(at, at + size),
-  });
+  const snapshot = await save(member);
   for (const _time of ['first', 'second']) {
     const seen = await write(member, 10);
     await run(member.stop());
@@ -124,4 +124,20 @@ it.each(clocks)('the same snapshot, restored twice with %s, repeats no revision'
     expect(await resume(member, seen)).toBe('compacted');
   }
   await run(member.stop());
+});
+
+it.each([
+  ['/registry/namespaces/kube-system', 'a kube-apiserver wrote it'],
+  ['/registry/registry/core/namespaces/kube-system', 'holds no objects of a Trireme cluster'],
+  ['greeting', 'holds no objects of a Trireme cluster'],
+])('a server refuses a snapshot with the key %s, and changes no file', async (name, why) => {
+  const { ports, run, start, save } = createWorld(Date.UTC(2026, 0), 5);
+  const member = await start(1n, [1n]);
+  await run(member.kv.txn({ success: [{ type: 'put', request: { key: utf8(name), value: key } }] }));
+  const snapshot = await save(member);
+  await run(member.stop());
+  const changes: unknown[] = [];
+  const watched = { ...ports, change: (step: unknown) => void changes.push(step) };
+  await expect(run(restore(watched, { destination, snapshot }))).rejects.toThrow(why);
+  expect(changes).toEqual([]);
 });

@@ -21,7 +21,7 @@ import type {
   SnapshotFacts,
   SnapshotRequest,
 } from './restore-request.ts';
-import { keyOfSnapshot, settingsOfSnapshot } from './snapshot-records.ts';
+import { recordsOfSnapshot } from './snapshot-records.ts';
 
 // The engine of every restore and recovery: it reads facts, lets a pure plan refuse or list the steps, and performs those.
 
@@ -59,8 +59,7 @@ export async function restore(ports: RestorePorts, request: SnapshotRequest) {
     // Snapshots of etcd do not state their revision.
     newestRevision: snapshot.facts.revision ?? (await snapshotStatus(snapshot)).revision,
     takenAtMs: snapshot.facts.takenAtMs,
-    keyName: await keyOfSnapshot(snapshot),
-    settings: await settingsOfSnapshot(snapshot),
+    ...(await recordsOfSnapshot(snapshot)),
     hostName: ports.hostName,
     ids: [drawMemberId(ports.random), drawMemberId(ports.random)],
     nowMs: ports.clock.now(),

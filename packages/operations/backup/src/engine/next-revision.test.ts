@@ -23,6 +23,12 @@ it('tells two restores on empty disks apart while the clock is behind', () => {
   expect(nextRevision(500, 2 * minuteMs, nowMs) - nextRevision(500, minuteMs, nowMs)).toBe(60_000);
 });
 
+it('passes an earlier restore of the same snapshot, whose revisions a wrong clock once raised far ahead', () => {
+  const ahead = nextRevision(500, Date.UTC(2040, 0));
+  const [evening, morning] = [nowMs + 23 * 60 * minuteMs, nowMs + 30 * 60 * minuteMs];
+  expect(nextRevision(ahead, morning, nowMs)).toBeGreaterThan(nextRevision(ahead, evening, nowMs) + 1_000_000);
+});
+
 it('stays exact for centuries', () => {
   expect(Number.isSafeInteger(nextRevision(500, Date.UTC(2500, 0)))).toBe(true);
 });

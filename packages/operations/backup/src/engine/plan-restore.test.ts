@@ -40,7 +40,7 @@ const nowMs = Date.UTC(2026, 0);
 function plan(request: Partial<SnapshotRequest>, more: Partial<SnapshotFacts> = {}) {
   const facts: SnapshotFacts = {
     ...{ nowMs, directories: [used], revision: 90, newestRevision: 70, takenAtMs: nowMs - 1000 },
-    ...{ keyName: 'name of own', settings: undefined, hostName: 'host', ids: [7n, 8n], ...more },
+    ...{ writer: 'trireme', keyName: 'name of own', settings: undefined, hostName: 'host', ids: [7n, 8n], ...more },
   };
   return planRestore({ destination: server, ...request }, facts, names);
 }
@@ -56,6 +56,8 @@ it.each<[string, () => unknown]>([
   ['add --force', () => plan({ backup: { ...backup, force: false } })],
   ["holds a member of 'store serve'", () => plan({}, { directories: [{ ...used, holdsStore: true }] })],
   ['the directory is not empty', () => plan({ destination: storeOf('1') })],
+  ['a kube-apiserver wrote it', () => plan({ destination: cluster }, { writer: 'kube-apiserver' })],
+  ['holds no objects of a Trireme cluster', () => plan({}, { writer: 'other' })],
   ['does not contain the keys', () => plan({}, { directories: [blank] })],
   ['the key name of other, and this cluster does not have it', () => plan({}, { keyName: 'name of other' })],
   [

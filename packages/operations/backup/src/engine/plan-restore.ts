@@ -28,6 +28,7 @@ export function planRestore(request: Request, facts: SnapshotFacts, names: Names
   const { destination, backup } = request;
   const { directories, nowMs } = facts;
   requireReplaceable(destination, directories, backup?.force ?? true);
+  if (destination.type !== 'store') requireOwnObjects(facts);
   const { raise, caution } = chooseRevision(request, facts);
   const build = (clusterId: bigint, members: RestoreRequest['members']): readonly Step[] =>
     directories.flatMap(({ directory }) => [
@@ -102,6 +103,19 @@ export function requireReplaceable(to: Destination, [first]: readonly DirectoryF
     throw refusal("it holds a member of 'store serve'. Give another --data-dir");
   if (!force && (to.type === 'cluster' || first.isUsed))
     throw refusal('it has data. Nothing was changed. To replace the data and keep a copy of it, add --force');
+}
+
+/** A server would find no objects in any other snapshot, and start as an empty cluster. */
+function requireOwnObjects({ writer }: SnapshotFacts): void {
+  if (writer === 'trireme') return;
+  const why =
+    writer === 'kube-apiserver'
+      ? 'a kube-apiserver wrote it, and Trireme stores objects in another form. To move the objects, export them from that Kubernetes cluster with kubectl, and apply them here'
+      : 'it holds no objects of a Trireme cluster with a store of its own. If the cluster ran on --etcd-servers, restore that etcd';
+  throw new CodedError(
+    'foreign-snapshot',
+    `restore the snapshot: ${why}. Nothing was changed. To restore it as a store alone, give a new --data-dir and no --cluster or --cluster-secrets`,
+  );
 }
 
 /** Every member has a copy, and the newest counts. */

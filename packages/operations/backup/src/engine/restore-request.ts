@@ -139,13 +139,19 @@ export interface RecoveryFacts {
   readonly running: readonly string[];
 }
 
-export interface SnapshotFacts extends Pick<RecoveryFacts, 'nowMs' | 'directories' | 'revision'> {
-  readonly newestRevision: number;
-  readonly takenAtMs: number | undefined;
+/** The facts in the keys of a snapshot. */
+export interface SnapshotRecords {
+  /** The API server whose objects the snapshot holds. 'other': it holds none under the usual prefix. */
+  readonly writer: 'trireme' | 'kube-apiserver' | 'other';
   /** The name of the key that encrypts the snapshot's Secrets. */
   readonly keyName: string | undefined;
   /** Undefined for a store without a cluster, and for releases that did not store them. */
   readonly settings: ClusterSettings | undefined;
+}
+
+export interface SnapshotFacts extends SnapshotRecords, Pick<RecoveryFacts, 'nowMs' | 'directories' | 'revision'> {
+  readonly newestRevision: number;
+  readonly takenAtMs: number | undefined;
   readonly hostName: string;
   /** Random, for a new cluster and a new member. */
   readonly ids: readonly [cluster: bigint, member: bigint];

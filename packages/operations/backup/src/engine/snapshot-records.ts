@@ -1,39 +1,44 @@
-import { writeKeyRecord } from '@trireme/apiserver';
-import { type Bytes, equalBytes, fromUtf8 } from '@trireme/base';
+import { registryPrefix, writeKeyRecord } from '@trireme/apiserver';
+import { type Bytes, emptyBytes, equalBytes, fromUtf8, utf8 } from '@trireme/base';
 import { Reader } from '@trireme/base/protobuf';
 import type { ClusterSettings } from '@trireme/membership';
 import { settingsKey } from '@trireme/membership/host';
 import type { OpenedSnapshot } from '@trireme/store';
+import type { SnapshotRecords } from './restore-request.ts';
 
-/** The name of the key that encrypts the Secrets of a snapshot. Undefined if they are not encrypted with a cluster's key. */
-export function keyOfSnapshot(snapshot: OpenedSnapshot): Promise<string | undefined> {
-  return newestText(snapshot, writeKeyRecord);
-}
+/** Every cluster has this namespace, and each API server has another key for it. */
+const ownNamespace = utf8(`${registryPrefix}core/namespaces/kube-system`);
+const upstreamNamespace = utf8('/registry/namespaces/kube-system');
 
-/** Undefined for snapshots of a store without a cluster, and of releases that did not store the settings. */
-export async function settingsOfSnapshot(snapshot: OpenedSnapshot): Promise<ClusterSettings | undefined> {
-  const text = await newestText(snapshot, settingsKey);
-  return text === undefined ? undefined : (JSON.parse(text) as ClusterSettings);
-}
-
-async function newestText(snapshot: OpenedSnapshot, key: Bytes): Promise<string | undefined> {
-  let text: string | undefined;
+/** Reads all keys of the snapshot once. */
+export async function recordsOfSnapshot(snapshot: OpenedSnapshot): Promise<SnapshotRecords> {
+  const wanted = [writeKeyRecord, settingsKey, ownNamespace, upstreamNamespace];
+  const newest = new Map<Bytes, string>();
   // The versions of all keys, the newest last.
   for await (const { elements } of snapshot.elements('key'))
-    for (const { value } of elements) text = textIfOf(key, value) ?? text;
-  return text;
+    for (const { value: version } of elements) {
+      const { key, value } = keyAndValueOf(version);
+      const match = wanted.find((each) => equalBytes(each, key));
+      if (match && value) newest.set(match, fromUtf8(value));
+    }
+  const settings = newest.get(settingsKey);
+  const foreignWriter = newest.has(upstreamNamespace) ? 'kube-apiserver' : 'other';
+  return {
+    writer: newest.has(ownNamespace) ? 'trireme' : foreignWriter,
+    keyName: newest.get(writeKeyRecord),
+    settings: settings === undefined ? undefined : (JSON.parse(settings) as ClusterSettings),
+  };
 }
 
-/** Reads a stored version: the message KeyValue of etcd. */
-function textIfOf(key: Bytes, version: Bytes): string | undefined {
+/** Reads a stored version: the message KeyValue of etcd. A deletion has no value. */
+function keyAndValueOf(version: Bytes): { readonly key: Bytes; readonly value?: Bytes } {
   const reader = new Reader(version);
-  let isOfKey = false;
+  let key = emptyBytes;
   while (reader.at < reader.end) {
     const tag = reader.tag();
-    if (tag === 0x0a) isOfKey = equalBytes(reader.bytes(), key);
-    else if (tag === 0x2a && isOfKey) return fromUtf8(reader.bytes());
-    else if (!isOfKey) return undefined;
+    if (tag === 0x0a) key = reader.bytes();
+    else if (tag === 0x2a) return { key, value: reader.bytes() };
     else reader.skip(tag & 7);
   }
-  return undefined;
+  return { key };
 }
