@@ -61,6 +61,12 @@ const alertRules: readonly AlertRule[] = [
     `The disk of ${instance} is filling. Free some space.`,
   ),
   warning(
+    'DataRepaired',
+    '1m',
+    `time() - trireme_store_last_repair_timestamp_seconds < ${limits.repairMs / 1000}`,
+    `The data of ${instance} was damaged, and was replaced by the leader's. Check its disk and memory.`,
+  ),
+  warning(
     'QuotaFilling',
     '5m',
     `trireme_store_size_bytes / trireme_store_quota_bytes > ${limits.quotaShare}`,

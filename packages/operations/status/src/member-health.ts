@@ -10,6 +10,8 @@ export interface MemberHealth {
   readonly fsyncMs?: number | undefined;
   readonly quota?: { readonly usedBytes: number; readonly limitBytes: number } | undefined;
   readonly alarms: readonly string[];
+  /** When the leader's data last replaced the member's. */
+  readonly repairedAtMs?: number | undefined;
   readonly cas: readonly Expiry[];
   readonly certificates: readonly Expiry[];
   readonly backup?: BackupHealth | undefined;
@@ -76,6 +78,7 @@ export function healthOf({ all, value }: Scrape): MemberHealth | undefined {
     fsyncMs: value('trireme_store_fsync_seconds', 1000),
     quota: limitBytes ? { usedBytes, limitBytes } : undefined,
     alarms: all('trireme_store_alarm').flatMap((each) => (each.value > 0 ? [each.labels.type ?? ''] : [])),
+    repairedAtMs: value('trireme_store_last_repair_timestamp_seconds', 1000),
     cas: expiries('ca'),
     certificates: expiries('certificate'),
     backup: backupOf({ all, value }),

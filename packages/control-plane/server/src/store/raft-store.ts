@@ -62,6 +62,11 @@ function addRaft(gauge: AddGauge, status: MemberStatus, members: readonly Readin
   gauge('store_fsync_seconds', 'The 90th percentile of the last 200 syncs of the log.', syncMs && syncMs / 1000);
   gauge('store_size_bytes', 'Keys and values, as the quota counts them.', status.dataBytes);
   gauge('store_quota_bytes', 'The most bytes of keys and values.', status.quotaBytes);
+  gauge(
+    'store_last_repair_timestamp_seconds',
+    "When the leader's data last replaced the damaged data of this member; 0 if never.",
+    (status.repairedAtMs ?? 0) / 1000,
+  );
   const isRaised = (type: string): boolean => status.alarms.some((alarm) => alarm.type === type);
   gauge('store_alarm', 'Whether the store refuses work, by cause.', [
     [Number(isRaised('no-space') || status.diskFull), { type: 'no-space' }],

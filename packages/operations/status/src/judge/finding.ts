@@ -11,6 +11,8 @@ export const limits = {
   freeDiskShare: 0.1,
   quotaShare: 0.8,
   fsyncMs: 100,
+  /** How long a repair of damaged data is reported. */
+  repairMs: dayMs,
   clockOffsetMs: 5000,
   /** Members and nodes renew their certificates earlier than this. */
   certificateMs: 30 * dayMs,

@@ -110,6 +110,8 @@ it.each<[string, ClusterFacts, string, RegExp?]>([
   ['a slow disk', third({ health: { fsyncMs: 240 } }), 'at-risk', /s3 is slow.*240 ms/],
   ['too few syncs', third({ health: { fsyncMs: undefined } }), 'partly-measured', /disk speed of s3/],
   ['an alarm', all({ health: { alarms: ['no-space'] } }), 'at-risk', /alarm no-space/],
+  ['a repair', third({ health: { repairedAtMs: nowMs - 60_000 } }), 'at-risk', /s3 was damaged.*1m\S* ago/],
+  ['an old repair', third({ health: { repairedAtMs: nowMs - 2 * dayMs } }), 'healthy', /^$/],
   ['a store near its quota', all({ health: { quota: { usedBytes: 9, limitBytes: 10 } } }), 'at-risk', /quota/],
   ['a fast member', third({ clockOffsetMs: 600_000 }), 'at-risk', /^The clock of member s3 is 10m\S* ahead[^\n]*$/],
   ['a slow node', withNode({ clockOffsetMs: -60_000 }), 'at-risk', /node n1 is \S+ behind/],

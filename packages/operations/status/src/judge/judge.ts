@@ -3,12 +3,13 @@ import { checkBackups } from './backups.ts';
 import type { Check } from './finding.ts';
 import { checkMajority } from './majority.ts';
 import { checkKeeper, checkMembers, checkNodes, checkVersions } from './parts.ts';
-import { checkAlarms, checkDiskSpeed, checkFreeSpace } from './storage.ts';
+import { checkAlarms, checkDiskSpeed, checkFreeSpace, checkRepairs } from './storage.ts';
 import { checkCertificates, checkClocks } from './times.ts';
 
 const checks: readonly Check[] = [
   checkMajority,
   checkAlarms,
+  checkRepairs,
   checkMembers,
   checkNodes,
   checkKeeper,

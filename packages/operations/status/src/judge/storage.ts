@@ -1,6 +1,6 @@
 import { formatBytes } from '@trireme/adapter-terminal';
 import { diskWarning } from '@trireme/target';
-import { type Check, findingsOf, limits, namesOf } from './finding.ts';
+import { type Check, findingsOf, limits, namesOf, spanText } from './finding.ts';
 
 export const checkFreeSpace: Check = ({ members, nodes, freeDiskBytes }) => {
   const { warning, unmeasured } = findingsOf('disk');
@@ -59,3 +59,13 @@ export const checkAlarms: Check = ({ members }) => {
   const used = `${formatBytes(full.usedBytes)} of its quota of ${formatBytes(full.limitBytes)}`;
   return [...raised, ...warning(`The store uses ${used}. Delete objects, or it will refuse writes.`)];
 };
+
+/** A repair ends its alarm within seconds, so the alarm alone would hide the damage. */
+export const checkRepairs: Check = ({ members }, nowMs) =>
+  members.flatMap(({ name, clockOffsetMs = 0, health }) => {
+    const ageMs = nowMs + clockOffsetMs - (health?.repairedAtMs ?? 0);
+    if (!health?.repairedAtMs || Math.abs(ageMs) > limits.repairMs) return [];
+    return findingsOf('store').warning(
+      `The data of member ${name} was damaged or differed from the others', and the leader's replaced it ${spanText(ageMs)} ago. Check the disks and the memory of the servers, and keep a backup from before. The details are in: ./trireme logs server --member ${name}`,
+    );
+  });

@@ -33,6 +33,8 @@ export interface MemberStatus {
   readonly watchers: number;
   /** Its key space is damaged or differs from the others': it serves no reads or writes until it is repaired. */
   readonly outOfService: boolean;
+  /** When a repair last replaced its key space by the leader's. */
+  readonly repairedAtMs?: number | undefined;
   /** As of the last entry that this member has applied. */
   readonly alarms: readonly StoreAlarm[];
   /** Its log is damaged, and it does not vote until the lost entries are restored. */

@@ -335,6 +335,8 @@ describe('a damaged value', () => {
   it('does not stay repaired on a failing disk: after three repairs in an hour the member stays out of service', async () => {
     const { cluster, follower } = await startWith();
     const member = follower.member as Member;
+    expect(member.status().repairedAtMs).toBeUndefined();
+    const beforeMs = cluster.time.now();
     for (let i = 0; i < 3; i++) {
       await change(follower, 'value of 7.', flip);
       await expect(read(cluster, member, 'k7')).rejects.toMatchObject({ code: 'corrupt' });
@@ -349,6 +351,7 @@ describe('a damaged value', () => {
     const again = await restartWith(cluster, follower, async () => undefined);
     await cluster.time.advance(60_000);
     expect(again.status().outOfService).toBe(true);
+    expect(again.status().repairedAtMs).toBeGreaterThan(beforeMs);
     await cluster.stop();
   });
 });

@@ -10,7 +10,7 @@ import { infoOf } from './membership-api.ts';
 export interface StatusDeps {
   readonly proposals: Pick<Proposals, 'size' | 'failed'>;
   readonly watches: Pick<Watches, 'size'>;
-  readonly health: Pick<StateHealth, 'isOutOfService'>;
+  readonly health: Pick<StateHealth, 'isOutOfService' | 'repairedAtMs'>;
   readonly missingLeader: MissingLeader;
   readonly checkpointer: Pick<Checkpointer, 'diskBytes'>;
 }
@@ -64,6 +64,7 @@ export function memberStatus(core: Core, deps: StatusDeps): MemberStatus {
     leaderChanges: leadership.leaderChanges,
     watchers: deps.watches.size,
     outOfService: deps.health.isOutOfService,
+    repairedAtMs: deps.health.repairedAtMs,
     alarms: alarms.all().map(({ memberId, type }) => ({ memberId, type })),
     repairing: repair !== undefined,
     diskFull: log.isFull,

@@ -44,6 +44,10 @@ export class StateHealth implements WatchService, StateTrust {
     return this.problem !== undefined;
   }
 
+  get repairedAtMs(): number | undefined {
+    return this.#repairs.lastMs;
+  }
+
   get watchRefusal(): KvError | undefined {
     return this.problem && watchError();
   }

@@ -8,6 +8,8 @@ import type { Clock, Disk, Logger } from '@trireme/ports';
 export interface RepairHistory {
   /** Repairs within the last hour. */
   readonly recent: number;
+  /** The time of the last repair, however old. */
+  readonly lastMs: number | undefined;
   add(): void;
 }
 
@@ -22,6 +24,7 @@ const file = 'repairs';
 
 export async function openRepairHistory({ disk, clock, logger }: RepairHistoryDeps): Promise<RepairHistory> {
   let atMs = await read(disk);
+  let lastMs = atMs.at(-1);
   let tail: Promise<void> = Promise.resolve();
   /** Also drops times in the future, which remain after the clock was set back. */
   const dropOld = (): void => {
@@ -33,9 +36,13 @@ export async function openRepairHistory({ disk, clock, logger }: RepairHistoryDe
       dropOld();
       return atMs.length;
     },
+    get lastMs() {
+      return lastMs;
+    },
     add() {
       dropOld();
-      atMs.push(clock.now());
+      lastMs = clock.now();
+      atMs.push(lastMs);
       const text = utf8(atMs.join('\n'));
       tail = tail
         .then(() => disk.writeFileAtomic(file, text))
