@@ -6,6 +6,10 @@ export interface Repository {
   readonly password: string;
   /** restic's environment variables for the storage, such as AWS_ACCESS_KEY_ID. */
   readonly credentials: Readonly<Record<string, string>>;
+  /** restic's id of the repository. If given, another repository at the URL is refused. */
+  readonly id?: string | undefined;
+  /** Why nothing may be written, with the remedy. */
+  readonly readOnly?: string | undefined;
 }
 
 const schemes = ['s3', 'sftp', 'rest', 'b2', 'azure', 'gs', 'swift', 'rclone', 'local'];

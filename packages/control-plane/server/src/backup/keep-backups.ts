@@ -1,8 +1,9 @@
-import { mkdir, rm, statfs } from 'node:fs/promises';
+import { mkdir, rm, stat, statfs } from 'node:fs/promises';
 import { join } from 'node:path';
 import { createRestic } from '@trireme/adapter-restic';
 import { namesIn, readJsonFile, writeFileAtomically } from '@trireme/adapter-system';
 import { formatBytes } from '@trireme/adapter-terminal';
+import { copiesToForget } from '@trireme/backup-schedule';
 import { CodedError, invariant, messageOf } from '@trireme/base';
 import type { Metrics } from '@trireme/base/metrics';
 import { sleep, type World } from '@trireme/ports';
@@ -155,10 +156,16 @@ async function copyOut(deps: ScheduleDeps, takenAtMs: number | undefined, signal
   if (takenAtMs === undefined) return;
   const restic = createRestic(repository, { cacheDirectory: settings.cacheDirectory, signal });
   const file = pathOf(settings, takenAtMs);
-  await restic.saveFile(file, { host: settings.host, tags: { member: deps.member.name.replaceAll(',', '_') } });
+  await restic.saveFile(
+    file,
+    { host: settings.host, tags: { member: deps.member.name.replaceAll(',', '_') } },
+    (await stat(file)).size,
+  );
   logger.log('info', 'copied a backup', { file, repository: repository.url });
   if (!store.isLeader()) return;
-  await restic.prune(settings.host, settings.keep).catch((error: unknown) => {
+  const copies = await restic.snapshots(settings.host, { withIncomplete: true });
+  const ids = copiesToForget(copies, settings.keep, deps.time.now()).map(({ id }) => id);
+  await restic.forget(settings.host, ids).catch((error: unknown) => {
     if (!signal.aborted) logger.log('warn', 'cannot prune the repository this time', { error: messageOf(error) });
   });
 }

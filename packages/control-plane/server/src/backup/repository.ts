@@ -37,17 +37,17 @@ export async function prepareRepository(
 ): Promise<void> {
   const forMachines = createRestic(repository, { signal });
   const forPeople = createRestic({ ...repository, password: passphrase }, { signal });
-  const opens = (check: Promise<void>): Promise<boolean> =>
+  const opens = (check: Promise<unknown>): Promise<boolean> =>
     check.then(
       () => true,
       (error: unknown) => (hasCode(error, 'wrong-password') ? false : Promise.reject(error)),
     );
-  const isOpenToPeople = await opens(forPeople.check()).catch(async (error: unknown) => {
+  const isOpenToPeople = await opens(forPeople.identify()).catch(async (error: unknown) => {
     if (!mayCreate || !hasCode(error, 'no-repository')) throw error;
     await forPeople.create();
     return true;
   });
-  const isOpenToMachines = await opens(forMachines.check());
+  const isOpenToMachines = await opens(forMachines.identify());
   if (!isOpenToPeople && !isOpenToMachines)
     throw new CodedError(
       'wrong-password',
