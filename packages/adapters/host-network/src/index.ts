@@ -1,6 +1,7 @@
 /**
  * A machine's packet filter, tracked connections, routes, tunnels and virtual addresses, by nft, conntrack and iproute2. They change
  * the network namespace of this process. `bridge/` connects the nodes of one machine, each in a network namespace of its own.
+ * `own-address/` chooses the address of a server or a node, and follows its changes.
  *
  * @example
  * import { createConntrack, createNftables, createRoutes } from '@trireme/adapter-host-network';
@@ -23,6 +24,17 @@ export { closedPorts, type Firewall, type FirewallPort, openingCommand, portText
 export { closePorts, openPorts, readFirewall } from './firewall/open-ports.ts';
 export { readMachineLink, readPodMtu } from './machine-link.ts';
 export { createNftables } from './nftables.ts';
+export { addressFile, certifiedAddresses } from './own-address/address-record.ts';
+export { isLoopback } from './own-address/choose-address.ts';
+export {
+  type AddressDeps,
+  awaitGivenAddress,
+  describeMissing,
+  findOwnAddress,
+  followSecondAddress,
+  type OwnAddress,
+} from './own-address/follow-address.ts';
+export { machineNetwork } from './own-address/machine-network.ts';
 export { createRoutes } from './routes.ts';
 export { tuneConntrack } from './tune-conntrack.ts';
 export { createTunnels } from './tunnels.ts';

@@ -22,6 +22,7 @@ export { inspectDirectory, setAside } from './member/data-directory.ts';
 export { readEncryptionFile } from './member/encryption-file.ts';
 export { readAdmissionControl } from './member/read-admission-control.ts';
 export { memberAddresses } from './member-addresses.ts';
+export { advertisedAddress } from './own-address.ts';
 export {
   type AccessOptions,
   type AdmissionOptions,

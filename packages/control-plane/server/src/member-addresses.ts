@@ -20,7 +20,9 @@ export function memberAddresses(
   options: Pick<ServerOptions, 'listen' | 'sharedListen' | 'advertiseAddress' | 'virtualAddress'>,
   ownAddress: () => string = firstAddress,
 ): MemberAddresses {
-  const everywhere = isIpv6(options.virtualAddress ?? '') ? '[::]:6443' : '0.0.0.0:6443';
+  const everywhere = [options.virtualAddress, options.advertiseAddress].some((each) => isIpv6(each ?? ''))
+    ? '[::]:6443'
+    : '0.0.0.0:6443';
   const listen = (options.listen.length > 0 ? options.listen : [everywhere]).map(parseAddress);
   const shared = options.sharedListen.map(parseAddress);
   const all = [...shared, ...listen];

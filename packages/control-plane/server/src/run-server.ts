@@ -2,13 +2,7 @@ import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { createVirtualAddresses } from '@trireme/adapter-host-network';
 import { createSupervisor, thisProgram } from '@trireme/adapter-supervisor';
-import {
-  createProcessTasks,
-  createSystemWorld,
-  httpsUrl,
-  type ProcessTasks,
-  untilAddressChanges,
-} from '@trireme/adapter-system';
+import { createProcessTasks, createSystemWorld, httpsUrl, type ProcessTasks } from '@trireme/adapter-system';
 import { CodedError, hasCode, ipFamilyOf, messageOf } from '@trireme/base';
 import type { ApiClient } from '@trireme/client';
 import { explainFullDisk, publishMember, retryUntilDone } from '@trireme/etcd-server';
@@ -39,6 +33,7 @@ import { keepKubeconfig } from './member/keep-kubeconfig.ts';
 import { keepVirtualAddress } from './member/keep-virtual-address.ts';
 import { readAdmissionControl } from './member/read-admission-control.ts';
 import { type Address, type MemberAddresses, memberAddresses, ownUrlOf } from './member-addresses.ts';
+import { findMemberAddress, peerHosts } from './own-address.ts';
 import { serveApi } from './serve-api.ts';
 import type { ServerOptions } from './server-options.ts';
 import { type DiskMember, startDiskMember } from './start-disk-member.ts';
@@ -59,9 +54,11 @@ export async function runServer(given: ServerOptions): Promise<void> {
   // Read the file now, so that a mistake ends this command instead of restarting the scheduler's process for ever.
   if (schedulerConfig) await readSchedulerSetup(schedulerConfig);
   await loadCloud(flags.cloudProvider);
-  checkVirtualAddress(flags.virtualAddress);
   checkBackupOptions(flags);
-  const { identity, member, peerUrl } = await explainFullDisk(dataDir, () => startFromDirectory(world, flags));
+  const own = await findMemberAddress(world, flags);
+  checkVirtualAddress(flags.virtualAddress);
+  const placed = own ? { ...flags, advertiseAddress: own.address } : flags;
+  const { identity, member, peerUrl } = await explainFullDisk(dataDir, () => startFromDirectory(world, placed));
   const { options } = identity.settings;
   const addresses = memberAddresses({ ...options, ...identity.record.network });
   const tasks = createProcessTasks(world);
@@ -71,8 +68,7 @@ export async function runServer(given: ServerOptions): Promise<void> {
     tasks.start('keep the addresses of the members', (signal) =>
       keepPeerUrls({ time: world.time, logger, store, peers }, peerUrl, signal),
     );
-  const { host } = addresses.advertise;
-  const moved = untilAddressChanges(world.time, host, () => memberAddresses(options).advertise.host);
+  const moved = own?.untilChanged(() => peerHosts(store)) ?? new Promise<never>(() => undefined);
   const api = await Promise.race([serveApi(world, options, identity, member, addresses), storeFailure, moved]);
   if (api instanceof Error) throw api;
   logger.log('info', 'ready', {

@@ -59,7 +59,7 @@ export const server = {
     'peer-listen <host:port>': row('listenAddress', 'the address for other members', { preset: '0.0.0.0:6380' }),
     'etcd-listen <host:port>': row('listenAddress', "an address to serve etcd's v3 API at, for administrators"),
     'advertise-address <host>': row('host', 'the address at which other machines reach this member', {
-      otherwise: 'that of --listen, or the first of this machine',
+      otherwise: 'that of --listen, or the one that reaches the cluster',
     }),
     'tls-san <host>': row('hosts', "another name or address for this member's certificate", {
       ...many,

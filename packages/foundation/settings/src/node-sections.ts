@@ -88,7 +88,7 @@ export const network = {
   ...ofNode,
   rows: {
     'node-ip <address>': row('ipAddresses', 'the address of the node, or one of each IP family with a comma', {
-      otherwise: 'the first of this machine',
+      otherwise: 'the one that reaches the cluster',
       backup: 'never',
     }),
     'node-external-ip <address>': row('ipAddresses', 'the address for clients outside, likewise; Services get it', {

@@ -8,4 +8,5 @@ export { type EvictionOptions, evictionPolicy, imageDiskLimits } from './evictio
 export { checkPasswordsCommand, type HttpProxyOptions } from './http-proxy/http-proxy-options.ts';
 export { nodeFileName, readNodeIdentity } from './identity/node-identity.ts';
 export { nodeTransport } from './identity/renew-identity.ts';
+export { nodeNameOf } from './node-name.ts';
 export type { ProxyOptions } from './proxy/proxy-options.ts';

@@ -1,7 +1,7 @@
 import { mkdirSync } from 'node:fs';
-import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { defaultSandboxImage, localImages, type NodePaths, nodePaths } from '@trireme/adapter-containerd';
+import { machineNetwork } from '@trireme/adapter-host-network';
 import { createHttpsServer, type ServerTls } from '@trireme/adapter-http';
 import { readMachineFacts } from '@trireme/adapter-node-os';
 import { createSupervisor, revisionOf, type Supervisor, thisProgram, thisVersion } from '@trireme/adapter-supervisor';
@@ -9,20 +9,18 @@ import {
   addProcessMetrics,
   createProcessTasks,
   createSystemWorld,
-  firstAddress,
-  firstAddressOf,
   metricsSocket,
   readMetrics,
-  untilAddressChanges,
   withNeighbourMetrics,
 } from '@trireme/adapter-system';
-import { hasCode, ipFamilyOf, splitRanges } from '@trireme/base';
+import { hasCode, splitRanges } from '@trireme/base';
 import { kubernetesVersion } from '@trireme/base/kubernetes-release';
 import { createMetrics, type Metrics } from '@trireme/base/metrics';
 import { type ApiClient, createApiClient, createRequestMetrics } from '@trireme/client';
 import { durationText, type EvictionPolicy, type ImageDiskLimits, persistentVolumesDirectory } from '@trireme/kubelet';
 import { createNodeAgent, type NodeAgent } from '@trireme/kubelet/host';
 import { caAnnotation, caMark, nodeKeyAnnotation } from '@trireme/membership';
+import { hostOf } from '@trireme/membership/host';
 import { connectToMembers, hideToken, nodeKeyOf, readOptionalToken, readToken } from '@trireme/membership/node';
 import type { HttpHandler, World } from '@trireme/ports';
 import type { CloudNode } from '@trireme/rules/nodes';
@@ -40,6 +38,8 @@ import { type NodeIdentity, readNodeIdentity } from './identity/node-identity.ts
 import { noteRemoval } from './identity/removal.ts';
 import { checkKernelParameters } from './kernel-parameters.ts';
 import { readMachineResolvConf } from './machine-resolv-conf.ts';
+import { findNodeAddress, nodeAddresses } from './node-address.ts';
+import { nodeNameOf } from './node-name.ts';
 import { readNodeNetwork } from './node-network.ts';
 import { nodeRoutes } from './node-routes.ts';
 import {
@@ -74,8 +74,7 @@ export async function runAgent(flags: AgentOptions): Promise<void> {
   const { containerRuntimeEndpoint: endpoint } = options;
   const world = createSystemWorld(options.logLevel);
   const { time, logger } = world;
-  const nodeName = options.nodeName ?? hostname().toLowerCase();
-  const [address = firstAddress()] = options.nodeIp?.split(',') ?? [];
+  const nodeName = nodeNameOf(options);
   // Checks the name before the cluster creates a Node with it.
   const pathsIn = (cluster = 'any'): NodePaths => nodePaths({ cluster, node: nodeName, home: options.dataDir });
   const { root } = pathsIn();
@@ -85,9 +84,13 @@ export async function runAgent(flags: AgentOptions): Promise<void> {
   await checkKernelParameters(logger, options.protectKernelDefaults ?? false);
   const host = options.runtime === 'containerd' ? await requireContainerHost(root, endpoint !== undefined) : undefined;
   mkdirSync(root, { recursive: true, mode: 0o711 });
+  const machine = { time, logger, network: machineNetwork };
+  const own = await findNodeAddress(machine, options, root);
+  const { address } = own;
   const identity = await identifyNode({ time, logger, connect: connectToMembers }, options, root, nodeName, address);
   const tasks = createProcessTasks(world);
   const held = holdIdentity(root, identity);
+  const moved = own.untilChanged(async () => held.current().endpoints.map(hostOf));
   const metrics = agentMetrics(world);
   const transport = connectNode({ time, logger, metrics, tasks }, held, address, options.join);
   const client = createApiClient(createRequestMetrics(metrics, time).measure('kubelet', transport), { time });
@@ -95,7 +98,8 @@ export async function runAgent(flags: AgentOptions): Promise<void> {
     if (hasCode(error, 'machine-removed')) noteRemoval(root, startToken);
   };
   const name = holdName({ client, time, logger, tasks }, nodeName, () => marksOf(held));
-  await name.confirmed.catch((error: unknown) => {
+  // With a wrong address, the cluster may never answer.
+  await Promise.race([name.confirmed, moved.then((error) => Promise.reject(error))]).catch((error: unknown) => {
     noteIfRemoved(error);
     throw error;
   });
@@ -104,7 +108,7 @@ export async function runAgent(flags: AgentOptions): Promise<void> {
   const podCidr =
     options.podCidr ?? (await podRangeOf({ client, time, logger }, nodeName, cloudNodeOf(options), taintsOf(options)));
   const registration = { labels: labelsOf(options), taints: taintsOf(options), maxPods: maxPodsOf(options, podCidr) };
-  const addresses = options.nodeIp?.split(',') ?? nodeAddresses(address, podCidr);
+  const { addresses, changed } = nodeAddresses(machine, options, address, podCidr);
   const supervisor = createSupervisor(world, { tableFile: join(root, 'run', 'agent.json') });
   const egress = options.egress ?? identity.network.egress ?? 'on';
   const pulls = pullEnvironment(options.pullProxy, egress, [identity.network.podCidr, identity.network.serviceCidr]);
@@ -160,8 +164,9 @@ export async function runAgent(flags: AgentOptions): Promise<void> {
     { ...place, ...registration, ...kubeletSettings(options) },
   );
   logger.log('info', 'kubelet started', { node: nodeName, address, podCidr });
-  const moved = untilAddressChanges(time, address, () => (options.nodeIp ? address : firstAddress()));
-  const lost = Promise.race([name.lost, moved]).then((error) => giveUp(world, supervisor, error, noteIfRemoved));
+  const lost = Promise.race([name.lost, moved, changed]).then((error) =>
+    giveUp(world, supervisor, error, noteIfRemoved),
+  );
   const isAsked = await Promise.race([tasks.untilEnd().then((why) => why.startsWith('SIG')), lost.then(() => false)]);
   if (isAsked && grace && (await isMachineStopping())) await kubelet.shutDown(grace);
   else logger.log('info', 'ending; containers keep running');
@@ -220,14 +225,6 @@ function kubeletSettings(options: AgentOptions) {
       serverTLSBootstrap: true,
     },
   };
-}
-
-/** This machine's addresses in the families of the node's pods. */
-function nodeAddresses(first: string, podCidr: string): readonly string[] {
-  const others = splitRanges(podCidr)
-    .map(ipFamilyOf)
-    .filter((family) => family !== ipFamilyOf(first));
-  return [first, ...others.flatMap((family) => firstAddressOf(family) ?? [])];
 }
 
 interface KubeletPlace {

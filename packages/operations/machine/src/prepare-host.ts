@@ -1,8 +1,8 @@
-import { openPorts, portText } from '@trireme/adapter-host-network';
+import { describeMissing, machineNetwork, openPorts, portText } from '@trireme/adapter-host-network';
 import { parseAddress, runCommand } from '@trireme/adapter-system';
 import type { Progress } from '@trireme/adapter-terminal';
 import type { AgentOptions } from '@trireme/agent';
-import { CodedError } from '@trireme/base';
+import { CodedError, parseIp } from '@trireme/base';
 import { memberAddresses, type ServerOptions } from '@trireme/server';
 import { formatFindings } from './host-check/finding.ts';
 import { type HostNeeds, portsOfRoles } from './host-check/host-needs.ts';
@@ -20,6 +20,7 @@ export async function prepareHost(
   agent: AgentOptions,
   { opensPorts }: { readonly opensPorts: boolean },
 ): Promise<void> {
+  await checkGivenAddresses(progress, server, agent);
   const needs = needsOf(server, agent);
   const host = needs.node ? await checkContainerHost(needs.hasRuntime) : undefined;
   if (host?.capable && !host.ready)
@@ -38,6 +39,23 @@ export async function prepareHost(
   if (warnings.length > 0) progress.line(formatFindings(warnings));
   const opened = opensPorts ? await openPorts(needs.ports.filter((port) => port.public)) : undefined;
   if (opened) progress.line(`  Opened in ${opened.firewall}: ${opened.ports.map(portText).join(', ')}`);
+}
+
+/** A service would wait for a mistyped address for ever. A router may translate that of a server, but not that of a node. */
+async function checkGivenAddresses(
+  progress: Progress,
+  server: ServerOptions | undefined,
+  agent: AgentOptions,
+): Promise<void> {
+  const advertised = server?.advertiseAddress ?? '';
+  for (const address of agent.nodeIp?.split(',') ?? []) {
+    if (await machineNetwork.has(address)) continue;
+    const flags = address === advertised ? '--advertise-address and --node-ip' : '--node-ip';
+    const next = `Give ${flags} an address of this machine, or wait until the address has come`;
+    throw new CodedError('bad-address', `set up this machine: ${describeMissing(machineNetwork, address)}. ${next}`);
+  }
+  if (parseIp(advertised) && !(await machineNetwork.has(advertised)))
+    progress.line(`  Check --advertise-address: ${describeMissing(machineNetwork, advertised)}.`);
 }
 
 function needsOf(server: ServerOptions | undefined, agent: AgentOptions): HostNeeds {

@@ -9,7 +9,7 @@ import { memberKubeconfig, probe, readMemberRecord } from '@trireme/membership/n
 import type { HttpTransport } from '@trireme/ports';
 import { awaitsNetworkPlugin } from '@trireme/rules/nodes';
 import type { Node } from '@trireme/schema/types/core/v1';
-import { memberAddresses, type ServerOptions } from '@trireme/server';
+import { advertisedAddress, type ServerOptions } from '@trireme/server';
 
 const answerTimeoutMs = 3000;
 
@@ -34,7 +34,7 @@ export function memberTransport(
   const kubeconfig = memberKubeconfig(options.dataDir);
   if (!record || !existsSync(kubeconfig)) return undefined;
   const { server: _, ...tls } = readKubeconfig(kubeconfig, record.clusterName);
-  return createHttpsTransport({ endpoints: choose(httpsUrl(memberAddresses(options).advertise)), tls });
+  return createHttpsTransport({ endpoints: choose(httpsUrl(advertisedAddress(options))), tls });
 }
 
 /** Why the member is not ready; undefined if it is. */

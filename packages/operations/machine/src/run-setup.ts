@@ -1,5 +1,5 @@
 import { existsSync, mkdirSync, rmSync } from 'node:fs';
-import { hostname, networkInterfaces } from 'node:os';
+import { networkInterfaces } from 'node:os';
 import { join } from 'node:path';
 import { readKubeconfig } from '@trireme/adapter-credentials';
 import {
@@ -20,13 +20,13 @@ import {
 import { endProcess, programRoot } from '@trireme/adapter-supervisor';
 import { createSystemTime, httpsUrl, writeFileDurably } from '@trireme/adapter-system';
 import { createProgress, type Progress, withCommandName } from '@trireme/adapter-terminal';
-import { type AgentOptions, readNodeIdentity } from '@trireme/agent';
+import { type AgentOptions, nodeNameOf, readNodeIdentity } from '@trireme/agent';
 import { CodedError, hasCode, hourMs, invariant } from '@trireme/base';
 import { requestJson } from '@trireme/client';
 import { type CreateTokenRequest, tokensPath } from '@trireme/membership';
 import { memberKubeconfig, readMemberRecord } from '@trireme/membership/node';
 import type { HttpTransport } from '@trireme/ports';
-import { memberAddresses, type ServerOptions } from '@trireme/server';
+import { advertisedAddress, type ServerOptions } from '@trireme/server';
 import { defaults } from '@trireme/settings';
 import { ownRelease, refuseOtherRelease } from './keep-release.ts';
 import { type MachinePlan, planMachine } from './plan-machine.ts';
@@ -109,7 +109,7 @@ async function setUpServer(setup: Setup): Promise<ServerOptions> {
 async function setUpAgent(setup: Setup, server: ServerOptions | undefined): Promise<void> {
   const { flags, progress } = setup;
   const agent = flags.optionsOf('agent', setup.config);
-  const name = agent.nodeName ?? hostname().toLowerCase();
+  const name = nodeNameOf(agent);
   const directory = join(agent.dataDir, 'nodes', name);
   const hasPlugin = agent.podNetwork === 'off';
   await progress.stage(`node ${name} ${hasPlugin ? 'started' : 'Ready'}`, async (note) => {
@@ -150,7 +150,7 @@ async function inviteNode(
   agent: AgentOptions,
   name: string,
 ): Promise<{ readonly config: Config; readonly token: string }> {
-  const own = httpsUrl(memberAddresses(server).advertise).replace('https://', '');
+  const own = httpsUrl(advertisedAddress(server)).replace('https://', '');
   const value = [...new Set([own, ...agent.join])];
   const config = { ...before, entries: withChanges(before.entries, [{ section: 'agent', key: 'join', value }]) };
   writeConfig(config);

@@ -7,7 +7,13 @@
  * const handler = serveMembership(deps, [backups], kubernetesApi, signal);
  */
 
-export { type FindingTransport, findMembersRoute, findMovedPeers } from './addresses/find-moved-peers.ts';
+export {
+  type FindingTransport,
+  findMembersRoute,
+  findMovedPeers,
+  hostOf,
+  urlAt,
+} from './addresses/find-moved-peers.ts';
 export { keepPeerUrls } from './addresses/keep-peer-urls.ts';
 export { joinRoutes } from './api/join-routes.ts';
 export { withMemberApi } from './api/member-api.ts';

@@ -1,6 +1,7 @@
 import { join } from 'node:path';
 import { createTlsPeerTransport } from '@trireme/adapter-peer';
 import { httpsUrl, parseAddress } from '@trireme/adapter-system';
+import { isIpv6 } from '@trireme/base';
 import type { Reading } from '@trireme/base/metrics';
 import { createStoreMetrics, storeOnDisk } from '@trireme/etcd-server';
 import { lostDataRemedy } from '@trireme/membership';
@@ -8,15 +9,16 @@ import { findMovedPeers, peerCertificate } from '@trireme/membership/host';
 import type { World } from '@trireme/ports';
 import type { MemberStatus } from '@trireme/store';
 import { createRecentSyncs } from '../health/recent-syncs.ts';
-import { memberAddresses } from '../member-addresses.ts';
+import { isWildcard, memberAddresses } from '../member-addresses.ts';
 import type { ServerOptions } from '../server-options.ts';
 import type { AddGauge, ServerStore } from './server-store.ts';
 
 /** A member of Trireme's own store, in the data directory and at the peer port. */
 export function raftStore({ time, logger }: World, options: ServerOptions): ServerStore {
   const { dataDir } = options;
-  const listen = parseAddress(options.peerListen);
-  const host = listen.host === '0.0.0.0' ? memberAddresses(options).advertise.host : listen.host;
+  const given = parseAddress(options.peerListen);
+  const host = isWildcard(given.host) ? memberAddresses(options).advertise.host : given.host;
+  const listen = isWildcard(given.host) && isIpv6(host) ? { ...given, host: '::' } : given;
   return {
     peerUrl: httpsUrl({ host, port: listen.port }),
     async open({ record, certificates }) {

@@ -26,8 +26,14 @@ export function keepPeerUrls(
   /** When to add a URL. Each is added only once, because a member behind NAT never connects from its own address. */
   const dueMs = new Map<string, number>();
 
-  const storeOwn = async ({ peerUrls }: StoreMemberInfo): Promise<void> => {
+  const storeOwn = async ({ peerUrls }: StoreMemberInfo, others: readonly StoreMemberInfo[]): Promise<void> => {
     if (peerUrls.includes(peerUrl)) return;
+    if (isLoopbackUrl(peerUrl) && others.some((each) => !each.peerUrls.some(isLoopbackUrl))) {
+      const refusal = 'members on other machines cannot reach a loopback address, so they keep the former one';
+      if (!isAnnounced) logger.log('warn', refusal, { former: peerUrls.join(), peerUrl });
+      isAnnounced = true;
+      return;
+    }
     const news =
       'this member has a new address, and tells the others. If all have moved, run on one: ./trireme member find ADDRESS...';
     if (!isAnnounced) logger.log('warn', news, { former: peerUrls.join(), peerUrl });
@@ -56,11 +62,16 @@ export function keepPeerUrls(
 
   const run = async (): Promise<void> => {
     const members = await store.members({ serializable: true });
-    await Promise.all(members.map((member) => (member.id === store.id ? storeOwn(member) : storeSeen(member))));
+    const others = members.filter(({ id }) => id !== store.id);
+    await Promise.all(members.map((each) => (each.id === store.id ? storeOwn(each, others) : storeSeen(each))));
   };
   const onFailure = (error: unknown): void =>
     logger.log('debug', 'cannot store the address of a member yet', { error: messageOf(error) });
   return repeat(time, { everyMs: 1000, run, onFailure }, signal);
+}
+
+function isLoopbackUrl(url: string): boolean {
+  return /^(127\.[\d.]+|::1|localhost)$/.test(hostOf(url));
 }
 
 /** The store refuses a URL that another member has. With a path, it differs and leads to the same port. */
