@@ -53,7 +53,7 @@ describe.skipIf(!canRunContainers('tests on several machines'))('three servers, 
     const remote = (words: string): string => `env KUBECONFIG=/var/lib/admin.kubeconfig ./trireme ${words}`;
 
     const whole = await printed(laptop, remote('status'), /(^s\d .* ready .*\n){3}[\s\S]*^s1 +Ready/m);
-    expect(whole).not.toMatch(/Error:|Not measured: (Disks|Clocks|The clocks|The cert|When)/);
+    expect(whole).not.toMatch(/Error:|Unknown: (Disks|Clocks|The clocks|The cert|When)/);
     expect(whole).toMatch(/^Verdict: .*\nexit 0\n$/m);
 
     const scrape = (path: string) => second.type(`./trireme kubectl get --raw ${path}`);
@@ -84,7 +84,7 @@ describe.skipIf(!canRunContainers('tests on several machines'))('three servers, 
     const lost = await Promise.all([withCode(first, './trireme status'), withCode(laptop, remote('status'))]);
     for (const text of lost) {
       expect(text).toMatch(/Error: The cluster has no majority.*Start s\d, s\d[\s\S]*exit 1\n$/);
-      expect(text).toContain('Not measured: The nodes');
+      expect(text).toContain('Unknown: The nodes');
     }
   });
 });

@@ -16,4 +16,4 @@ export {
   upgradePaths,
   versionPath,
 } from './messages.ts';
-export { isOlder, kubeletVersionOf, newestFormat, versionOfKubelet, versionText } from './versions.ts';
+export { isForeignNode, isOlder, kubeletVersionOf, newestFormat, versionOfKubelet, versionText } from './versions.ts';

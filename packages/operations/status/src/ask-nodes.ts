@@ -3,7 +3,7 @@ import type { HttpTransport } from '@trireme/ports';
 import { isNodeReady } from '@trireme/rules/nodes';
 import type { Node, Pod } from '@trireme/schema/types/core/v1';
 import { countPaths } from '@trireme/service-proxy';
-import { versionOfKubelet, versionText } from '@trireme/upgrade-api';
+import { isForeignNode, versionOfKubelet, versionText } from '@trireme/upgrade-api';
 import type { ClusterFacts, NodeStatus } from './cluster-status.ts';
 import { jsonOf, measure, patientTimeoutMs } from './measure.ts';
 import { parseScrape } from './scrape.ts';
@@ -14,7 +14,7 @@ const kubeletsAtOnce = 16;
 export async function askNodes(
   transport: HttpTransport,
   expected: readonly string[] = [],
-): Promise<Pick<ClusterFacts, 'nodes' | 'nodesProblem'>> {
+): Promise<Pick<ClusterFacts, 'nodes' | 'nodesProblem' | 'podsProblem'>> {
   const [listed, podList] = await Promise.all([
     measure(transport, '/api/v1/nodes', patientTimeoutMs),
     measure(transport, '/api/v1/pods', patientTimeoutMs),
@@ -30,6 +30,8 @@ export async function askNodes(
     const condition = (type: string) => node?.status?.conditions?.find((each) => each.type === type);
     const kubeletVersion = node?.status?.nodeInfo?.kubeletVersion;
     const ready = node !== undefined && isNodeReady(node);
+    const isForeign = node !== undefined && isForeignNode(node);
+    const pressure = condition('DiskPressure')?.status;
     return {
       name,
       ready,
@@ -37,12 +39,17 @@ export async function askNodes(
       podCidr: node?.spec?.podCIDRs?.join() ?? '',
       pods: pods?.filter((pod) => pod.spec.nodeName === name).length,
       routes: paths.get(name),
-      version: kubeletVersion && versionText(versionOfKubelet(kubeletVersion)),
-      hasDiskPressure: condition('DiskPressure')?.status === 'True',
+      version: isForeign ? kubeletVersion : kubeletVersion && versionText(versionOfKubelet(kubeletVersion)),
+      ...(isForeign && { isForeign }),
+      hasDiskPressure: pressure === 'True' || pressure === 'False' ? pressure === 'True' : undefined,
       ...(ready ? kubelets.get(name) : { problem: node ? condition('Ready')?.message : 'it has not registered' }),
     };
   });
-  return { nodes, nodesProblem: items ? undefined : (listed.problem ?? 'the answer is no list of nodes') };
+  return {
+    nodes,
+    nodesProblem: items ? undefined : (listed.problem ?? 'the answer is no list of nodes'),
+    podsProblem: pods ? undefined : (podList.problem ?? 'the answer is no list of pods'),
+  };
 }
 
 type KubeletFacts = Pick<NodeStatus, 'clockOffsetMs' | 'certificateExpiresMs' | 'problem'>;

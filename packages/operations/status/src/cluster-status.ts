@@ -13,6 +13,7 @@ export interface Judgement {
 }
 
 export interface Finding {
+  /** 'unmeasured': a check could not run. The message names the check and the cause, and is printed as "Unknown". */
   readonly level: 'error' | 'warning' | 'unmeasured' | 'note';
   readonly topic:
     | 'majority'
@@ -48,8 +49,12 @@ export interface ClusterFacts {
   readonly nodes: readonly NodeStatus[];
   /** Why the nodes could not be listed. */
   readonly nodesProblem?: string | undefined;
-  /** The kubeconfig in use, and when its certificate expires. */
-  readonly kubeconfig?: { readonly file: string; readonly expiresMs?: number | undefined } | undefined;
+  /** Why the pods could not be listed. */
+  readonly podsProblem?: string | undefined;
+  /** The kubeconfig in use, and when its certificate expires or why it could not be read. */
+  readonly kubeconfig?:
+    | { readonly file: string; readonly expiresMs?: number | undefined; readonly problem?: string | undefined }
+    | undefined;
   readonly processes: readonly ProcessStatus[];
 }
 
@@ -74,6 +79,8 @@ export interface MemberState {
   readonly raftIndex?: number;
   /** A majority has just confirmed a read through this member. */
   readonly hasMajority?: boolean | undefined;
+  /** Why the member refused that read. `hasMajority` is then absent. */
+  readonly readProblem?: string | undefined;
   /** Its clock minus this machine's. */
   readonly clockOffsetMs?: number | undefined;
   /** '0.3.0+1a2b3c4d', or '0.1 or 0.2'. */
@@ -95,6 +102,9 @@ export interface NodeStatus {
   /** Absent for simulated nodes and for those of older versions. */
   readonly routes?: PathCounts | undefined;
   readonly version?: string | undefined;
+  /** Another kubelet than Trireme's runs it, and `version` is that kubelet's. */
+  readonly isForeign?: boolean | undefined;
+  /** Absent if the node does not report it. */
   readonly hasDiskPressure?: boolean | undefined;
   /** Its clock minus this machine's. */
   readonly clockOffsetMs?: number | undefined;

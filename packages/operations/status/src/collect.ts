@@ -1,5 +1,6 @@
 import { X509Certificate } from 'node:crypto';
 import { readContext } from '@trireme/adapter-credentials';
+import { messageOf } from '@trireme/base';
 import { connect, freeDiskBytes, processesOf, serverOf, type Target } from '@trireme/target';
 import { askNodes } from './ask-nodes.ts';
 import type { ClusterFacts, ClusterStatus } from './cluster-status.ts';
@@ -32,7 +33,7 @@ function kubeconfigOf({ kubeconfig: file, name, login }: Target): ClusterFacts['
   try {
     const { cert } = (login ?? readContext(file, name)).tls;
     return { file, expiresMs: cert ? Date.parse(new X509Certificate(cert).validTo) : undefined };
-  } catch {
-    return { file };
+  } catch (error) {
+    return { file, problem: messageOf(error) };
   }
 }

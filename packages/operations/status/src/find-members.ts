@@ -4,7 +4,7 @@ import type { HttpTransport } from '@trireme/ports';
 import { connect, createMemberSurvey, likelyUrl, serverOf, type Target } from '@trireme/target';
 import { versionText } from '@trireme/upgrade-api';
 import type { ClusterFacts, MemberState } from './cluster-status.ts';
-import { answerTimeoutMs, jsonOf, measure, patientTimeoutMs } from './measure.ts';
+import { type Answer, answerTimeoutMs, jsonOf, measure, patientTimeoutMs } from './measure.ts';
 import { healthOf } from './member-health.ts';
 import { parseScrape } from './scrape.ts';
 
@@ -72,7 +72,7 @@ async function memberState(transport: HttpTransport): Promise<MemberState> {
       state: ready ? 'ready' : 'starting',
       leader: leaderId !== '0' && leaderId === memberId,
       ...(!health?.etcd && { term, revision, dataBytes, raftIndex }),
-      hasMajority: read.problem === undefined || read.status === 404,
+      ...majorityOf(read),
       clockOffsetMs: clockOffsetOfDate(answer.date, answer),
       version: versionText(report.version),
       isFinalized: report.isFinalized,
@@ -82,4 +82,10 @@ async function memberState(transport: HttpTransport): Promise<MemberState> {
   } finally {
     await transport.close?.();
   }
+}
+
+/** A refused permission says nothing about the majority. */
+function majorityOf(read: Answer): Pick<MemberState, 'hasMajority' | 'readProblem'> {
+  if (read.problem === undefined || read.status === 404) return { hasMajority: true };
+  return read.status === 401 || read.status === 403 ? { readProblem: read.problem } : { hasMajority: false };
 }

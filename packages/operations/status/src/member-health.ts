@@ -9,6 +9,8 @@ export interface MemberHealth {
   /** The 90th percentile of recent syncs. */
   readonly fsyncMs?: number | undefined;
   readonly quota?: { readonly usedBytes: number; readonly limitBytes: number } | undefined;
+  /** The metrics that it lacks, of those whose absence would look like good health. */
+  readonly missingMetrics?: readonly string[] | undefined;
   readonly alarms: readonly string[];
   /** When the leader's data last replaced the member's. */
   readonly repairedAtMs?: number | undefined;
@@ -54,6 +56,9 @@ export interface BackupHealth {
   readonly failedCopies: number;
 }
 
+const certificateMetrics = ['trireme_ca_expiry_timestamp_seconds', 'trireme_certificate_expiry_timestamp_seconds'];
+const storeMetrics = ['trireme_store_alarm', 'trireme_store_size_bytes', 'trireme_member_reachable'];
+
 /** Undefined for members of 0.1 and 0.2, which have none of these metrics. */
 export function healthOf({ all, value }: Scrape): MemberHealth | undefined {
   if (value('trireme_store_has_majority') === undefined) return undefined;
@@ -64,7 +69,10 @@ export function healthOf({ all, value }: Scrape): MemberHealth | undefined {
     }));
   const [freeBytes, sizeBytes] = [value('trireme_disk_free_bytes'), value('trireme_disk_size_bytes')];
   const [usedBytes = 0, limitBytes] = [value('trireme_store_size_bytes'), value('trireme_store_quota_bytes')];
+  const etcd = etcdOf({ all, value });
+  const missing = [...certificateMetrics, ...(etcd ? [] : storeMetrics)].filter((name) => value(name) === undefined);
   return {
+    ...(missing.length > 0 && { missingMetrics: missing }),
     startedAtMs: value('process_start_time_seconds', 1000),
     members: all('trireme_member_reachable').map(({ labels, value: isReachable }) => ({
       id: labels.id ?? '',
@@ -82,7 +90,7 @@ export function healthOf({ all, value }: Scrape): MemberHealth | undefined {
     cas: expiries('ca'),
     certificates: expiries('certificate'),
     backup: backupOf({ all, value }),
-    etcd: etcdOf({ all, value }),
+    etcd,
   };
 }
 

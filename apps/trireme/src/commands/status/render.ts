@@ -4,13 +4,13 @@ import type { ClusterStatus, Finding, NodeStatus } from '@trireme/status';
 const labels: Record<Finding['level'], string> = {
   error: 'Error',
   warning: 'Warning',
-  unmeasured: 'Not measured',
+  unmeasured: 'Unknown',
   note: 'Note',
 };
 
 const verdicts: Record<ClusterStatus['verdict'], string> = {
   healthy: 'the cluster is healthy.',
-  'partly-measured': 'the cluster works. Not everything could be measured.',
+  'partly-measured': 'the cluster works, but its health is unknown: not every check could run.',
   'at-risk': 'the cluster works, but needs attention.',
   failed: 'THE CLUSTER DOES NOT WORK, or cannot be checked from here.',
 };

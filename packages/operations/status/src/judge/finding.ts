@@ -23,6 +23,8 @@ export const limits = {
   firstBackupMs: 15 * 60_000,
 } as const;
 
+const mostCauses = 5;
+
 /** Creates the findings of one topic: `const { warning } = findingsOf('disk')`. */
 export function findingsOf(topic: Finding['topic']): Record<Finding['level'], (message: string) => Finding[]> {
   const of = (level: Finding['level']) => (message: string) => [{ level, topic, message }];
@@ -33,6 +35,21 @@ export function findingsOf(topic: Finding['topic']): Record<Finding['level'], (m
 export function namesOf(parts: readonly { readonly name: string }[]): string {
   const shown = parts.slice(0, 5).map(({ name }) => name);
   return shown.join(', ') + (parts.length > shown.length ? ` and ${parts.length - shown.length} more` : '');
+}
+
+/** One line for each cause: 'SUBJECT of a, b (CAUSE).' A part without a cause was checked. */
+export function unknownFor<Part extends { readonly name: string }>(
+  topic: Finding['topic'],
+  subject: string,
+  parts: readonly Part[],
+  causeOf: (part: Part) => string | false | undefined,
+): readonly Finding[] {
+  const groups = [...Map.groupBy(parts, causeOf)].filter(([cause]) => cause);
+  // Causes that name their node differ for each.
+  const rest = groups.slice(mostCauses).flatMap(([, group]) => group);
+  return [...groups.slice(0, mostCauses), ...(rest.length > 0 ? [['other causes', rest] as const] : [])].flatMap(
+    ([cause, group]) => findingsOf(topic).unmeasured(`${subject} of ${namesOf(group)} (${cause}).`),
+  );
 }
 
 export function spanText(ms: number): string {

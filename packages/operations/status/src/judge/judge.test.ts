@@ -1,7 +1,8 @@
 import { dayMs } from '@trireme/base';
 import { expect, it } from 'vitest';
 import type { ClusterFacts, MemberStatus, NodeStatus } from '../cluster-status.ts';
-import type { BackupHealth, MemberHealth } from '../member-health.ts';
+import { type BackupHealth, healthOf, type MemberHealth } from '../member-health.ts';
+import { parseScrape } from '../scrape.ts';
 import { judge } from './judge.ts';
 
 const nowMs = 1000 * dayMs;
@@ -51,7 +52,12 @@ const onEtcd = (isUp: boolean): MemberChange => ({
   health: { fsyncMs: undefined, etcd: [{ endpoint: 'e1', isUp, isLeader: isUp }] },
 });
 const withNode = (change: Partial<NodeStatus>) => {
-  const measured = { version: '0.3.0', clockOffsetMs: 0, certificateExpiresMs: nowMs + 99 * dayMs };
+  const measured = {
+    version: '0.3.0',
+    hasDiskPressure: false,
+    clockOffsetMs: 0,
+    certificateExpiresMs: nowMs + 99 * dayMs,
+  };
   return all({}, { nodes: [{ name: 'n1', ready: true, address: 'a', podCidr: '', ...measured, ...change }] });
 };
 
@@ -147,6 +153,33 @@ it.each<[string, ClusterFacts, string, RegExp?]>([
   ],
   ['disk pressure', withNode({ hasDiskPressure: true }), 'at-risk', /evict pods/],
   ['a silent kubelet', withNode({ problem: '503' }), 'partly-measured', /certificates of n1 \(503\)/],
+  ['a failed list of pods', all({}, { podsProblem: '403' }), 'partly-measured', /pods: they cannot be listed \(403\)/],
+  ['a member without a clock', third({ clockOffsetMs: undefined }), 'partly-measured', /clocks of s3/],
+  ['a member that reads but is not ready', third({ state: 'starting' }), 'at-risk', /Not ready: s3/],
+  ['metrics without health', third({ health: null }), 'partly-measured', /s3 \(the metrics lack them\)/],
+  [
+    'a missing metric',
+    third({ health: healthOf(parseScrape('trireme_store_has_majority 1\ntrireme_store_alarm NaN\n')) ?? null }),
+    'partly-measured',
+    /s3 \(the metrics lack trireme_ca_expiry.*trireme_store_alarm/,
+  ],
+  ['a refused read', third({ hasMajority: undefined, readProblem: '403' }), 'partly-measured', /majority of s3 \(403/],
+  ['only refused reads', all({ hasMajority: undefined, readProblem: '403' }), 'failed', /^It is unknown.*403/],
+  ['a member that was not asked', { ...all({}), members: all({}).members.slice(0, 1) }, 'partly-measured', /of s2, s3/],
+  ['a node without conditions', withNode({ hasDiskPressure: undefined }), 'partly-measured', /free space of n1/],
+  [
+    'another kubelet',
+    withNode({ isForeign: true, version: 'v1.37.3', clockOffsetMs: undefined }),
+    'partly-measured',
+    /^The clocks of n1 \(another kubelet[^\n]*$/,
+  ],
+  ['an unreadable kubeconfig', all({}, { kubeconfig: { file: 'k', problem: 'EACCES' } }), 'partly-measured', /EACCES/],
+  [
+    'controllers that keep ending',
+    all({}, { processes: [{ name: 'controllers', state: 'waiting', restarts: 4, lastEnd: 'exit 1' }] }),
+    'at-risk',
+    /controllers keeps ending \(exit 1\)/,
+  ],
   ['a failed list of nodes', all({}, { nodesProblem: '403' }), 'partly-measured', /cannot be listed \(403\)/],
 ])('judges %s', (_, facts, wanted, text = /^$/) => {
   const { verdict, findings } = judge(facts, nowMs);

@@ -2,7 +2,7 @@ import type { ClusterFacts, Finding, Judgement } from '../cluster-status.ts';
 import { checkBackups } from './backups.ts';
 import type { Check } from './finding.ts';
 import { checkMajority } from './majority.ts';
-import { checkKeeper, checkMembers, checkNodes, checkVersions } from './parts.ts';
+import { checkKeeper, checkMembers, checkNodes, checkProcesses, checkVersions } from './parts.ts';
 import { checkAlarms, checkDiskSpeed, checkFreeSpace, checkRepairs } from './storage.ts';
 import { checkCertificates, checkClocks } from './times.ts';
 
@@ -13,6 +13,7 @@ const checks: readonly Check[] = [
   checkMembers,
   checkNodes,
   checkKeeper,
+  checkProcesses,
   checkFreeSpace,
   checkDiskSpeed,
   checkClocks,

@@ -1,5 +1,5 @@
 import type { ClusterFacts, Finding, MemberStatus } from '../cluster-status.ts';
-import { type Check, findingsOf, namesOf } from './finding.ts';
+import { type Check, findingsOf, namesOf, unknownFor } from './finding.ts';
 
 const { error, warning, unmeasured, note } = findingsOf('majority');
 const noneReady = error('No member is ready yet. If that lasts, see: ./trireme logs server');
@@ -9,6 +9,10 @@ export const checkMajority: Check = (facts) => {
   const { members } = facts;
   const answering = members.filter(({ state }) => state !== 'silent');
   if (answering.length === 0) return checkSilence(facts);
+  if (answering.every(({ readProblem }) => readProblem))
+    return error(
+      `It is unknown whether the cluster has a majority: a read was refused (${answering[0]?.readProblem}). Use an administrator's certificate: ./trireme kubeconfig`,
+    );
   if (answering.some(({ health }) => health?.etcd)) return checkEtcd(members, answering);
   const leaders = members.filter(({ leader }) => leader);
   if (leaders.length > 1)
@@ -17,7 +21,17 @@ export const checkMajority: Check = (facts) => {
     );
   if (!answering.some(({ hasMajority }) => hasMajority)) return noMajority(facts, answering);
   if (!answering.some(({ state }) => state === 'ready')) return noneReady;
-  return checkMargin(facts);
+  // The margin names the members without a majority, and learners.
+  const starting = answering.filter(
+    ({ state, hasMajority, isLearner }) => state !== 'ready' && hasMajority && !isLearner,
+  );
+  return [
+    ...checkMargin(facts),
+    ...(starting.length > 0
+      ? warning(`Not ready: ${namesOf(starting)}. If that lasts, see: ./trireme logs server`)
+      : []),
+    ...unknownFor('majority', 'The majority', answering, ({ readProblem }) => readProblem),
+  ];
 };
 
 /** On an existing etcd, one server is enough, and the majority is etcd's. */

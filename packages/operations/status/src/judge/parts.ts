@@ -1,27 +1,30 @@
-import { type Check, findingsOf, namesOf } from './finding.ts';
+import { versionText } from '@trireme/upgrade-api';
+import { type Check, findingsOf, namesOf, unknownFor } from './finding.ts';
 
 const mostNodeLines = 5;
 
 /** Names the members whose facts the other checks lack. */
 export const checkMembers: Check = ({ members }) => {
-  const { unmeasured } = findingsOf('member');
-  const unknown = members.filter(({ health }) => !health);
-  const reasons = unknown.map(
-    ({ state, problem }) => problem ?? (state === 'silent' ? 'no answer' : 'release 0.1 or 0.2'),
-  );
-  return [...new Set(reasons)].flatMap((reason) =>
-    unmeasured(
-      `Disks, certificates, alarms and backups of ${namesOf(unknown.filter((_, at) => reasons[at] === reason))} (${reason}).`,
+  const listed = members.find(({ leader }) => leader)?.health?.members ?? [];
+  const unasked = listed.filter(({ id, name }) => !members.some((each) => each.id === id || each.name === name));
+  const all = 'Disks, certificates, alarms and backups';
+  return [
+    ...unknownFor('member', all, members, ({ health, state, problem, version }) => {
+      if (health) return undefined;
+      if (state === 'silent') return problem ?? 'no answer';
+      return problem ?? (version === versionText(undefined) ? `release ${version}` : 'the metrics lack them');
+    }),
+    ...unknownFor('member', all, unasked, () => 'the leader lists more members than this machine has found'),
+    ...unknownFor('member', 'Some limits', members, ({ health }) =>
+      health?.missingMetrics ? `the metrics lack ${health.missingMetrics.join(', ')}` : undefined,
     ),
-  );
+  ];
 };
 
-export const checkNodes: Check = ({ nodes, nodesProblem }) => {
+export const checkNodes: Check = ({ nodes, nodesProblem, podsProblem }) => {
   const { warning, unmeasured } = findingsOf('node');
   if (nodesProblem !== undefined) return unmeasured(`The nodes: they cannot be listed (${nodesProblem}).`);
   const down = nodes.filter(({ ready }) => !ready);
-  const unasked = nodes.filter(({ ready, problem }) => ready && problem !== undefined);
-  const old = nodes.filter((node) => node.ready && (node.clockOffsetMs ?? node.problem) === undefined);
   const remedy = (name: string) => `Check its machine and its agent, and see: ./trireme why node/${name}`;
   return [
     ...(down.length > mostNodeLines
@@ -31,16 +34,14 @@ export const checkNodes: Check = ({ nodes, nodesProblem }) => {
             `Node ${name} is not Ready${problem ? ` (${problem.replaceAll(/\s+/g, ' ').replace(/\.$/, '')})` : ''}. ${remedy(name)}`,
           ),
         )),
-    ...(unasked.length > 0
-      ? unmeasured(`Clocks and certificates of ${namesOf(unasked)} (${unasked[0]?.problem}).`)
-      : []),
-    ...(old.length > 0 ? unmeasured(`The clocks of ${namesOf(old)}: their release does not report them.`) : []),
+    ...unknownFor('node', 'Clocks and certificates', nodes, ({ ready, problem }) => ready && problem),
+    ...(podsProblem === undefined ? [] : unmeasured(`The pods: they cannot be listed (${podsProblem}).`)),
   ];
 };
 
 export const checkVersions: Check = ({ members, nodes }) => {
   const { warning } = findingsOf('upgrade');
-  const known = [...members, ...nodes].filter(({ version }) => version);
+  const known = [...members, ...nodes.filter(({ isForeign }) => !isForeign)].filter(({ version }) => version);
   const groups = [...new Set(known.map(({ version }) => version))].map((version) => {
     const names = new Set(known.filter((part) => part.version === version).map(({ name }) => name));
     return `${version} on ${namesOf([...names].map((name) => ({ name })))}`;
@@ -63,3 +64,11 @@ export const checkKeeper: Check = ({ name, processes }) =>
         `THESE PROCESSES ARE NOT SUPERVISED: their keeper has ended, so a process that ends is not restarted. Start the keeper: ./trireme up --name ${name}`,
       )
     : [];
+
+/** A member answers while its controllers keep ending, and a node is Ready without its proxy. */
+export const checkProcesses: Check = ({ processes }) =>
+  processes.flatMap(({ name, state, restarts, lastEnd = 'no cause' }) =>
+    name !== 'up' && state === 'waiting' && restarts > 0
+      ? findingsOf('process').warning(`The process ${name} keeps ending (${lastEnd}). The cause is in: ./trireme logs`)
+      : [],
+  );

@@ -1,6 +1,6 @@
 import { formatBytes } from '@trireme/adapter-terminal';
 import { diskWarning } from '@trireme/target';
-import { type Check, findingsOf, limits, namesOf, spanText } from './finding.ts';
+import { type Check, findingsOf, limits, namesOf, spanText, unknownFor } from './finding.ts';
 
 export const checkFreeSpace: Check = ({ members, nodes, freeDiskBytes }) => {
   const { warning, unmeasured } = findingsOf('disk');
@@ -10,7 +10,7 @@ export const checkFreeSpace: Check = ({ members, nodes, freeDiskBytes }) => {
   return [
     ...members.flatMap(({ name, health }) => {
       if (!health) return [];
-      if (!health.disk) return unmeasured(`The free space of ${name}.`);
+      if (!health.disk) return unmeasured(`The free space of ${name} (it cannot measure its data directory).`);
       const { freeBytes, sizeBytes } = health.disk;
       if (freeBytes >= Math.max(limits.freeDiskBytes, sizeBytes * limits.freeDiskShare)) return [];
       const free = `${formatBytes(freeBytes)} of ${formatBytes(sizeBytes)}`;
@@ -18,6 +18,12 @@ export const checkFreeSpace: Check = ({ members, nodes, freeDiskBytes }) => {
         `The disk of member ${name} is filling: ${free} are free. Free some space, or it will refuse writes.`,
       );
     }),
+    ...unknownFor(
+      'disk',
+      'The free space',
+      nodes,
+      ({ ready, hasDiskPressure }) => ready && hasDiskPressure === undefined && 'no condition DiskPressure',
+    ),
     ...(pressed.length > 0
       ? warning(`Nodes that evict pods for disk space: ${namesOf(pressed)}. Free some space there.`)
       : []),

@@ -1,4 +1,11 @@
-import { type Check, findingsOf, limits, namesOf, spanText } from './finding.ts';
+import type { NodeStatus } from '../cluster-status.ts';
+import { type Check, findingsOf, limits, spanText, unknownFor } from './finding.ts';
+
+/** Why a kubelet that has answered lacks a fact. `checkNodes` names the other kubelets. */
+function lacks({ ready, problem, isForeign }: NodeStatus, fact: number | undefined): string | undefined {
+  if (!ready || problem !== undefined || fact !== undefined) return undefined;
+  return isForeign ? 'another kubelet does not report them' : 'their release does not report them';
+}
 
 /** Compares all clocks with the median, so that the wrong one is named, even if it is that of this machine. */
 export const checkClocks: Check = ({ members, nodes }) => {
@@ -22,6 +29,13 @@ export const checkClocks: Check = ({ members, nodes }) => {
     ...(Math.abs(medianMs) > limits.clockOffsetMs
       ? note(`The clock of this machine is ${difference(-medianMs)} the cluster's. One of them is wrong.`)
       : []),
+    ...unknownFor(
+      'clock',
+      'The clocks',
+      members,
+      ({ state, clockOffsetMs }) => state !== 'silent' && clockOffsetMs === undefined && 'the answer has no date',
+    ),
+    ...unknownFor('clock', 'The clocks', nodes, (node) => lacks(node, node.clockOffsetMs)),
   ];
 };
 
@@ -36,7 +50,6 @@ export const checkCertificates: Check = ({ members, nodes, kubeconfig }, nowMs) 
     all.map(({ atMs }) => atMs).toSorted((a, b) => a - b)[0];
   const { certificateMs, caMs } = limits;
   const notRenewed = 'It should have been renewed. The cause is in: ./trireme logs';
-  const unknown = nodes.filter((node) => node.ready && (node.certificateExpiresMs ?? node.problem) === undefined);
   return [
     ...check(
       'A CA of the cluster',
@@ -60,9 +73,7 @@ export const checkCertificates: Check = ({ members, nodes, kubeconfig }, nowMs) 
         `${notRenewed} agent --node ${name}`,
       ),
     ),
-    ...(unknown.length > 0
-      ? unmeasured(`The certificates of ${namesOf(unknown)}: their release does not report them.`)
-      : []),
+    ...unknownFor('certificate', 'The certificates', nodes, (node) => lacks(node, node.certificateExpiresMs)),
     ...check(
       `The certificate in ${kubeconfig?.file}`,
       kubeconfig?.expiresMs,
@@ -70,7 +81,9 @@ export const checkCertificates: Check = ({ members, nodes, kubeconfig }, nowMs) 
       'Copy a new one from a server: ./trireme kubeconfig',
     ),
     ...(kubeconfig && kubeconfig.expiresMs === undefined
-      ? unmeasured(`When the credentials in ${kubeconfig.file} expire: it holds no certificate.`)
+      ? unmeasured(
+          `When the credentials in ${kubeconfig.file} expire: ${kubeconfig.problem ?? 'it holds no certificate'}.`,
+        )
       : []),
   ];
 };
