@@ -29,6 +29,8 @@ export interface BackedUpVolume {
   readonly name: string;
   /** NAMESPACE/NAME. */
   readonly claim: string;
+  /** The id of the copy with the first data of a new volume, which `undelete` has chosen. */
+  readonly restoreFrom?: string;
 }
 
 /** Restores the snapshot, or without one saves the claim's data now. */

@@ -5,7 +5,14 @@
  * const facts = await backUpCluster(target, 'cluster.tar.age');
  */
 
-export { type ClaimName, listCopies, restoreClaim, saveClaim } from './claims/claim-backups.ts';
+export {
+  type ClaimName,
+  type CopyQuestion,
+  findClaimCopy,
+  listCopies,
+  restoreClaim,
+  saveClaim,
+} from './claims/claim-backups.ts';
 export { backUpCluster, listBackups, passphraseOfCluster, scratchDirectory } from './cluster-backups.ts';
 export { forceNewCluster, type RecoverOptions, recoverFromLastMember, recoverStore } from './recover.ts';
 export { withDownload } from './repository-backups.ts';

@@ -75,7 +75,11 @@ export function registerBackup(program: Command): void {
     'changes',
   )
     .argument('<namespace/name>', 'a claim of the class standard', claimName)
-    .option('--snapshot <id>', 'an id of ./trireme backup list (default: the newest)', nonEmpty)
+    .option(
+      '--snapshot <id>',
+      'an id of ./trireme backup list (default: the newest whole copy; asks if in doubt)',
+      nonEmpty,
+    )
     .option('--node <name>', 'the node for the data (default: that of the volume, or any if it is gone)', nonEmpty)
     .action(async (claim: ClaimName, options: Options) => (await load()).restoreOneClaim(claim, options));
   backup

@@ -7,6 +7,7 @@ import {
   type BackupFacts,
   backUpCluster,
   type ClaimName,
+  findClaimCopy,
   listBackups,
   listCopies,
   passphraseOfCluster,
@@ -19,8 +20,10 @@ import {
   withDownload,
 } from '@trireme/backup';
 import { CodedError, hasCode, messageOf } from '@trireme/base';
+import { copiesOfClaim, type ListedCopy } from '@trireme/rules/volumes';
 import { type BackupFile, type Passphrase, readPassphraseFile, readRepository } from '@trireme/server';
 import { withTransport } from '@trireme/target';
+import { askForCopy, sizeText, stateText, timeText, volumeText } from './ask-for-copy.ts';
 import type { BackupCommandOptions as Options } from './command-options.ts';
 
 export async function save(file: string, options: Options): Promise<void> {
@@ -66,21 +69,33 @@ export async function list(options: Options): Promise<void> {
   const copies = await withTransport(cluster, listCopies).catch((error: unknown) => {
     console.error(`Cannot ask a server for the copies in a repository: ${messageOf(error)}`);
   });
-  printList(options, files, copies?.snapshots ?? []);
+  printList(options, files, copies?.snapshots ?? [], copies?.intervalMs);
 }
 
-function printList({ output }: Options, files: readonly BackupFile[], snapshots: readonly Snapshot[]): void {
+function printList(
+  { output }: Options,
+  files: readonly BackupFile[],
+  snapshots: readonly Snapshot[],
+  intervalMs?: number,
+): void {
+  const ofClaims = new Map(
+    [...Map.groupBy(snapshots, ({ tags }) => tags.claim)]
+      .flatMap(([claim, own]) => (claim ? copiesOfClaim(own, claim, intervalMs) : []))
+      .map((copy) => [copy.id, copy]),
+  );
   const when = (ms: number): readonly string[] => [timeText(ms), formatDuration(Date.now() - ms)];
   const ofFiles = files.map(({ path, takenAtMs, sizeBytes }) => [...when(takenAtMs), formatBytes(sizeBytes), path]);
-  const ofCopies = snapshots.map(({ id, takenAtMs, host, tags }) => [
-    ...when(takenAtMs),
-    id.slice(0, 8),
-    host,
-    tags.claim ? `claim ${tags.claim}` : tags.member ? `cluster, from ${tags.member}` : 'other',
-  ]);
+  const ofCopies = snapshots.map((snapshot) => {
+    const { id, takenAtMs, host, tags } = snapshot;
+    const copy = ofClaims.get(id);
+    const content = tags.claim ? `claim ${tags.claim}` : tags.member ? `cluster, from ${tags.member}` : 'other';
+    const details = copy ? [stateText(copy), volumeText(copy)] : ['', ''];
+    return [...when(takenAtMs), id.slice(0, 8), host, content, sizeText(snapshot as ListedCopy), ...details];
+  });
+  const header = ['COPIED AT', 'AGE', 'ID', 'CLUSTER', 'CONTENT', 'SIZE', 'STATE', 'VOLUME'];
   const tables = [
     ...(files.length > 0 ? [formatTable(['TAKEN AT', 'AGE', 'SIZE', 'FILE'], ofFiles)] : []),
-    ...(snapshots.length > 0 ? [formatTable(['COPIED AT', 'AGE', 'ID', 'CLUSTER', 'CONTENT'], ofCopies)] : []),
+    ...(snapshots.length > 0 ? [formatTable(header, ofCopies)] : []),
   ];
   if (output === 'json') console.log(JSON.stringify({ files, snapshots }, null, 2));
   else if (tables.length > 0) console.log(tables.join('\n\n'));
@@ -104,11 +119,15 @@ export async function saveOneClaim(claim: ClaimName, options: Options): Promise<
 
 export async function restoreOneClaim(claim: ClaimName, options: Options): Promise<void> {
   const cluster = options.target();
+  const found = await withTransport(cluster, (api) => findClaimCopy(api, claim, options.snapshot));
+  const { id } =
+    found.type === 'copy' ? found.copy : await askForCopy(found, options.node ? ['--node', options.node] : []);
   const { snapshot, nodeName, kept } = await createProgress().stage('copy the data', () =>
-    withTransport(cluster, (api) => restoreClaim(api, claim, options)),
+    withTransport(cluster, (api) => restoreClaim(api, claim, { snapshot: id, node: options.node })),
   );
   print(
     `Restored ${claim.namespace}/${claim.name} as of ${timeText(snapshot.takenAtMs)} on the node ${nodeName}.`,
+    ...(snapshot.state === 'whole' ? [] : [`That copy is ${stateText(snapshot)}: files can be missing.`]),
     ...(kept ? [`Its former data is kept there in ${kept}. Delete that when you no longer need it.`] : []),
   );
 }
@@ -149,10 +168,6 @@ async function requirePassphrase(options: Options): Promise<Passphrase> {
 
 function describe({ clusterName, revision, takenAtMs }: BackupFacts): string {
   return `the cluster ${clusterName} at revision ${revision} of ${timeText(takenAtMs ?? 0)}`;
-}
-
-function timeText(ms: number): string {
-  return new Date(ms).toISOString().replace(/\.\d+/, '');
 }
 
 function keyServiceNotes({ keyServices }: BackupFacts): readonly string[] {

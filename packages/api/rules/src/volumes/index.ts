@@ -4,11 +4,14 @@
  */
 
 export { attachmentName, attachmentVolumeName, hexHash } from './attachment-name.ts';
+export { type ClaimCopy, chooseClaimCopy, copiesOfClaim, type ListedCopy, lastWholeCopy } from './claim-copies.ts';
 export { awaitsNodeResize, failedResizeStatus, pendingResizeStatus, resizedStatus } from './claim-resize.ts';
 export { findVolume, hasSameMode, isUsableOn, storageOf, volumeMismatch } from './find-volume.ts';
 export {
   enforceSizeAnnotation,
   localPathProvisioner,
+  nodeNameOfVolume,
+  restoreFromAnnotation,
   sizeEnforcedCondition,
   volumesDirectoryAnnotation,
 } from './local-path.ts';

@@ -43,6 +43,8 @@ export interface CopyList {
   /** Absent if there is no repository. */
   readonly url?: string;
   readonly snapshots: readonly Snapshot[];
+  /** Between scheduled copies. Absent in the answers of 0.3. */
+  readonly intervalMs?: number;
 }
 
 /** Those for administrators need no majority, so the last member can still be saved. */
@@ -61,7 +63,11 @@ export function backupRoutes(options: ServerOptions, identity: Identity, client:
     { method: 'POST', path: backupPaths.contents, answer: async () => json(contents()) },
     { method: 'POST', path: backupPaths.passphrase, answer: async () => json(settings.passphrase()) },
     { method: 'GET', path: backupPaths.files, answer: async () => json(files()) },
-    { method: 'GET', path: backupPaths.copies, answer: async () => json(await listCopies(settings)) },
+    {
+      method: 'GET',
+      path: backupPaths.copies,
+      answer: async () => json({ ...(await listCopies(settings)), intervalMs: settings.intervalMs }),
+    },
     {
       method: 'GET',
       path: volumeBackupPath,

@@ -37,3 +37,13 @@ it("gives a node its own volumes and those that are restored there, and never an
     ['own', 'moving', 'new'].map((uid) => ({ name: `pvc-${uid}`, claim: `shop/${uid}` })),
   );
 });
+
+it('gives a node nothing for the host name of another in its labels', () => {
+  const impostor = { name: 'b', labels: { 'kubernetes.io/hostname': 'a' } };
+  expect(volumesOfNode(impostor, [volume('own', 'a')], [claim('own', 'pvc-own')])).toEqual([]);
+});
+
+it('names the copy with the first data of an undeleted claim', () => {
+  const claims = [claim('own', 'pvc-own', { 'trireme.dev/restore-from': '4f1c' })];
+  expect(volumesOfNode({ name: 'a' }, [volume('own', 'a')], claims)[0]?.restoreFrom).toBe('4f1c');
+});

@@ -1,4 +1,3 @@
-import type { Snapshot } from '@trireme/adapter-restic';
 import { createSystemTime } from '@trireme/adapter-system';
 import { isStatus } from '@trireme/api-machinery';
 import { CodedError, messageOf } from '@trireme/base';
@@ -10,11 +9,10 @@ import {
   volumeCommandPath,
 } from '@trireme/membership';
 import type { HttpTransport } from '@trireme/ports';
-import { bindingAnnotations } from '@trireme/rules/volumes';
+import { bindingAnnotations, type ClaimCopy, chooseClaimCopy, copiesOfClaim } from '@trireme/rules/volumes';
 import { nodes, persistentvolumeclaims, persistentvolumes, pods } from '@trireme/schema/resources';
 import type { Node, PersistentVolume, Pod } from '@trireme/schema/types/core/v1';
 import { backupPaths, type CopyList } from '@trireme/server';
-import { chooseSnapshot } from '../repository-backups.ts';
 import { type ClaimFacts, keyOf, movedVolume, nodeOfClaim, planClaimRestore } from './plan-claim-restore.ts';
 
 export interface ClaimName {
@@ -23,8 +21,18 @@ export interface ClaimName {
 }
 
 export interface RestoredClaim extends VolumeCommandAnswer {
-  readonly snapshot: Snapshot;
+  readonly snapshot: ClaimCopy;
   readonly nodeName: string;
+}
+
+/** The copies that "latest" can mean, the newest first. */
+export interface CopyQuestion {
+  readonly type: 'ask';
+  /** NAMESPACE/NAME. */
+  readonly claim: string;
+  readonly why: string;
+  readonly candidates: readonly ClaimCopy[];
+  readonly presentVolume: string | undefined;
 }
 
 /** The cluster's snapshots in its repository. A server lists them, so this machine needs neither restic nor the credentials. */
@@ -43,6 +51,23 @@ export async function saveClaim(transport: HttpTransport, target: ClaimName): Pr
   return node.metadata.name;
 }
 
+/** The copy with the beginning of an id, or the latest whole one. Throws if there is none. */
+export async function findClaimCopy(
+  transport: HttpTransport,
+  target: ClaimName,
+  wanted = 'latest',
+): Promise<{ readonly type: 'copy'; readonly copy: ClaimCopy } | CopyQuestion> {
+  const { snapshots, intervalMs } = await requireCopies(transport);
+  const claim = `${target.namespace}/${target.name}`;
+  const choice = chooseClaimCopy(copiesOfClaim(snapshots, claim, intervalMs), wanted);
+  if (choice.type === 'copy') return choice;
+  const facts = await readClaim(createApiClient(transport, { time: createSystemTime() }), target);
+  if (choice.type === 'ask') return { ...choice, claim, presentVolume: facts.claim.spec.volumeName };
+  // Throws for other storage, which is the better reason.
+  nodeOfClaim(facts);
+  throw new CodedError('no-snapshot', `restore ${claim}: ${choice.why}. See ./trireme backup list`);
+}
+
 /** Replaces the data of a claim by a snapshot: on its node, or on another if that is gone or `node` says so. */
 export async function restoreClaim(
   transport: HttpTransport,
@@ -50,11 +75,15 @@ export async function restoreClaim(
   options: { readonly snapshot?: string | undefined; readonly node?: string | undefined },
 ): Promise<RestoredClaim> {
   const client = createApiClient(transport, { time: createSystemTime() });
-  const snapshots = await requireCopies(transport);
+  const found = await findClaimCopy(transport, target, options.snapshot);
   const facts = await readClaim(client, target);
   const claim = keyOf(facts.claim);
-  const own = snapshots.filter(({ tags }) => tags.claim === claim);
-  const snapshot = chooseSnapshot(own, options.snapshot ?? 'latest', `restore ${claim}`);
+  if (found.type === 'ask')
+    throw new CodedError(
+      'which-copy',
+      `restore ${claim}: ${found.why}. Give --snapshot with an id of ./trireme backup list`,
+    );
+  const snapshot = found.copy;
   const { node, next } = planClaimRestore(facts, options.node);
   const nodeName = node.metadata.name;
   const annotate = (key: string, value: string | null) =>
@@ -78,9 +107,9 @@ export async function restoreClaim(
   }
 }
 
-async function requireCopies(transport: HttpTransport): Promise<readonly Snapshot[]> {
-  const { url, snapshots } = await listCopies(transport);
-  if (url !== undefined) return snapshots;
+async function requireCopies(transport: HttpTransport): Promise<CopyList> {
+  const list = await listCopies(transport);
+  if (list.url !== undefined) return list;
   throw new CodedError('no-repository', 'the data of claims needs a repository. Give each server --backup-repository');
 }
 

@@ -44,6 +44,12 @@ describe('planClaimRestore', () => {
       undefined,
       'b nothing',
     ],
+    [
+      'on that node, whatever the labels of another say',
+      { nodes: [{ ...node('b'), metadata: { ...node('b').metadata, name: 'a' } }, node('b')] },
+      undefined,
+      'b nothing',
+    ],
     ['on the wanted node', {}, 'a', 'a move'],
     [
       'on a usable node if its own is gone',

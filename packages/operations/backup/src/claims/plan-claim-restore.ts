@@ -2,8 +2,8 @@ import { CodedError } from '@trireme/base';
 import { claimNamesOf, isPodTerminal } from '@trireme/rules/pods';
 import {
   bindingAnnotations,
-  isUsableOn,
   localPathProvisioner,
+  nodeNameOfVolume,
   volumesDirectoryAnnotation,
 } from '@trireme/rules/volumes';
 import type { Node, PersistentVolume, PersistentVolumeClaim, Pod } from '@trireme/schema/types/core/v1';
@@ -35,7 +35,7 @@ export function nodeOfClaim({ claim, volume, nodes }: Omit<ClaimFacts, 'pods'>):
       'other-storage',
       `${keyOf(claim)} is not of the built-in class standard. Use the backups of its storage`,
     );
-  return volume && nodes.find((node) => isUsableOn(volume, node));
+  return volume && nodes.find(({ metadata }) => metadata.name === nodeNameOfVolume(volume));
 }
 
 /** Decides where a claim's data comes back. Throws with the remedy if it cannot now. */
@@ -65,9 +65,7 @@ export function planClaimRestore(facts: ClaimFacts, wantedNode: string | undefin
 export function movedVolume({ metadata, spec }: PersistentVolume, node: Node): PersistentVolume {
   const { name, labels, annotations } = metadata;
   const key = 'kubernetes.io/hostname';
-  const matchExpressions = [
-    { key, operator: 'In', values: [node.metadata.labels?.[key] ?? node.metadata.name] },
-  ] as const;
+  const matchExpressions = [{ key, operator: 'In', values: [node.metadata.name] }] as const;
   const local = { path: `${node.metadata.annotations?.[volumesDirectoryAnnotation]}/${name}` };
   return {
     apiVersion: 'v1',
