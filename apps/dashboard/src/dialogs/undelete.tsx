@@ -38,7 +38,8 @@ export function Undelete({
       run={run}
     >
       <p class="muted">
-        Objects return as they were just before the deletion. The data of deleted volumes does not return.
+        Objects return as they were just before the deletion. The data of deleted volumes returns only from a
+        repository.
       </p>
       {!plan && !error && <Loading />}
       {plan && (
@@ -74,6 +75,11 @@ export function Undelete({
           {['This cannot return:', ...plan.lost.map(({ label, reason }) => `${label}: ${reason}`)].join('\n')}
         </p>
       )}
+      {plan?.toRestore.map(({ label, reason }) => (
+        <p key={label} class="notice waiting">
+          {label} exists again, with a new volume. {reason}
+        </p>
+      ))}
     </Confirm>
   );
 }

@@ -29,7 +29,7 @@ export interface BackedUpVolume {
   readonly name: string;
   /** NAMESPACE/NAME. */
   readonly claim: string;
-  /** The id of the copy with the first data of a new volume, which `undelete` has chosen. */
+  /** The claim's `restoreFromAnnotation`. */
   readonly restoreFrom?: string;
 }
 

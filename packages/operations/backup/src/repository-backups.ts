@@ -5,7 +5,7 @@ import { CodedError } from '@trireme/base';
 import { scratchDirectory } from './cluster-backups.ts';
 
 /** Chooses among snapshots, the oldest first, by the beginning of an id or by 'latest'. `what`: the action, for errors. */
-export function chooseSnapshot(snapshots: readonly Snapshot[], wanted: string, what: string): Snapshot {
+function chooseSnapshot(snapshots: readonly Snapshot[], wanted: string, what: string): Snapshot {
   const refuse = (why: string): Error => new CodedError('no-snapshot', `${what}: ${why}. See ./trireme backup list`);
   const matching = snapshots.filter(({ id }) => wanted === 'latest' || id.startsWith(wanted));
   const newest = matching.at(-1);

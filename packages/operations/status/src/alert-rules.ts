@@ -121,6 +121,18 @@ const alertRules: readonly AlertRule[] = [
     `${instance} cannot {{ $labels.step }} its backups. See trireme logs server.`,
   ),
   warning(
+    'ClaimCopyOld',
+    '30m',
+    `time() - trireme_volume_backup_last_success_timestamp_seconds > on (job, instance) group_left ${limits.backupIntervals} * (trireme_volume_backup_interval_seconds > 0)`,
+    'The claim {{ $labels.claim }} has no recent whole copy. See trireme status.',
+  ),
+  warning(
+    'ClaimCopyFailing',
+    '15m',
+    'trireme_volume_backup_problem > 0',
+    'The copies of the claim {{ $labels.claim }} fail ({{ $labels.reason }}). See trireme status.',
+  ),
+  warning(
     'UpgradeUnfinished',
     '2h',
     'count by (job) (count by (job, version, commit) (trireme_build_info)) > 1',

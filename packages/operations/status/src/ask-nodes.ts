@@ -1,9 +1,10 @@
 import { clockOffset } from '@trireme/adapter-system';
 import type { HttpTransport } from '@trireme/ports';
 import { isNodeReady } from '@trireme/rules/nodes';
-import type { Node, Pod } from '@trireme/schema/types/core/v1';
+import type { Node, PersistentVolume, Pod } from '@trireme/schema/types/core/v1';
 import { countPaths } from '@trireme/service-proxy';
 import { isForeignNode, versionOfKubelet, versionText } from '@trireme/upgrade-api';
+import { claimStatusesOf, type NodeCopies, nodeCopiesOf } from './claim-status.ts';
 import type { ClusterFacts, NodeStatus } from './cluster-status.ts';
 import { jsonOf, measure, patientTimeoutMs } from './measure.ts';
 import { parseScrape } from './scrape.ts';
@@ -14,10 +15,11 @@ const kubeletsAtOnce = 16;
 export async function askNodes(
   transport: HttpTransport,
   expected: readonly string[] = [],
-): Promise<Pick<ClusterFacts, 'nodes' | 'nodesProblem' | 'podsProblem'>> {
-  const [listed, podList] = await Promise.all([
+): Promise<Pick<ClusterFacts, 'nodes' | 'nodesProblem' | 'podsProblem' | 'claims' | 'claimsProblem'>> {
+  const [listed, podList, volumeList] = await Promise.all([
     measure(transport, '/api/v1/nodes', patientTimeoutMs),
     measure(transport, '/api/v1/pods', patientTimeoutMs),
+    measure(transport, '/api/v1/persistentvolumes', patientTimeoutMs),
   ]);
   const items = jsonOf<{ items?: readonly Node[] }>(listed)?.items;
   const pods = jsonOf<{ items?: readonly Pod[] }>(podList)?.items;
@@ -32,6 +34,7 @@ export async function askNodes(
     const ready = node !== undefined && isNodeReady(node);
     const isForeign = node !== undefined && isForeignNode(node);
     const pressure = condition('DiskPressure')?.status;
+    const { copies: _, ...kubelet } = kubelets.get(name) ?? {};
     return {
       name,
       ready,
@@ -42,17 +45,22 @@ export async function askNodes(
       version: isForeign ? kubeletVersion : kubeletVersion && versionText(versionOfKubelet(kubeletVersion)),
       ...(isForeign && { isForeign }),
       hasDiskPressure: pressure === 'True' || pressure === 'False' ? pressure === 'True' : undefined,
-      ...(ready ? kubelets.get(name) : { problem: node ? condition('Ready')?.message : 'it has not registered' }),
+      ...(ready ? kubelet : { problem: node ? condition('Ready')?.message : 'it has not registered' }),
     };
   });
+  const volumes = jsonOf<{ items?: readonly PersistentVolume[] }>(volumeList)?.items;
   return {
     nodes,
     nodesProblem: items ? undefined : (listed.problem ?? 'the answer is no list of nodes'),
     podsProblem: pods ? undefined : (podList.problem ?? 'the answer is no list of pods'),
+    claims: volumes && claimStatusesOf(volumes, (name) => kubelets.get(name)?.copies),
+    claimsProblem: volumes ? undefined : (volumeList.problem ?? 'the answer is no list of volumes'),
   };
 }
 
-type KubeletFacts = Pick<NodeStatus, 'clockOffsetMs' | 'certificateExpiresMs' | 'problem'>;
+type KubeletFacts = Pick<NodeStatus, 'clockOffsetMs' | 'certificateExpiresMs' | 'problem'> & {
+  readonly copies?: NodeCopies;
+};
 
 /** In a large cluster, the kubelets that it does not reach in time stay unmeasured. */
 async function askKubelets(transport: HttpTransport, nodes: readonly Node[]): Promise<Map<string, KubeletFacts>> {
@@ -70,11 +78,13 @@ async function askKubelets(transport: HttpTransport, nodes: readonly Node[]): Pr
 async function askKubelet(transport: HttpTransport, name: string): Promise<KubeletFacts> {
   const answer = await measure(transport, `/api/v1/nodes/${encodeURIComponent(name)}/proxy/metrics`);
   if (answer.problem !== undefined) return { problem: answer.problem };
-  const { value } = parseScrape(answer.text);
+  const scrape = parseScrape(answer.text);
+  const { value } = scrape;
   const shownMs = value('trireme_node_time_seconds', 1000);
   const leftMs = value('kubelet_certificate_manager_client_ttl_seconds', 1000);
   return {
     clockOffsetMs: shownMs === undefined ? undefined : Math.round(clockOffset(shownMs, answer)),
     certificateExpiresMs: leftMs === undefined ? undefined : Math.round(answer.receivedMs + leftMs),
+    copies: nodeCopiesOf(scrape),
   };
 }

@@ -1,6 +1,7 @@
 import type { Egress } from '@trireme/membership';
 import type { PathCounts } from '@trireme/service-proxy';
 import type { ProcessStatus } from '@trireme/target';
+import type { ClaimStatus } from './claim-status.ts';
 import type { MemberHealth } from './member-health.ts';
 
 /** What `status -o json` prints. Sizes are bytes, times milliseconds since the epoch. */
@@ -26,6 +27,7 @@ export interface Finding {
     | 'clock'
     | 'certificate'
     | 'backup'
+    | 'claim'
     | 'upgrade';
   /** One line. An error or a warning ends with its remedy. */
   readonly message: string;
@@ -51,6 +53,9 @@ export interface ClusterFacts {
   readonly nodesProblem?: string | undefined;
   /** Why the pods could not be listed. */
   readonly podsProblem?: string | undefined;
+  /** The bound claims of the class standard. Absent if they could not be listed. */
+  readonly claims?: readonly ClaimStatus[] | undefined;
+  readonly claimsProblem?: string | undefined;
   /** The kubeconfig in use, and when its certificate expires or why it could not be read. */
   readonly kubeconfig?:
     | { readonly file: string; readonly expiresMs?: number | undefined; readonly problem?: string | undefined }

@@ -20,7 +20,7 @@ import {
   withDownload,
 } from '@trireme/backup';
 import { CodedError, hasCode, messageOf } from '@trireme/base';
-import { copiesOfClaim, type ListedCopy } from '@trireme/rules/volumes';
+import { copiesOfClaim } from '@trireme/rules/volumes';
 import { type BackupFile, type Passphrase, readPassphraseFile, readRepository } from '@trireme/server';
 import { withTransport } from '@trireme/target';
 import { askForCopy, sizeText, stateText, timeText, volumeText } from './ask-for-copy.ts';
@@ -61,7 +61,11 @@ export async function list(options: Options): Promise<void> {
   const repository = readRepository(options);
   if (repository) {
     const { text: password } = await requirePassphrase(options);
-    return printList(options, [], await createRestic({ ...repository, password }).snapshots());
+    return printList(
+      options,
+      [],
+      await createRestic({ ...repository, password }).snapshots(undefined, { withIncomplete: true }),
+    );
   }
   const cluster = options.target();
   const files = await listBackups(cluster);
@@ -69,7 +73,10 @@ export async function list(options: Options): Promise<void> {
   const copies = await withTransport(cluster, listCopies).catch((error: unknown) => {
     console.error(`Cannot ask a server for the copies in a repository: ${messageOf(error)}`);
   });
-  printList(options, files, copies?.snapshots ?? [], copies?.intervalMs);
+  const all = [...(copies?.snapshots ?? []), ...(copies?.incomplete ?? [])].toSorted(
+    (a, b) => a.takenAtMs - b.takenAtMs,
+  );
+  printList(options, files, all, copies?.intervalMs);
 }
 
 function printList(
@@ -90,14 +97,25 @@ function printList(
     const copy = ofClaims.get(id);
     const content = tags.claim ? `claim ${tags.claim}` : tags.member ? `cluster, from ${tags.member}` : 'other';
     const details = copy ? [stateText(copy), volumeText(copy)] : ['', ''];
-    return [...when(takenAtMs), id.slice(0, 8), host, content, sizeText(snapshot as ListedCopy), ...details];
+    return [...when(takenAtMs), id.slice(0, 8), host, content, sizeText(copy ?? snapshot), ...details];
   });
   const header = ['COPIED AT', 'AGE', 'ID', 'CLUSTER', 'CONTENT', 'SIZE', 'STATE', 'VOLUME'];
   const tables = [
     ...(files.length > 0 ? [formatTable(['TAKEN AT', 'AGE', 'SIZE', 'FILE'], ofFiles)] : []),
     ...(snapshots.length > 0 ? [formatTable(header, ofCopies)] : []),
   ];
-  if (output === 'json') console.log(JSON.stringify({ files, snapshots }, null, 2));
+  if (output === 'json')
+    console.log(
+      JSON.stringify(
+        {
+          files,
+          snapshots: snapshots.filter((each) => !each.isIncomplete),
+          incomplete: snapshots.filter((each) => each.isIncomplete),
+        },
+        null,
+        2,
+      ),
+    );
   else if (tables.length > 0) console.log(tables.join('\n\n'));
   else print('There is no scheduled backup yet. To save one now: ./trireme backup save FILE');
 }

@@ -1,3 +1,4 @@
+import { withCommandName } from '@trireme/adapter-terminal';
 import { CodedError, escapeControls } from '@trireme/base';
 import type { UndeletePlan } from '@trireme/history-client';
 import { performUndelete, prepareUndelete, readHistoryStatus, type StepResult } from '@trireme/history-client/host';
@@ -35,7 +36,7 @@ export function runUndelete(object: string, options: ConfirmedOptions): Promise<
   });
 }
 
-function formatPlan({ label, deleted, steps, leftOut, lost }: UndeletePlan): string {
+function formatPlan({ label, deleted, steps, leftOut, lost, toRestore }: UndeletePlan): string {
   const reasons = [...Map.groupBy(leftOut, ({ reason }) => reason)].map(([reason, all]) => {
     const labels = all.slice(0, 3).map((each) => each.label);
     return [
@@ -53,6 +54,10 @@ function formatPlan({ label, deleted, steps, leftOut, lost }: UndeletePlan): str
     ...section(
       'Cannot return',
       lost.map((each) => [each.label, each.reason]),
+    ),
+    ...section(
+      'Created again in the meantime, with a new volume',
+      toRestore.map((each) => [each.label, each.reason]),
     ),
     ...(steps.length === 0 ? ['\nThere is nothing to create.'] : []),
   ].join('\n');
@@ -75,7 +80,9 @@ function formatResults(results: readonly StepResult[]): string {
 
 function section(title: string, rows: readonly (readonly [string, string])[]): readonly string[] {
   const width = Math.max(...rows.map(([first, second]) => (second ? first.length : 0)));
-  const lines = rows.map(([first, second]) => escapeControls(`  ${first.padEnd(width)}  ${second}`).trimEnd());
+  const lines = rows.map(([first, second]) =>
+    escapeControls(withCommandName(`  ${first.padEnd(width)}  ${second}`)).trimEnd(),
+  );
   return rows.length === 0 ? [] : [`\n${title}:`, ...lines];
 }
 

@@ -1,5 +1,6 @@
 import { formatBytes, formatDuration, formatTable } from '@trireme/adapter-terminal';
 import type { ClusterStatus, Finding, NodeStatus } from '@trireme/status';
+import { claimTable } from './claim-table.ts';
 
 const labels: Record<Finding['level'], string> = {
   error: 'Error',
@@ -61,6 +62,7 @@ export function renderStatus(status: ClusterStatus, nowMs: number): string {
     members,
     etcdTable(status),
     status.nodesProblem === undefined && nodes,
+    claimTable(status, nowMs),
     status.processes.length > 0 && processes,
   ];
   const heading = `Cluster ${status.name} at ${status.server}\n${simulated || egress}`;

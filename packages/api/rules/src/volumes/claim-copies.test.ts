@@ -9,7 +9,8 @@ function copiesOf(text: string, intervalMs = sixHoursMs) {
     ([, volume = '', minute, marks = '']): ListedCopy => ({
       id: `${volume}${minute}`,
       takenAtMs: Number(minute) * 60_000,
-      isWhole: marks.includes('?') ? undefined : !marks.includes('!'),
+      sizeBytes: marks.includes('?') ? undefined : 1,
+      isIncomplete: marks.includes('!'),
       tags: {
         claim: 'shop/data',
         volume,

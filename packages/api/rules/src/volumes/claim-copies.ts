@@ -3,9 +3,11 @@ export interface ListedCopy {
   readonly id: string;
   readonly takenAtMs: number;
   readonly tags: Readonly<Record<string, string>>;
+  /** Absent for the snapshots of 0.3, which recorded neither this nor whether they are whole. */
   readonly sizeBytes?: number | undefined;
-  /** Undefined for the snapshots of 0.3, which did not record it. */
-  readonly isWhole?: boolean | undefined;
+  /** Stands in for a missing `sizeBytes`. */
+  readonly measuredBytes?: number | undefined;
+  readonly isIncomplete?: boolean | undefined;
 }
 
 /** A copy of the data of a claim. */
@@ -38,8 +40,8 @@ export function copiesOfClaim(snapshots: readonly ListedCopy[], claim: string, i
     [...Map.groupBy(own, ({ tags }) => tags.volume).values()].flatMap((all) => retriesAmong(all, intervalMs)),
   );
   return own.map((snapshot) => {
-    const { id, takenAtMs, tags, sizeBytes, isWhole } = snapshot;
-    const state = isWhole === false ? 'incomplete' : doubtful.has(snapshot) ? 'doubtful' : 'whole';
+    const { id, takenAtMs, tags, measuredBytes, sizeBytes = measuredBytes, isIncomplete } = snapshot;
+    const state = isIncomplete ? 'incomplete' : doubtful.has(snapshot) ? 'doubtful' : 'whole';
     const { volume = '', generation, empty } = tags;
     return { id, takenAtMs, volume, generation, sizeBytes, isEmpty: empty === 'true', state };
   });
@@ -47,7 +49,7 @@ export function copiesOfClaim(snapshots: readonly ListedCopy[], claim: string, i
 
 /** Three or more unmarked snapshots at the pace of retries. Two can be a scheduled copy and a `save-claim`. */
 function retriesAmong(snapshots: readonly ListedCopy[], intervalMs: number): readonly ListedCopy[] {
-  const unmarked = snapshots.filter(({ isWhole }) => isWhole === undefined);
+  const unmarked = snapshots.filter(({ sizeBytes, isIncomplete }) => sizeBytes === undefined && !isIncomplete);
   const isRetried = (at: number): boolean => {
     const gapMs = (unmarked[at + 1]?.takenAtMs ?? Number.NaN) - (unmarked[at]?.takenAtMs ?? Number.NaN);
     return gapMs >= shortestRetryMs && gapMs < intervalMs / 2;
@@ -63,6 +65,11 @@ function copiesOfVolume(copies: readonly ClaimCopy[], volume: string): readonly 
 
 export function lastWholeCopy(copies: readonly ClaimCopy[], volume: string): ClaimCopy | undefined {
   return copiesOfVolume(copies, volume).findLast(isWhole);
+}
+
+/** The copy that a value of `restoreFromAnnotation` means. */
+export function namedCopy(copies: readonly ClaimCopy[], name: string | undefined): ClaimCopy | undefined {
+  return name ? (copies.find((copy) => copy.id === name && isWhole(copy)) ?? lastWholeCopy(copies, name)) : undefined;
 }
 
 /** Chooses among the copies of one claim: by the beginning of an id, or for 'latest' the newest whole copy if that is beyond doubt. */

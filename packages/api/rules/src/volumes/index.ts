@@ -4,13 +4,20 @@
  */
 
 export { attachmentName, attachmentVolumeName, hexHash } from './attachment-name.ts';
-export { type ClaimCopy, chooseClaimCopy, copiesOfClaim, type ListedCopy, lastWholeCopy } from './claim-copies.ts';
+export {
+  type ClaimCopy,
+  chooseClaimCopy,
+  copiesOfClaim,
+  type ListedCopy,
+  lastWholeCopy,
+  namedCopy,
+} from './claim-copies.ts';
 export { awaitsNodeResize, failedResizeStatus, pendingResizeStatus, resizedStatus } from './claim-resize.ts';
 export { findVolume, hasSameMode, isUsableOn, storageOf, volumeMismatch } from './find-volume.ts';
 export {
   enforceSizeAnnotation,
   localPathProvisioner,
-  nodeNameOfVolume,
+  nodeOfVolume,
   restoreFromAnnotation,
   sizeEnforcedCondition,
   volumesDirectoryAnnotation,

@@ -13,14 +13,17 @@ export const enforceSizeAnnotation = 'trireme.dev/enforce-size';
 /** The condition of a claim in which the kubelet reports whether the directory has that limit. */
 export const sizeEnforcedCondition = 'SizeEnforced';
 
-/** On a new claim: the full id of a copy of a former claim of its name. The node fills the volume with it before a pod starts. */
+/**
+ * On a new claim: the node fills its volume from a copy of a former claim of the same name, before a pod starts. The value is the
+ * full id of the copy, or the name of the former volume for its last whole copy.
+ */
 export const restoreFromAnnotation = 'trireme.dev/restore-from';
 
 /**
  * The name of the node with a volume of the built-in provisioner; undefined for other volumes. The affinity names the label with
  * the host name, but a node can set its labels, so this name is compared with the node's own.
  */
-export function nodeNameOfVolume({ metadata, spec }: PersistentVolume): string | undefined {
+export function nodeOfVolume({ metadata, spec }: PersistentVolume): string | undefined {
   if (metadata.annotations?.[bindingAnnotations.provisionedBy] !== localPathProvisioner) return undefined;
   const expressions = spec.nodeAffinity?.required?.nodeSelectorTerms[0]?.matchExpressions;
   return expressions?.find(({ key, operator }) => key === 'kubernetes.io/hostname' && operator === 'In')?.values?.[0];

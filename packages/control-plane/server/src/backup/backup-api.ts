@@ -1,4 +1,3 @@
-import { createRestic, type Snapshot } from '@trireme/adapter-restic';
 import type { ApiClient } from '@trireme/client';
 import {
   backupPath,
@@ -13,6 +12,7 @@ import type { Identity } from '../identify.ts';
 import type { ServerOptions } from '../server-options.ts';
 import { type BackupFile, backupFilesIn } from './backup-files.ts';
 import { type BackupSettings, backupSettingsOf } from './backup-settings.ts';
+import { createCopyLister } from './list-copies.ts';
 import { type MemberSettings, readMemberSettings } from './member-settings.ts';
 import { listNodeVolumes } from './node-volumes.ts';
 
@@ -38,15 +38,6 @@ export interface BackupList {
   readonly files: readonly BackupFile[];
 }
 
-/** This cluster's snapshots in its repository. Those of members have the tag `member`, those of volumes `claim` and `volume`. */
-export interface CopyList {
-  /** Absent if there is no repository. */
-  readonly url?: string;
-  readonly snapshots: readonly Snapshot[];
-  /** Between scheduled copies. Absent in the answers of 0.3. */
-  readonly intervalMs?: number;
-}
-
 /** Those for administrators need no majority, so the last member can still be saved. */
 export function backupRoutes(options: ServerOptions, identity: Identity, client: ApiClient): readonly MemberRoute[] {
   const settings = backupSettingsOf(options, identity);
@@ -59,15 +50,12 @@ export function backupRoutes(options: ServerOptions, identity: Identity, client:
     ...readMemberSettings(options),
   });
   const files = (): BackupList => ({ files: backupFilesIn(settings.directory) });
+  const listCopies = createCopyLister(settings, client);
   return [
     { method: 'POST', path: backupPaths.contents, answer: async () => json(contents()) },
     { method: 'POST', path: backupPaths.passphrase, answer: async () => json(settings.passphrase()) },
     { method: 'GET', path: backupPaths.files, answer: async () => json(files()) },
-    {
-      method: 'GET',
-      path: backupPaths.copies,
-      answer: async () => json({ ...(await listCopies(settings)), intervalMs: settings.intervalMs }),
-    },
+    { method: 'GET', path: backupPaths.copies, answer: async () => json(await listCopies()) },
     {
       method: 'GET',
       path: volumeBackupPath,
@@ -75,12 +63,6 @@ export function backupRoutes(options: ServerOptions, identity: Identity, client:
       answer: (request) => answerNode(settings, client, request),
     },
   ];
-}
-
-async function listCopies(settings: BackupSettings): Promise<CopyList> {
-  const repository = settings.repository();
-  if (!repository) return { snapshots: [] };
-  return { url: repository.url, snapshots: await createRestic(repository, settings).snapshots(settings.host) };
 }
 
 /** Tells a node what to back up. A node without volumes does not learn the credentials. */

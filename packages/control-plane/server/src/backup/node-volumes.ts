@@ -1,8 +1,9 @@
 import type { ApiClient } from '@trireme/client';
 import { type BackedUpVolume, restoreOnNodeAnnotation } from '@trireme/membership';
-import { nodeNameOfVolume, restoreFromAnnotation } from '@trireme/rules/volumes';
-import { persistentvolumeclaims, persistentvolumes } from '@trireme/schema/resources';
+import { nodeOfVolume, restoreFromAnnotation, volumesDirectoryAnnotation } from '@trireme/rules/volumes';
+import { nodes, persistentvolumeclaims, persistentvolumes } from '@trireme/schema/resources';
 import type { PersistentVolume, PersistentVolumeClaim } from '@trireme/schema/types/core/v1';
+import { isOlder, versionOfKubelet } from '@trireme/upgrade-api';
 
 /** `name`: from the node's certificate. */
 export async function listNodeVolumes(client: ApiClient, name: string): Promise<readonly BackedUpVolume[]> {
@@ -19,7 +20,7 @@ export function volumesOfNode(
   volumes: readonly PersistentVolume[],
   claims: readonly PersistentVolumeClaim[],
 ): readonly BackedUpVolume[] {
-  const here = volumes.filter((volume) => nodeNameOfVolume(volume) === name);
+  const here = volumes.filter((volume) => nodeOfVolume(volume) === name);
   const claimOfVolume = new Map(here.map(({ metadata, spec }) => [metadata.name, spec.claimRef?.uid]));
   return claims.flatMap(({ metadata, spec }) => {
     const own = `pvc-${metadata.uid}`;
@@ -30,4 +31,11 @@ export function volumesOfNode(
     const restoreFrom = metadata.annotations?.[restoreFromAnnotation];
     return [{ name: volume, claim: `${metadata.namespace}/${metadata.name}`, ...(restoreFrom && { restoreFrom }) }];
   });
+}
+
+/** Nodes of 0.3 ignore `restoreFrom`. */
+export async function canFillVolumes(client: ApiClient, signal: AbortSignal): Promise<boolean> {
+  return (await client.resource(nodes).listAll({ signal })).items
+    .filter(({ metadata }) => metadata.annotations?.[volumesDirectoryAnnotation])
+    .every(({ status }) => !isOlder(versionOfKubelet(status?.nodeInfo?.kubeletVersion), '0.4.0'));
 }

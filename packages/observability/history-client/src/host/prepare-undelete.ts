@@ -1,8 +1,15 @@
 import { isStatus } from '@trireme/api-machinery';
 import { CodedError, messageOf } from '@trireme/base';
-import { type ApiClient, createApiClient, createDiscovery, type DiscoveredResource } from '@trireme/client';
+import {
+  type ApiClient,
+  createApiClient,
+  createDiscovery,
+  type DiscoveredResource,
+  requestJson,
+} from '@trireme/client';
 import { type ApiObject, apiVersionOf, type ResourceRef } from '@trireme/schema';
 import type { PersistentVolume, PersistentVolumeClaim } from '@trireme/schema/types/core/v1';
+import { type CopyFacts, hadBuiltInVolume } from '../undelete/lost-data.ts';
 import { groupOf, kindOf, labelOf, type PastObject, type Remark, type UndeletePlan } from '../undelete/plan.ts';
 import { keyOf, planUndelete } from '../undelete/plan-undelete.ts';
 import type { Change } from '../wire.ts';
@@ -31,6 +38,7 @@ interface Search extends PastDeps {
 
 /** The garbage collector deletes dependents after their owner. It has this long. */
 const cascadeMs = 3_600_000;
+const copiesPath = '/trireme/v1/backup/copies';
 /** They describe a moment, and would be wrong now. */
 const passingResources = ['events', 'leases'];
 
@@ -55,6 +63,7 @@ export async function prepareUndelete(deps: PastDeps, subject: UndeleteSubject):
     content,
     present,
     volumeOf: (each) => volumes.get(each),
+    copies: all.some(({ object }) => hadBuiltInVolume(object)) ? await readCopies(deps) : undefined,
     unread: search.unread,
   });
 }
@@ -206,6 +215,17 @@ async function readVolumes(search: Search, all: readonly PastObject[]) {
     volumes.set(name, volume as PersistentVolume | 'unknown' | undefined);
   }
   return volumes;
+}
+
+/** A repository that is away does not keep the objects from returning. The plan says what is unknown. */
+async function readCopies({ transport }: PastDeps): Promise<CopyFacts> {
+  try {
+    return await requestJson<CopyFacts>(transport, { path: copiesPath });
+  } catch (cause) {
+    if (isStatus(cause, 'NotFound')) return { snapshots: [] };
+    const isRefused = isStatus(cause, 'Forbidden') || isStatus(cause, 'Unauthorized');
+    return { snapshots: [], isRefused, problem: isRefused ? 'only administrators may list them' : messageOf(cause) };
+  }
 }
 
 async function readToday(

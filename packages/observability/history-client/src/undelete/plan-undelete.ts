@@ -1,7 +1,8 @@
 import type { ApiObject } from '@trireme/schema';
 import type { Job } from '@trireme/schema/types/batch/v1';
-import type { Pod, Service, ServiceAccount } from '@trireme/schema/types/core/v1';
+import type { PersistentVolumeClaim, Pod, Service, ServiceAccount } from '@trireme/schema/types/core/v1';
 import type { OwnerReference } from '@trireme/schema/types/meta/v1';
+import { type CopyFacts, formerDataText } from './lost-data.ts';
 import { kindOf, labelOf, type PastObject, type Remark, type UndeletePlan, type UndeleteStep } from './plan.ts';
 import { revive, type VolumeOf } from './revive.ts';
 
@@ -14,6 +15,8 @@ export interface UndeleteFacts {
   /** By `keyOf`: the uids of today's objects with the names of these objects or their owners. Null: the user may not know. */
   readonly present: ReadonlyMap<string, string | null>;
   readonly volumeOf: VolumeOf;
+  /** Absent: nobody has asked. */
+  readonly copies?: CopyFacts | undefined;
   /** The objects that could not be read. */
   readonly unread: readonly Remark[];
 }
@@ -56,7 +59,7 @@ export function planUndelete(facts: UndeleteFacts): UndeletePlan {
       leftOut.push({ label, reason });
       continue;
     }
-    const { object, volume, notes = [], lost: loss } = revive(former, facts.volumeOf);
+    const { object, volume, notes = [], lost: loss } = revive(former, facts.volumeOf, facts.copies);
     if (loss) lost.push({ label, reason: loss });
     const uidOf = (owner: OwnerReference) =>
       returning.has(owner.uid) ? owner.uid : presentOwner(facts, former, owner);
@@ -69,7 +72,32 @@ export function planUndelete(facts: UndeleteFacts): UndeletePlan {
   }
   const { ref, object } = facts.target;
   const label = labelOf(ref.kind, object.metadata.namespace, object.metadata.name);
-  return { label, deleted: facts.deleted, steps: steps.sort((a, b) => rankOf(a) - rankOf(b)), leftOut, lost };
+  steps.sort((a, b) => rankOf(a) - rankOf(b));
+  return {
+    label,
+    deleted: facts.deleted,
+    steps,
+    leftOut,
+    lost,
+    toRestore: all.flatMap((past) => replacedClaim(facts, past)),
+  };
+}
+
+/** A StatefulSet or a GitOps tool creates a deleted claim again at once, with an empty volume. */
+function replacedClaim({ present, volumeOf, copies }: UndeleteFacts, { ref, object }: PastObject): readonly Remark[] {
+  if (kindOf(object) !== 'PersistentVolumeClaim') return [];
+  const claim = object as PersistentVolumeClaim;
+  const { namespace, name } = claim.metadata;
+  const [uid, volumeName] = [present.get(keyOf(claim, namespace, name)), claim.spec?.volumeName];
+  if (!uid || !volumeName) return [];
+  const volume = volumeOf(volumeName);
+  const spec = volume === 'unknown' ? undefined : volume?.spec;
+  if (spec?.claimRef?.uid === uid) return [];
+  const reason =
+    spec?.persistentVolumeReclaimPolicy === 'Retain'
+      ? `Its former volume ${volumeName} is retained. To use that, stop the workload, delete the new claim, remove the claimRef of the volume, and create a claim with its volumeName`
+      : formerDataText(claim, copies);
+  return [{ label: labelOf(ref.kind, namespace, name), reason }];
 }
 
 function reasonToLeaveOut(

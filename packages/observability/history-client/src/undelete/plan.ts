@@ -39,6 +39,8 @@ export interface UndeletePlan {
   readonly leftOut: readonly Remark[];
   /** Objects and data that cannot return. */
   readonly lost: readonly Remark[];
+  /** Claims that exist with another volume: which copies their former volume has, and what to run. */
+  readonly toRestore: readonly Remark[];
 }
 
 export function labelOf(kind: string, namespace: string | undefined, name: string | undefined): string {

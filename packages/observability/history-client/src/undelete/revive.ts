@@ -1,8 +1,10 @@
 import { getOwn, isJsonObject, type JsonObject } from '@trireme/base';
+import { restoreFromAnnotation } from '@trireme/rules/volumes';
 import type { ApiObject } from '@trireme/schema';
 import type { Job } from '@trireme/schema/types/batch/v1';
 import type { PersistentVolume, PersistentVolumeClaim, Pod, Secret, Service } from '@trireme/schema/types/core/v1';
 import { omit } from '../without-noise.ts';
+import { type CopyFacts, planLostData } from './lost-data.ts';
 import { groupOf, kindOf, type UndeleteStep } from './plan.ts';
 
 /** The present volume of a name: absent if it is gone, 'unknown' if the user may not read it. */
@@ -13,19 +15,27 @@ interface Revival extends Partial<Pick<UndeleteStep, 'notes' | 'volume'>> {
   readonly fields?: object;
   readonly droppedLabels?: readonly string[];
   readonly droppedAnnotations?: readonly string[];
+  readonly addedAnnotations?: Readonly<Record<string, string>>;
   readonly lost?: string;
 }
 
 /** Turns a former object into one that the server accepts as new, and says what differs. */
-export function revive(former: ApiObject, volumeOf: VolumeOf): Revival & { readonly object: ApiObject } {
-  const revival = getOwn(revivers, kindOf(former))?.(former as never, volumeOf) ?? {};
+export function revive(
+  former: ApiObject,
+  volumeOf: VolumeOf,
+  copies?: CopyFacts,
+): Revival & { readonly object: ApiObject } {
+  const revival = getOwn(revivers, kindOf(former))?.(former as never, volumeOf, copies) ?? {};
   const { name, namespace, generateName, labels, annotations } = former.metadata;
   const metadata = {
     name,
     namespace,
     generateName,
     labels: labels && omit(labels, revival.droppedLabels ?? []),
-    annotations: annotations && omit(annotations, revival.droppedAnnotations ?? []),
+    annotations: (annotations ?? revival.addedAnnotations) && {
+      ...omit(annotations, revival.droppedAnnotations ?? []),
+      ...revival.addedAnnotations,
+    },
   };
   // A custom resource without the subresource keeps data in its status.
   const group = groupOf(former.apiVersion);
@@ -36,7 +46,7 @@ export function revive(former: ApiObject, volumeOf: VolumeOf): Revival & { reado
 
 const noRollouts = { lost: 'its earlier rollouts, so "rollout undo" has nothing to go back to' };
 
-const revivers: Readonly<Record<string, (former: never, volumeOf: VolumeOf) => Revival>> = {
+const revivers: Readonly<Record<string, (former: never, volumeOf: VolumeOf, copies?: CopyFacts) => Revival>> = {
   'Deployment.apps': () => ({ ...noRollouts, droppedAnnotations: ['deployment.kubernetes.io/revision'] }),
   'StatefulSet.apps': () => noRollouts,
   'DaemonSet.apps': () => noRollouts,
@@ -125,7 +135,8 @@ const bindingAnnotations = [
   'volume.beta.kubernetes.io/storage-provisioner',
 ];
 
-function reviveClaim({ metadata, spec }: PersistentVolumeClaim, volumeOf: VolumeOf): Revival {
+function reviveClaim(former: PersistentVolumeClaim, volumeOf: VolumeOf, copies?: CopyFacts): Revival {
+  const { metadata, spec } = former;
   const unbound = { droppedAnnotations: bindingAnnotations };
   const name = spec?.volumeName;
   if (!name) return unbound;
@@ -141,8 +152,13 @@ function reviveClaim({ metadata, spec }: PersistentVolumeClaim, volumeOf: Volume
     volume?.metadata.deletionTimestamp || (claim?.uid && volume?.spec?.persistentVolumeReclaimPolicy !== 'Retain');
   if (!volume || isDoomed || (claim && !isOurs)) {
     const fate = volume && claim && !isOurs ? 'belongs to another claim' : 'was deleted with it';
-    const lost = `its data: volume ${name} ${fate}. It asks for a new volume`;
-    return { ...unbound, fields: { spec: omit(spec, ['volumeName']) }, lost };
+    const { restoreFrom, text } = planLostData(former, copies);
+    const renewed = {
+      droppedAnnotations: [...bindingAnnotations, restoreFromAnnotation],
+      fields: { spec: omit(spec, ['volumeName']) },
+    };
+    if (restoreFrom) return { ...renewed, addedAnnotations: { [restoreFromAnnotation]: restoreFrom }, notes: [text] };
+    return { ...renewed, lost: `its data: volume ${name} ${fate}. It asks for a new volume. ${text}` };
   }
   const released = claim?.uid ? { name, resourceVersion: volume.metadata.resourceVersion } : undefined;
   return { ...unbound, volume: released, notes: [`gets its volume ${name} again, with the data`] };

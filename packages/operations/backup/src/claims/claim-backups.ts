@@ -57,9 +57,9 @@ export async function findClaimCopy(
   target: ClaimName,
   wanted = 'latest',
 ): Promise<{ readonly type: 'copy'; readonly copy: ClaimCopy } | CopyQuestion> {
-  const { snapshots, intervalMs } = await requireCopies(transport);
+  const { snapshots, incomplete = [], intervalMs } = await requireCopies(transport);
   const claim = `${target.namespace}/${target.name}`;
-  const choice = chooseClaimCopy(copiesOfClaim(snapshots, claim, intervalMs), wanted);
+  const choice = chooseClaimCopy(copiesOfClaim([...snapshots, ...incomplete], claim, intervalMs), wanted);
   if (choice.type === 'copy') return choice;
   const facts = await readClaim(createApiClient(transport, { time: createSystemTime() }), target);
   if (choice.type === 'ask') return { ...choice, claim, presentVolume: facts.claim.spec.volumeName };

@@ -3,7 +3,7 @@ import { claimNamesOf, isPodTerminal } from '@trireme/rules/pods';
 import {
   bindingAnnotations,
   localPathProvisioner,
-  nodeNameOfVolume,
+  nodeOfVolume,
   volumesDirectoryAnnotation,
 } from '@trireme/rules/volumes';
 import type { Node, PersistentVolume, PersistentVolumeClaim, Pod } from '@trireme/schema/types/core/v1';
@@ -35,7 +35,7 @@ export function nodeOfClaim({ claim, volume, nodes }: Omit<ClaimFacts, 'pods'>):
       'other-storage',
       `${keyOf(claim)} is not of the built-in class standard. Use the backups of its storage`,
     );
-  return volume && nodes.find(({ metadata }) => metadata.name === nodeNameOfVolume(volume));
+  return volume && nodes.find(({ metadata }) => metadata.name === nodeOfVolume(volume));
 }
 
 /** Decides where a claim's data comes back. Throws with the remedy if it cannot now. */

@@ -21,6 +21,8 @@ export const limits = {
   backupIntervals: 2,
   /** A member takes its first backup some minutes after its start. */
   firstBackupMs: 15 * 60_000,
+  /** With a short interval, the copy of a claim is late only this long after it was due. */
+  claimCopyMs: 60_000,
 } as const;
 
 const mostCauses = 5;

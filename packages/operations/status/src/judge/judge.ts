@@ -1,5 +1,6 @@
 import type { ClusterFacts, Finding, Judgement } from '../cluster-status.ts';
 import { checkBackups } from './backups.ts';
+import { checkClaims } from './claims.ts';
 import type { Check } from './finding.ts';
 import { checkMajority } from './majority.ts';
 import { checkKeeper, checkMembers, checkNodes, checkProcesses, checkVersions } from './parts.ts';
@@ -19,6 +20,7 @@ const checks: readonly Check[] = [
   checkClocks,
   checkCertificates,
   checkBackups,
+  checkClaims,
   checkVersions,
 ];
 

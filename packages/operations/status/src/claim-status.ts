@@ -1,0 +1,55 @@
+import { nodeOfVolume } from '@trireme/rules/volumes';
+import type { PersistentVolume } from '@trireme/schema/types/core/v1';
+import type { Scrape } from './scrape.ts';
+
+/** A bound claim of the class standard, and its copies in the repository. */
+export interface ClaimStatus {
+  /** NAMESPACE/NAME. */
+  readonly name: string;
+  readonly volume: string;
+  readonly node: string;
+  readonly createdAtMs: number;
+  /** 'unknown': its node did not answer. 'unlisted': the node answered, and does not copy it. */
+  readonly report: 'listed' | 'unlisted' | 'unknown';
+  /** When the last whole copy began, by the node's clock; 0 if there is none. Absent unless the node lists the claim. */
+  readonly lastCopyMs?: number | undefined;
+  /** Why the last attempt failed: 'failing', 'incomplete', 'too-slow' or 'not-restored'. */
+  readonly problem?: string | undefined;
+}
+
+/** By the name of the claim. Nodes of 0.3 do not name the volume. */
+export type NodeCopies = ReadonlyMap<
+  string,
+  Pick<ClaimStatus, 'lastCopyMs' | 'problem'> & { readonly volume?: string | undefined }
+>;
+
+export function nodeCopiesOf({ all }: Scrape): NodeCopies {
+  const problems = new Map(all('trireme_volume_backup_problem').map(({ labels }) => [labels.claim, labels.reason]));
+  return new Map(
+    all('trireme_volume_backup_last_success_timestamp_seconds').map(({ labels: { claim = '', volume }, value }) => [
+      claim,
+      { volume, lastCopyMs: Math.round(value * 1000), problem: problems.get(claim) },
+    ]),
+  );
+}
+
+/** `copiesOn`: undefined for a node that did not answer. */
+export function claimStatusesOf(
+  volumes: readonly PersistentVolume[],
+  copiesOn: (node: string) => NodeCopies | undefined,
+): readonly ClaimStatus[] {
+  const claims = volumes.flatMap((volume): readonly ClaimStatus[] => {
+    const { metadata, spec, status } = volume;
+    const node = nodeOfVolume(volume);
+    if (node === undefined || !spec.claimRef || status?.phase !== 'Bound') return [];
+    const name = `${spec.claimRef.namespace}/${spec.claimRef.name}`;
+    const createdAtMs = Date.parse(metadata.creationTimestamp ?? '') || 0;
+    const copies = copiesOn(node);
+    const found = copies?.get(name);
+    // Until a node asks again, it reports the former volume of a claim that was created again.
+    const own = (found?.volume ?? metadata.name) === metadata.name ? found : undefined;
+    const report = own ? 'listed' : copies ? 'unlisted' : 'unknown';
+    return [{ name, node, createdAtMs, report, ...own, volume: metadata.name }];
+  });
+  return claims.toSorted((a, b) => (a.name < b.name ? -1 : 1));
+}

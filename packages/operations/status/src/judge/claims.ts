@@ -1,0 +1,85 @@
+import type { ClaimStatus } from '../claim-status.ts';
+import type { ClusterFacts, Finding } from '../cluster-status.ts';
+import { type Check, findingsOf, limits, namesOf, spanText } from './finding.ts';
+
+const { warning, unmeasured, note } = findingsOf('claim');
+
+type Trouble = 'failing' | 'incomplete' | 'too-slow' | 'not-restored' | 'late' | 'unknown' | 'new';
+
+/** One finding for each kind of trouble, however many claims have it. */
+export const checkClaims: Check = (facts, nowMs) => {
+  const { claims = [], claimsProblem, nodesProblem, members, runtime } = facts;
+  if (claimsProblem !== undefined)
+    return nodesProblem === undefined ? unmeasured(`The copies of claims (${claimsProblem}).`) : [];
+  if (claims.length === 0 || runtime === 'simulated') return [];
+  const reports = members.flatMap(({ health }) => (health?.backup ? [health.backup] : []));
+  if (reports.length === 0) return unmeasured('The copies of claims (no member says whether there is a repository).');
+  const intervalMs = Math.max(...reports.map((each) => each.intervalMs));
+  // A cluster of `up` is for development.
+  const advise = runtime === undefined ? warning : note;
+  const what = `The data of ${claimsText(claims)}`;
+  if (reports.every(({ lastCopyMs }) => lastCopyMs === undefined))
+    return advise(
+      `${what} is only on its node's disk: the cluster has no repository. Set one with --backup-repository`,
+    );
+  if (intervalMs === 0)
+    return advise(
+      `${what} is not copied: scheduled backups are off. Set --backup-interval, or run: ${saveCommand(claims)}`,
+    );
+  const byTrouble = Map.groupBy(claims, (claim) => troubleOf(claim, intervalMs, nowOn(facts, claim, nowMs)));
+  return [...byTrouble].flatMap(([trouble, all]) => (trouble ? findingOf(trouble, all, nowMs) : []));
+};
+
+function nowOn({ nodes }: ClusterFacts, { node }: ClaimStatus, nowMs: number): number {
+  return nowMs + (nodes.find(({ name }) => name === node)?.clockOffsetMs ?? 0);
+}
+
+function troubleOf(claim: ClaimStatus, intervalMs: number, nowMs: number): Trouble | undefined {
+  const { report, problem, lastCopyMs = 0, createdAtMs } = claim;
+  if (report === 'unknown') return 'unknown';
+  if (problem === 'incomplete' || problem === 'too-slow' || problem === 'not-restored') return problem;
+  if (problem !== undefined) return 'failing';
+  if (lastCopyMs === 0 && nowMs - createdAtMs <= limits.firstBackupMs) return 'new';
+  if (report === 'unlisted') return 'unknown';
+  // A node looks for due copies only now and then, and a copy takes time. One from the future says nothing about the present.
+  const lateMs = Math.max(limits.backupIntervals * intervalMs, intervalMs + limits.claimCopyMs);
+  return Math.abs(nowMs - lastCopyMs) > lateMs ? 'late' : undefined;
+}
+
+function findingOf(trouble: Trouble, claims: readonly ClaimStatus[], nowMs: number): readonly Finding[] {
+  const what = claimsText(claims);
+  const oldestMs = Math.min(...claims.map(({ lastCopyMs = 0 }) => lastCopyMs));
+  const upTo = claims.length > 1 ? 'up to ' : '';
+  const none = claims.length > 1 ? 'not all have a whole copy' : 'there is no whole copy';
+  const age = oldestMs === 0 ? none : `the last whole copy is ${upTo}${spanText(nowMs - oldestMs)} old`;
+  const nodes = namesOf([...new Set(claims.map(({ node }) => node))].map((name) => ({ name })));
+  const retry = `See the cause with: ${saveCommand(claims)}`;
+  switch (trouble) {
+    case 'new':
+      return note(`There is no copy of ${what} yet. The first follows within minutes.`);
+    case 'unknown':
+      return unmeasured(`The copies of ${what} (no report from ${nodes}).`);
+    case 'late':
+      return warning(`The copies of ${what} are late: ${age}. Make one now with: ${saveCommand(claims)}`);
+    case 'failing':
+      return warning(`The copies of ${what} fail: ${age}. ${retry}`);
+    case 'incomplete':
+      return warning(`The copies of ${what} are incomplete, as ${nodes} cannot read all files: ${age}. ${retry}`);
+    case 'too-slow':
+      return warning(
+        `The copy of ${what} did not end in time: ${age}. The next attempt gets twice the time. For one without a limit: ${saveCommand(claims)}`,
+      );
+    case 'not-restored':
+      return warning(
+        `The directory of ${what} is new, and the repository has its former data. Bring that back with: ./trireme backup restore-claim ${claims[0]?.name}. Or go on without it: ${saveCommand(claims)}`,
+      );
+  }
+}
+
+function claimsText(claims: readonly ClaimStatus[]): string {
+  return `the ${claims.length === 1 ? 'claim' : 'claims'} ${namesOf(claims)}`;
+}
+
+function saveCommand([first]: readonly ClaimStatus[]): string {
+  return `./trireme backup save-claim ${first?.name}`;
+}
