@@ -1,4 +1,5 @@
 import { getCondition, parseTime } from '@trireme/api-machinery';
+import { isPodTerminal } from '@trireme/rules/pods';
 import type { Pod } from '@trireme/schema/types/core/v1';
 
 /** The value of a metric for one pod. */
@@ -35,7 +36,7 @@ export function groupPods(pods: readonly Pod[], values: PodValues, isCpu: boolea
   for (const pod of pods) {
     const { name = '', deletionTimestamp } = pod.metadata;
     const value = values.get(name);
-    if (deletionTimestamp !== undefined || pod.status?.phase === 'Failed') counted.delete(name);
+    if (deletionTimestamp !== undefined || isPodTerminal(pod)) counted.delete(name);
     else if (pod.status?.phase === 'Pending' || (isCpu && value && isStarting(pod, value, nowMs))) {
       counted.delete(name);
       unready.push(name);

@@ -7,12 +7,13 @@ const nowMs = Date.parse('2026-01-01T01:00:00Z');
 const time = (ageSeconds: number): string => new Date(nowMs - ageSeconds * 1000).toISOString();
 const tolerance = { up: 0.1, down: 0.1 };
 
-type State = 'ready' | 'unready' | 'starting' | 'pending' | 'failed' | 'deleted' | 'unmeasured';
+type State = 'ready' | 'unready' | 'starting' | 'pending' | 'failed' | 'succeeded' | 'deleted' | 'unmeasured';
 
 function podOf(name: string, state: State): Pod {
   const isYoung = state === 'starting';
   const isReady = state !== 'unready' && state !== 'starting';
-  const phase = state === 'pending' ? 'Pending' : state === 'failed' ? 'Failed' : 'Running';
+  const phase =
+    ({ pending: 'Pending', failed: 'Failed', succeeded: 'Succeeded' } as const)[state as 'pending'] ?? 'Running';
   const condition = {
     type: 'Ready',
     status: isReady ? 'True' : 'False',
@@ -53,6 +54,7 @@ it.each<[string, readonly string[], number, number]>([
   ['ignores the usage of pods that start', ['ready 500', 'starting 1000'], 50, 2],
   ['counts starting pods as idle when it grows', ['ready 1000', 'starting 1000'], 30, 4],
   ['counts pending pods as idle when it grows', ['ready 1000', 'pending'], 30, 4],
+  ['ignores pods that have succeeded', ['ready 100', 'ready 100', 'succeeded'], 50, 1],
   ['ignores failed and deleted pods', ['ready 1000', 'failed', 'deleted 1000'], 50, 2],
   ['ignores the usage of pods that have never been ready', ['ready 500', 'unready 5'], 50, 2],
 ])('utilization: %s', (_, states, targetPercent, replicas) => {
