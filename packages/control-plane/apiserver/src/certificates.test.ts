@@ -71,8 +71,10 @@ describe('a certificate signing request', () => {
     ]);
   });
 
-  it('of a kubelet is approved if its author may create it', async () => {
-    const usages = ['client auth', 'digital signature', 'key encipherment'];
+  it.each([
+    ['RSA', ['client auth', 'digital signature', 'key encipherment']],
+    ['ECDSA', ['client auth', 'digital signature']],
+  ])('of a kubelet with an %s key is approved if its author may create it', async (_, usages) => {
     const spec = { signerName: 'kubernetes.io/kube-apiserver-client-kubelet', usages };
     const node = { name: 'system:node:n1', groups: ['system:nodes'] };
     const content = { commonName: node.name, organizations: node.groups };

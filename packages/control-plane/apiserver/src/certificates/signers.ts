@@ -17,8 +17,10 @@ function clientProblem(_: CertificateRequest, usages: readonly string[]): string
   return usages.includes('client auth') ? undefined : 'missing required usage for client certificate: client auth';
 }
 
+/** A request with an ECDSA key leaves out 'key encipherment'. */
 function usagesProblem(usages: readonly string[], wanted: readonly string[]): string | undefined {
-  const matches = usages.every((usage) => wanted.includes(usage)) && wanted.every((usage) => usages.includes(usage));
+  const needed = wanted.filter((usage) => usage !== 'key encipherment');
+  const matches = usages.every((usage) => wanted.includes(usage)) && needed.every((usage) => usages.includes(usage));
   return matches ? undefined : `usages did not match [${wanted.join(' ')}]`;
 }
 
