@@ -66,7 +66,7 @@ export function createOpenIdFlow(options: OpenIdOptions): OpenIdFlow {
       if (!state || !nonce || !verifier) throw new Error('this browser has not begun to sign in, or took too long');
       const provider = await discover();
       const code = oauth.validateAuthResponse(provider, client, query, state);
-      const proof = options.clientSecret ? oauth.ClientSecretBasic(options.clientSecret) : oauth.None();
+      const proof = proofFor(provider, options.clientSecret);
       const answer = await oauth.authorizationCodeGrantRequest(
         provider,
         client,
@@ -83,6 +83,13 @@ export function createOpenIdFlow(options: OpenIdOptions): OpenIdFlow {
       return tokens.id_token ?? '';
     },
   };
+}
+
+/** Prefers the body, because some providers, Google among them, do not decode the escapes that RFC 6749 demands in the header. */
+function proofFor(provider: oauth.AuthorizationServer, secret: string | undefined): oauth.ClientAuth {
+  if (!secret) return oauth.None();
+  const takesBody = provider.token_endpoint_auth_methods_supported?.includes('client_secret_post');
+  return takesBody ? oauth.ClientSecretPost(secret) : oauth.ClientSecretBasic(secret);
 }
 
 /** The global `fetch` cannot be given a CA. */

@@ -18,6 +18,7 @@ const keys = await generateKeyPair('RS256');
 const keySet = { keys: [await exportJWK(keys.publicKey)] };
 let cluster: ServedCluster;
 let servers: HttpsServer[] = [];
+const clientSecret = 'example-secret_1';
 let issuer: string;
 let root: string;
 
@@ -35,12 +36,16 @@ const documents = (path: string): object =>
         jwks_uri: `${issuer}/keys`,
         authorization_endpoint: `${issuer}/authorize`,
         token_endpoint: `${issuer}/token`,
+        token_endpoint_auth_methods_supported: ['client_secret_basic', 'client_secret_post'],
       };
 
 /** The code is the query of the authorization request, so the provider needs no state to check PKCE. */
-const provider: HttpHandler = async ({ path, body }) => {
+const provider: HttpHandler = async ({ path, headers, body }) => {
   if (path !== '/token') return json(documents(path));
   const form = new URLSearchParams(fromUtf8((await readBody(body, 4096)) ?? emptyBytes));
+  // As Google, it does not decode the escapes in the header.
+  const secret = form.get('client_secret') ?? atob(headers.authorization?.slice('Basic '.length) ?? '').split(':')[1];
+  if (secret !== clientSecret) return json({ error: 'invalid_client' }, 401);
   const asked = new URLSearchParams(form.get('code') ?? '');
   if (hash('sha256', form.get('code_verifier') ?? '', 'base64url') !== asked.get('code_challenge'))
     return json({ error: 'invalid_grant' }, 400);
@@ -75,6 +80,7 @@ beforeAll(async () => {
   const openId = {
     issuerUrl: issuer,
     clientId: 'kubernetes',
+    clientSecret,
     scopes: 'openid',
     ca: ca.certificatePem,
     url: `${origin}/`,
