@@ -185,12 +185,14 @@ async function reportUnschedulable(
 ): Promise<void> {
   const known = getCondition<PodCondition>(status?.conditions, 'PodScheduled');
   const isNominated = nominatedNode === undefined || (status?.nominatedNodeName ?? '') === nominatedNode;
-  if (known?.status === 'False' && known.message === message && known.reason === reason && isNominated) return;
+  const isSaid = known?.status === 'False' && known.message === message && known.reason === reason;
+  if (isSaid && isNominated && known.observedGeneration === metadata.generation) return;
   const condition = {
     type: 'PodScheduled',
     status: 'False',
     reason,
     message,
+    observedGeneration: metadata.generation ?? null,
     lastProbeTime: null,
     lastTransitionTime: known?.status === 'False' ? (known.lastTransitionTime ?? null) : timeText(nowMs),
   };

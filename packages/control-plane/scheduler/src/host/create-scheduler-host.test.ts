@@ -116,6 +116,7 @@ describe('scheduler host', () => {
       type: 'PodScheduled',
       status: 'False',
       reason: 'Unschedulable',
+      observedGeneration: waiting.metadata.generation,
     });
     await time.advance(60_000);
     const told = (await api.resource(events).listAll()).items.map((event) => `${event.reason}: ${event.message}`);
