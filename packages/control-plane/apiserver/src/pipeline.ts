@@ -17,7 +17,7 @@ import type { RemoteGroupVersion } from './aggregation/remote-group-version.ts';
 import { type AuditedRequest, type Auditor, AuditRefusal } from './audit/auditor.ts';
 import { impersonate } from './auth/impersonation.ts';
 import { authenticatedGroup, type UserInfo } from './auth/user-info.ts';
-import { type Authorizer, attributesOf, forbidden } from './authz/authorizer.ts';
+import { type Authorizer, attributesOf, demand, forbidden } from './authz/authorizer.ts';
 import type { DiscoveryPaths } from './discovery/discovery-paths.ts';
 import type { ServerPaths } from './discovery/server-paths.ts';
 import type { FlowControl } from './flow-control/flow-control.ts';
@@ -30,6 +30,7 @@ import type { RequestContext } from './request/context.ts';
 import { negotiateOutput, type Output } from './request/negotiate.ts';
 import { connectingSubresources, parseRequestInfo, type RequestInfo } from './request/request-info.ts';
 import { respondStatus, respondText } from './request/respond.ts';
+import { whileAllowed } from './request/while-allowed.ts';
 import { statusOfKvError } from './store/object-store.ts';
 
 export interface PipelineDeps extends World {
@@ -103,7 +104,7 @@ export function createPipeline(deps: PipelineDeps): HttpHandler {
       // Another member may already serve a new custom resource, so update the caches before answering 404.
       if (info.isResource && !deps.endpointOf(info)) await deps.whenCurrent();
       output = negotiate(request, url.query, info, deps.endpointOf(info));
-      return await route(deps, {
+      const answer = await route(deps, {
         request: audit.reads(request),
         peer,
         query: url.query,
@@ -116,6 +117,9 @@ export function createPipeline(deps: PipelineDeps): HttpHandler {
         onInitialized: passage.leaveSeat,
         nowMs: deps.time.now(),
       });
+      // As upstream, watches and proxied requests are authorized once.
+      if (info.verb === 'watch' || info.subresource === 'proxy') return answer;
+      return whileAllowed(deps.time, answer, () => checkAgain(deps, info, request, peer));
     };
     let response: HttpResponse;
     try {
@@ -202,6 +206,13 @@ async function identify(
   const acting = await impersonate(request, attributesOf(info, user), deps.authorizer);
   if (acting !== user) audit.impersonates(acting);
   return acting;
+}
+
+/** Throws if the request would be refused now. */
+async function checkAgain(deps: PipelineDeps, info: RequestInfo, request: HttpRequest, peer: Peer): Promise<void> {
+  const caller = await deps.authenticate(request, peer);
+  const user = await impersonate(request, attributesOf(info, caller), deps.authorizer);
+  await demand(deps.authorizer, attributesOf(info, user));
 }
 
 function checksPermissions(deps: PipelineDeps, info: RequestInfo, user: UserInfo): boolean {

@@ -2,7 +2,7 @@ import { fromUtf8, utf8 } from '@trireme/base';
 import { createCluster, type SimulatedCluster } from '@trireme/cluster/node';
 import { recordsRoot } from '@trireme/history-client/wire';
 import { type HttpTransport, readBody } from '@trireme/ports';
-import { namespaces, pods } from '@trireme/schema/resources';
+import { namespaces, pods, rolebindings } from '@trireme/schema/resources';
 import type { ImageBehaviour } from '@trireme/simulated-runtime';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { choosePods, readLogs, readUsage } from '../src/client/index.ts';
@@ -229,6 +229,39 @@ function reader(refusal?: { code: number; reason: string; details?: object }) {
   };
   return { deps, notes, lines, read, stop: () => ending.abort() };
 }
+
+it.each([
+  ['all pods', (space: string) => logsPath(space, { follow: true })],
+  ['one pod', (space: string) => `/api/v1/namespaces/${space}/pods/web/log?follow=true`],
+])('ends the logs of %s when their reader loses the role', async (which, pathIn) => {
+  const space = which.replace(' ', '-');
+  const binding = `
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata: { name: ann, namespace: ${space} }
+roleRef: { apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: view }
+subjects: [{ kind: User, name: ann }]`;
+  await inNewNamespace(space, pod(space, 'web', 0), binding);
+  const { body } = await cluster.client.raw({
+    method: 'GET',
+    path: pathIn(space),
+    headers: { 'impersonate-user': 'ann' },
+  });
+  const seen = { lines: 0, hasFailed: false };
+  const read = async (): Promise<void> => {
+    for await (const lines of readLines(body)) seen.lines += lines.length;
+  };
+  read().catch(() => Object.assign(seen, { hasFailed: true }));
+  await cluster.sleep(10_000);
+  expect(seen.lines).toBeGreaterThan(10);
+  expect(seen.hasFailed).toBe(false);
+  const before = seen.lines;
+  await cluster.client.resource(rolebindings).delete({ namespace: space, name: 'ann' });
+  await cluster.sleep(10_000);
+  expect(seen.lines - before).toBeLessThanOrEqual(3);
+  expect(seen.hasFailed).toBe(true);
+  await remove(space);
+});
 
 it('finds the pods of each kind of workload', async () => {
   const template = (app: string, more = '') =>
