@@ -234,6 +234,11 @@ it('hides an earlier namespace of the same name from users of the present one', 
   const feed = await send(changesPath({ resource: 'secrets', namespace: 'shop', objects: true }));
   expect(feed.text).toContain('"example.com/applied":"***"');
   expect(feed.text).not.toContain('hunter');
+  const forget = async (name: string, call: Call) =>
+    (await send(forgetSecretPath('shop', name), { ...call, method: 'DELETE' })).status;
+  expect([await forget('old', { user }), await forget('new', { user }), await forget('old', {})]).toEqual([
+    403, 200, 200,
+  ]);
 });
 
 it.each([

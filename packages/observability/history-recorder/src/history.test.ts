@@ -103,6 +103,7 @@ interface Seen {
 
 async function objectsAt(history: History, moment: PastMoment): Promise<Seen['objects'] | undefined> {
   const read = history.at(moment, async (past) => {
+    if (past.lacking.length > 0) return undefined;
     const values = await past.values(await past.list(resource, ''));
     return Object.fromEntries([...values].map(([{ path }, value]) => [path, value ? fromUtf8(value) : 'unreadable']));
   });
@@ -171,6 +172,46 @@ describe('limits', () => {
     expect(member.history.state().periods).toHaveLength(1);
   });
 
+  it.each([[['busy']], [['busy-1', 'busy-2', 'busy-3']]])(
+    'cost only %s the past when they write much',
+    async (busy) => {
+      const { lab, member } = await started();
+      await lab.write('quiet/large', 20_000);
+      const quiet: Seen[] = [await lab.write('quiet/precious'), await lab.write('quiet/precious', 'delete')];
+      for (let i = 0; i < 400; i++) {
+        await lab.write(`${busy[i % busy.length]}/cache`, 15_000);
+        if (i % 40 === 0) quiet.push(await lab.write('quiet/counter'));
+        if (i === 200) await member.stop().then(() => member.start());
+        expect(member.disk.usedBytes).toBeLessThanOrEqual(2 ** 20);
+      }
+      for (const { revision, timeMs, objects } of quiet)
+        for (const moment of [{ revision }, { timeMs }]) {
+          const found = await member.history.at(moment, async (past) =>
+            past.values(await past.list(resource, 'quiet/')),
+          );
+          const wanted = Object.entries(objects).filter(([path]) => path.startsWith('quiet/'));
+          expect([...found].map(([{ path }, value]) => [path, value && fromUtf8(value)])).toEqual(wanted.toSorted());
+        }
+      const first = await member.history.at({ revision: quiet[0]?.revision ?? 0 }, async ({ lacking }) => lacking);
+      expect(first.toSorted()).toEqual(busy);
+      expect(member.history.lacksUntilMs('quiet')).toBeUndefined();
+      expect(await member.known(lab.seen.slice(-5))).toHaveLength(5);
+    },
+  );
+
+  it('leave out a namespace whose objects do not fit, and go on with the others', async () => {
+    const { lab, member, time } = await started();
+    for (let i = 0; i < 30; i++) {
+      await lab.write(`huge/large-${i}`, 60_000);
+      await time.advance(5000);
+    }
+    const { revision } = await lab.write('quiet/precious');
+    await time.advance(2 * minuteMs);
+    const read = member.history.at({ revision }, async (past) => [past.lacking, await past.list(resource, '')]);
+    expect(await read).toMatchObject([['huge'], [{ path: 'quiet/precious' }]]);
+    expect([member.history.state().problem, member.history.lacksUntilMs('huge')]).toEqual([undefined, time.now()]);
+  });
+
   it('remove files by their age', async () => {
     const { lab, member } = await started({ maxAgeMs: hourMs });
     await lab.churn(60, 3 * minuteMs, 8);
@@ -181,7 +222,7 @@ describe('limits', () => {
   it('stop a history that cannot hold the objects, and say so', async () => {
     const { lab, member } = await started();
     for (let i = 0; i < 30; i++) {
-      await lab.write(`ns/large-${i}`, 60_000);
+      await lab.write(`large-${i}`, 60_000);
       await lab.time.advance(5000);
     }
     expect(member.history.state().problem).toContain('--history-max-size');

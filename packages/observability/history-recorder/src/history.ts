@@ -55,7 +55,7 @@ export class History {
   constructor(deps: HistoryDeps, limits: HistoryLimits) {
     this.limits = limits;
     this.#deps = deps;
-    this.#archive = new Archive(deps, limits);
+    this.#archive = new Archive({ ...deps, needsSnapshot: (a, b) => this.#forgotten.hasOrderBetween(a, b) }, limits);
     this.#cache = new ReadCache(deps.time);
     this.#notes = new NotePublisher(deps);
     const shared = { ...deps, archive: this.#archive, forgotten: this.#forgotten };
@@ -87,6 +87,12 @@ export class History {
     const nowMs = Math.floor(this.#deps.time.now());
     const periods = coveredPeriods(this.#spans(), { sinceMs: nowMs - this.limits.maxAgeMs, untilMs: nowMs });
     return { periods, bytes: this.#archive.bytes, problem: this.#recorder.problem };
+  }
+
+  /** The end of the last period without this namespace, which took too much of the history. Undefined if there is none. */
+  lacksUntilMs(namespace: string): number | undefined {
+    const last = this.#spans().findLast(({ lacking }) => lacking?.includes(namespace));
+    return last && Math.min(last.untilMs, Math.floor(this.#deps.time.now()));
   }
 
   whenCurrent(): Promise<void> {

@@ -30,6 +30,11 @@ export function placeOf(key: string): Place | undefined {
 
 export const keyOf = ({ resource, path }: Place): string => `${registryPrefix}${resource}/${path}`;
 
+/** True if a segment with this start leaves out the object's namespace. */
+export function isLacking({ lacking }: { readonly lacking?: readonly string[] | undefined }, place: Place): boolean {
+  return lacking?.includes(scopeOf(place)) === true;
+}
+
 /** The namespace of an object. A Namespace belongs to itself. */
 export function scopeOf({ resource, path }: Place): string {
   return resource === 'core/namespaces' ? path : path.slice(0, Math.max(0, path.indexOf('/')));

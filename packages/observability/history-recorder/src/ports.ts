@@ -42,6 +42,8 @@ export interface SegmentStart {
   /** The revision and the time of the snapshot. */
   readonly fromRevision: number;
   readonly sinceMs: number;
+  /** The namespaces that the segment leaves out, because they took too much of the history. */
+  readonly lacking?: readonly string[] | undefined;
 }
 
 export interface SegmentInfo extends SegmentStart {

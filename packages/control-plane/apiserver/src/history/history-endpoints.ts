@@ -1,5 +1,5 @@
 import { statusErrors } from '@trireme/api-machinery';
-import type { History } from '@trireme/history-recorder';
+import { type History, isBefore } from '@trireme/history-recorder';
 import type { HttpResponse } from '@trireme/ports';
 import { mastersGroup } from '../auth/user-info.ts';
 import { attributesOf, demand, forbidden, noOpinion } from '../authz/authorizer.ts';
@@ -7,9 +7,10 @@ import type { Endpoint } from '../handlers/endpoint.ts';
 import type { RequestContext } from '../request/context.ts';
 import { wholeNumber } from '../request/query-values.ts';
 import type { RequestInfo } from '../request/request-info.ts';
-import { respondJson } from '../request/respond.ts';
+import { headersFor, respondJson } from '../request/respond.ts';
 import type { ServerCore } from '../server-core.ts';
 import { historyStatusOf, statusOfHistoryError } from './history-query.ts';
+import { namespaceBeginning } from './namespace-beginning.ts';
 import { segmentsName } from './open-history.ts';
 import { countChanges, listChanges } from './serve-changes.ts';
 
@@ -55,25 +56,42 @@ async function route(core: HistoryDeps, context: RequestContext): Promise<HttpRe
   if (resource === 'history' && name === segmentsName && verb === 'get') return await serveSegments(core, context);
   if (name !== '' && !path.endsWith(resource)) throw statusErrors.unknownResource();
   if (verb !== 'list') throw statusErrors.methodNotSupported({ group, resource }, verb);
-  if (resource === 'changes') return respondJson(await listChanges(core, context));
+  if (resource === 'changes') return withWarnings(context, respondJson(await listChanges(core, context)));
   if (resource === 'activity') return respondJson(await countChanges(core, context));
   await core.history.whenCurrent();
   return respondJson(historyStatusOf(core.history, core.time.now()));
 }
 
+function withWarnings(context: RequestContext, response: HttpResponse): HttpResponse {
+  return { ...response, headers: { ...headersFor(context), ...response.headers } };
+}
+
+/** True if an earlier namespace of this name had the Secret. */
+async function isInEarlierNamespace(core: HistoryDeps, namespace: string, name: string): Promise<boolean> {
+  const beginning = await namespaceBeginning(core, namespace);
+  if (!beginning) return false;
+  const includes = async (resource: string, scope: string) => resource === 'core/secrets' && scope === namespace;
+  const { changes } = await core.history.changes(
+    { sinceMs: 0, untilMs: Number.POSITIVE_INFINITY, hideStatus: false, name, includes },
+    { order: 'oldest', limit: 1, after: undefined, withObjects: false },
+  );
+  return changes.some(({ position: [era], row }) => isBefore(beginning, era, row.revision, row.timeMs));
+}
+
 async function forget(
-  { authorizer, history }: HistoryDeps,
+  core: HistoryDeps,
   { user, query }: RequestContext,
   namespace: string,
   name: string,
 ): Promise<HttpResponse> {
   if (namespace.includes('/')) throw statusErrors.unknownResource();
-  await demand(authorizer, {
-    user,
-    verb: 'delete',
-    resource: { group: '', resource: 'secrets', subresource: '', namespace, name },
-  });
+  const { authorizer, history } = core;
+  const secret = { group: '', resource: 'secrets', subresource: '', namespace, name };
+  await demand(authorizer, { user, verb: 'delete', resource: secret });
   if (namespace.length + name.length > maxPathLength) throw statusErrors.badRequest('no Secret has such a long name');
+  // A permission within a namespace does not reach its predecessor.
+  if (await isInEarlierNamespace(core, namespace, name))
+    await demand(authorizer, { user, verb: 'delete', resource: { ...secret, namespace: '' } });
   if (!query.has('dryRun')) await history.forget({ resource: 'core/secrets', path: `${namespace}/${name}` });
   return respondJson({
     kind: 'Status',

@@ -24,7 +24,14 @@ import { headersFor, respondStatus } from '../request/respond.ts';
 import type { ServerCore } from '../server-core.ts';
 import { resourcePrefix } from '../store/keys.ts';
 import { StoredObject } from '../store/stored-object.ts';
-import { historyStatusOf, resourceIdOfKind, statusOfHistoryError, timeParameter, timeTextOf } from './history-query.ts';
+import {
+  historyStatusOf,
+  lackingText,
+  resourceIdOfKind,
+  statusOfHistoryError,
+  timeParameter,
+  timeTextOf,
+} from './history-query.ts';
 import { namespaceBeginning } from './namespace-beginning.ts';
 
 type PastDeps = Pick<ServerCore, 'authorizer' | 'catalogue' | 'feed' | 'history' | 'kv' | 'time' | 'types'>;
@@ -56,6 +63,7 @@ export function createPastReader(
       const answer = context.info.verb === 'get' ? getAt : listAt;
       const beginning = await beginningFor(core, context);
       return await history.at(moment, (whole) => {
+        requireNamespace(kind, context, whole);
         const isHidden = beginning && isBefore(beginning, whole.era, whole.revision, whole.timeMs);
         const past = isHidden ? { ...whole, list: async () => [] } : whole;
         return answerAt(past.timeMs, (dated) => answer({ core, kind, past, objects }, dated));
@@ -64,6 +72,14 @@ export function createPastReader(
       throw hasCode(error, 'unknown-moment') ? outside(history, moment, time.now()) : statusOfHistoryError(error);
     }
   };
+}
+
+/** Refuses a read in a namespace that the history lacks at this moment, and warns for a list of all namespaces. */
+function requireNamespace({ ref }: Kind, { info, warnings }: RequestContext, { lacking, timeMs }: PastState): void {
+  if (lacking.includes(info.namespace))
+    throw statusErrors.gone(lackingText([info.namespace], `at ${timeTextOf(timeMs)}`));
+  if (lacking.length > 0 && info.namespace === '' && (ref.namespaced || ref.resource === 'namespaces'))
+    warnings.push(lackingText(lacking, `at ${timeTextOf(timeMs)}`));
 }
 
 /** Undefined if the caller may make this request in all namespaces. */

@@ -10,6 +10,7 @@ import { isTrue } from '../request/query-values.ts';
 import type { ServerCore } from '../server-core.ts';
 import {
   countParameter,
+  lackingText,
   refOfResourceId,
   resourceIdOf,
   resourceIdOfKind,
@@ -33,6 +34,10 @@ export async function listChanges(core: ChangesDeps, context: RequestContext): P
   const name = query.get('name') || undefined;
   const includesUser = isTrue(query.get('hideComponents')) ? (user: string) => !componentUser.test(user) : undefined;
   const filter = { ...(await filterOf(core, context, name)), name, uid: query.get('uid') || undefined, includesUser };
+  const namespace = query.get('namespace') ?? '';
+  const lacksUntilMs = core.history.lacksUntilMs(namespace);
+  if (lacksUntilMs !== undefined && lacksUntilMs > filter.sinceMs)
+    context.warnings.push(lackingText([namespace], `until ${timeTextOf(lacksUntilMs)}`));
   const { changes, hasMore } = await core.history.changes(filter, {
     order,
     limit: countParameter(query, 'limit'),

@@ -1,6 +1,9 @@
 import { CodedError, hasCode, messageOf } from '@trireme/base';
 import type { DiskFile } from '@trireme/ports';
+import { scopeOf } from '../keys.ts';
 import type { HistoryDeps, HistoryLimits, SegmentStart } from '../ports.ts';
+import { canJoin, chooseShortening } from './fair-share.ts';
+import { type RowEdit, rewriteSegments } from './rewrite-segment.ts';
 import { Segment } from './segment.ts';
 import { compareStarts, expiredSpans, spansOf } from './timeline.ts';
 
@@ -12,15 +15,20 @@ const reserveBytes = 256 * 2 ** 20;
 
 const nameOf = ({ era, fromRevision }: SegmentStart): string => `${era}-${fromRevision}${suffix}`;
 
+export interface ArchiveDeps extends HistoryDeps {
+  /** True if the snapshot of `later` can hold objects that `earlier` no longer shows. */
+  needsSnapshot(earlier: SegmentStart, later: SegmentStart): boolean;
+}
+
 /** The segments on disk, within the limits. */
 export class Archive {
   /** Sorted by era and revision. Replaced and never changed, so readers can keep it. Only the last can be open. */
   segments: readonly Segment[] = [];
-  readonly #deps: HistoryDeps;
+  readonly #deps: ArchiveDeps;
   readonly #limits: HistoryLimits;
   #drafts = 0;
 
-  constructor(deps: HistoryDeps, limits: HistoryLimits) {
+  constructor(deps: ArchiveDeps, limits: HistoryLimits) {
     this.#deps = deps;
     this.#limits = limits;
   }
@@ -88,9 +96,13 @@ export class Archive {
     return this.bytes + bytes <= this.#limits.maxBytes && (await this.#missingOnDisk(bytes)) <= 0;
   }
 
-  /** Removes the oldest segments until `bytes` more fit. Keeps the last one. Throws if the disk stays too full. */
+  /**
+   * Removes the oldest past of the largest namespace, or else the oldest segments, until `bytes` more fit. Keeps the last segment.
+   * Throws if the disk stays too full.
+   */
   async makeRoom(bytes: number): Promise<void> {
     let missing = await this.#missingOnDisk(bytes);
+    while (missing <= 0 && this.bytes + bytes > this.#limits.maxBytes && (await this.#shortenLargestNamespace()));
     for (const oldest of this.segments.slice(0, -1)) {
       if (missing <= 0 && this.bytes + bytes <= this.#limits.maxBytes) break;
       await this.remove(oldest);
@@ -115,6 +127,36 @@ export class Archive {
     const { segments } = this;
     this.segments = [];
     for (const segment of segments) await segment.release();
+  }
+
+  /** False if it has removed nothing. */
+  async #shortenLargestNamespace(): Promise<boolean> {
+    const chosen = await chooseShortening(this.segments, this.#limits);
+    if (!chosen) return false;
+    const { scope, segment } = chosen;
+    const lacking = [...(segment.info.lacking ?? []), scope];
+    const edit: RowEdit = {
+      lacking,
+      concerns: ({ counts }) => counts.some(([own]) => own === scope),
+      apply: async (row) => (scopeOf(row) === scope ? undefined : row),
+    };
+    const earlier = this.segments[this.segments.indexOf(segment) - 1];
+    const joins =
+      earlier &&
+      canJoin(earlier, segment, lacking, this.#limits) &&
+      !this.#deps.needsSnapshot(earlier.info, segment.info);
+    try {
+      await this.add((file) => rewriteSegments(this.#deps, joins ? [earlier, segment] : [segment], edit, file));
+    } catch (error) {
+      if (hasCode(error, 'damaged') || hasCode(error, 'no-space')) return false;
+      throw error;
+    }
+    if (joins) await this.remove(segment);
+    else
+      this.#deps.logger.log('info', 'the history is full: removed the oldest past of its largest namespace', {
+        namespace: scope,
+      });
+    return true;
   }
 
   async #missingOnDisk(bytes: number): Promise<number> {

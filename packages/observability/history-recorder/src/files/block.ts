@@ -30,8 +30,18 @@ export interface Row extends Place {
 
 export type RowInMemory = Row & { readonly value: Bytes };
 
-/** The changes in one namespace. `statuses`, `rollouts` and `failures` are among `changes`. */
-export type Counts = [scope: string, changes: number, statuses: number, rollouts: number, failures: number];
+/**
+ * The changes in one namespace. `statuses`, `rollouts` and `failures` are among `changes`. Files of 0.3 lack `rawBytes`, the
+ * size of its rows before compression.
+ */
+export type Counts = [
+  scope: string,
+  changes: number,
+  statuses: number,
+  rollouts: number,
+  failures: number,
+  rawBytes?: number,
+];
 
 /** The rows of one resource in a block: their compressed index at `offset` of the file, then their compressed values. */
 export interface Part {
@@ -173,7 +183,7 @@ export function decodeRows(codec: Codec, part: Part, index: Bytes): Row[] {
   });
 }
 
-function countRows(rows: readonly Row[]): Counts[] {
+function countRows(rows: readonly RowInMemory[]): Counts[] {
   const byScope = new Map<string, Counts>();
   for (const row of rows) {
     const scope = scopeOf(row);
@@ -182,6 +192,7 @@ function countRows(rows: readonly Row[]): Counts[] {
       counts = [scope, 0, 0, 0, 0];
       byScope.set(scope, counts);
     }
+    counts[5] = (counts[5] ?? 0) + row.path.length + row.value.length;
     if (row.type === 'present') continue;
     counts[1]++;
     if (row.facts.part === 'status' && row.facts.mark === '') counts[2]++;

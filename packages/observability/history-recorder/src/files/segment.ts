@@ -23,16 +23,16 @@ export class Segment {
   readonly #file: DiskFile;
   #users = 1;
 
-  private constructor(codec: Codec, file: DiskFile, { era, fromRevision, sinceMs }: SegmentStart, bytes: number) {
+  private constructor(codec: Codec, file: DiskFile, start: SegmentStart, bytes: number) {
     this.#codec = codec;
     this.#file = file;
-    this.info = { era, fromRevision, sinceMs, toRevision: fromRevision, untilMs: sinceMs, bytes };
+    this.info = { ...startOf(start), toRevision: start.fromRevision, untilMs: start.sinceMs, bytes };
   }
 
-  static async create(codec: Codec, file: DiskFile, { era, fromRevision, sinceMs }: SegmentStart): Promise<Segment> {
-    const header = encodeFrame(codec, { format, era, fromRevision, sinceMs }, emptyBytes);
+  static async create(codec: Codec, file: DiskFile, start: SegmentStart): Promise<Segment> {
+    const header = encodeFrame(codec, { format, ...startOf(start) }, emptyBytes);
     await file.write(0, header);
-    return new Segment(codec, file, { era, fromRevision, sinceMs }, header.length);
+    return new Segment(codec, file, start, header.length);
   }
 
   /** Cuts off an unfinished file at its first damaged block. Throws `damaged` if that leaves no whole snapshot. */
@@ -131,6 +131,10 @@ export class Segment {
     this.info = { ...this.info, toRevision, untilMs, bytes };
     for (const { resource } of parts) this.resources.add(resource);
   }
+}
+
+function startOf({ era, fromRevision, sinceMs, lacking }: SegmentStart): SegmentStart {
+  return { era, fromRevision, sinceMs, ...(lacking && { lacking }) };
 }
 
 async function readTable(codec: Codec, file: DiskFile, size: number): Promise<readonly Block[] | undefined> {

@@ -12,6 +12,8 @@ export interface PastState {
   readonly timeMs: number;
   /** Within one era, a key and a revision name one value. */
   readonly era: number;
+  /** The namespaces whose objects are not known at this moment. */
+  readonly lacking: readonly string[];
   /** The objects whose paths begin with `prefix`, sorted by path. */
   list(resource: string, prefix: string): Promise<readonly Row[]>;
   /** The JSON of rows from `list`. Undefined if it cannot be decrypted. */
@@ -36,6 +38,7 @@ export async function stateAt(views: readonly SegmentView[], moment: PastMoment)
     revision,
     timeMs: 'timeMs' in moment ? moment.timeMs : (last?.timeMs ?? view.span.sinceMs),
     era: view.span.era,
+    lacking: view.span.lacking ?? [],
     async list(resource, prefix) {
       const latest = new Map<string, Row>();
       const scope = prefix.includes('/') ? prefix.slice(0, prefix.indexOf('/')) : undefined;

@@ -2,7 +2,7 @@ import type { Bytes } from '@trireme/base';
 import { type Block, decodeRows, type Part, type Row } from '../files/block.ts';
 import type { Segment } from '../files/segment.ts';
 import type { Span } from '../files/timeline.ts';
-import { keyOf } from '../keys.ts';
+import { isLacking, keyOf } from '../keys.ts';
 import type { HistoryDeps } from '../ports.ts';
 import type { Forgotten } from '../record/forgotten.ts';
 import type { ReadCache } from './read-cache.ts';
@@ -30,7 +30,7 @@ export class SegmentView {
     this.#deps = deps;
     this.#segment = segment;
     this.#openBlocks = segment.openBlocks;
-    this.#pending = pending;
+    this.#pending = span.lacking ? pending.filter((row) => !isLacking(span, row)) : pending;
   }
 
   /** The changes after the last block. */

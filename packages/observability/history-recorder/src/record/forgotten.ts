@@ -2,6 +2,7 @@ import { CodedError, fromUtf8, utf8 } from '@trireme/base';
 import { type KeyValue, type Kv, type Op, prefixEnd } from '@trireme/ports';
 import type { Row } from '../files/block.ts';
 import { forgottenPrefix, keyOf, type Place, scopeOf } from '../keys.ts';
+import type { SegmentStart } from '../ports.ts';
 
 /** An order outlives the history by this time, for members that were down. */
 const graceSeconds = 90 * 86_400;
@@ -67,6 +68,13 @@ export class Forgotten {
     const order = this.resources.has(resource) ? this.#orders.get(`${resource}/${path}`) : undefined;
     if (!order || start.era !== order.era) return order !== undefined && start.era < order.era;
     return start.fromRevision < order.revision && revision <= order.revision;
+  }
+
+  /** True if an order lies between the two starts. The later snapshot then has the present version of its object. */
+  hasOrderBetween(earlier: SegmentStart, later: SegmentStart): boolean {
+    return [...this.#orders.values()].some(
+      ({ era, revision }) => era === later.era && earlier.fromRevision < revision && revision <= later.fromRevision,
+    );
   }
 
   /** A snapshot at this revision or later is needed, for the present versions of forgotten objects that still exist. */

@@ -1,7 +1,7 @@
 import { CodedError, fromUtf8, hasCode, messageOf, utf8 } from '@trireme/base';
 import type { DiskFile } from '@trireme/ports';
 import type { Archive } from '../files/archive.ts';
-import { needsRewrite, type RowEdit, rewriteSegment } from '../files/rewrite-segment.ts';
+import { needsRewrite, type RowEdit, rewriteSegments } from '../files/rewrite-segment.ts';
 import { Segment } from '../files/segment.ts';
 import { addsRevisions, compareStarts } from '../files/timeline.ts';
 import { keyOf } from '../keys.ts';
@@ -150,7 +150,7 @@ export class Maintenance {
     };
     try {
       if (await needsRewrite(this.#deps, segment, edit))
-        await archive.add((file) => rewriteSegment(this.#deps, segment, edit, file));
+        await archive.add((file) => rewriteSegments(this.#deps, [segment], edit, file));
     } catch (error) {
       const isHopeless = hasCode(error, 'damaged') || hasCode(error, 'no-space');
       if (!isHopeless || segment === archive.segments.at(-1)) throw error;

@@ -4,11 +4,12 @@ import type { Timer } from '@trireme/ports';
 import type { Archive } from '../files/archive.ts';
 import { encodeBlock } from '../files/block.ts';
 import type { Segment } from '../files/segment.ts';
+import { isLacking } from '../keys.ts';
 import type { HistoryDeps, HistoryLimits, SegmentStart } from '../ports.ts';
 import type { Forgotten } from './forgotten.ts';
 import { PendingRows } from './pending-rows.ts';
 import { clockToleranceMs, createSteadyClock } from './steady-clock.ts';
-import { blockBytesOf, writeSnapshot } from './write-snapshot.ts';
+import { blockBytesOf, SnapshotTooLarge, writeSnapshot } from './write-snapshot.ts';
 
 export interface SegmentWriterDeps extends HistoryDeps {
   readonly archive: Archive;
@@ -172,7 +173,7 @@ export class SegmentWriter {
     if (toRevision === this.#segment.info.toRevision) return;
     const untilMs = isAll ? Math.max(lastMs, Math.floor(this.#heardMs)) : lastMs;
     const { info } = this.#segment;
-    const kept = forgotten.version === '' ? rows : rows.filter((row) => !forgotten.has(info, row));
+    const kept = rows.filter((row) => !forgotten.has(info, row) && !isLacking(info, row));
     const encoded = encodeBlock(codec, { isSnapshot: false, toRevision, untilMs }, kept);
     const publish = await this.#segment.append(encoded, (bytes) => archive.makeRoom(bytes));
     // In one step, so that readers see each row once.
@@ -215,13 +216,22 @@ export class SegmentWriter {
   }
 
   async #beginSegment(start: SegmentStart): Promise<void> {
-    const { archive } = this.#deps;
-    await archive.add(
-      (file) => writeSnapshot(this.#deps, this.#limits, start, file),
-      () => {
-        this.pending.floorMs = start.sinceMs;
-      },
-    );
+    const { archive, logger } = this.#deps;
+    try {
+      await archive.add(
+        (file) => writeSnapshot(this.#deps, this.#limits, start, file),
+        () => {
+          this.pending.floorMs = start.sinceMs;
+        },
+      );
+    } catch (error) {
+      const namespace = error instanceof SnapshotTooLarge ? error.namespace : undefined;
+      if (namespace === undefined) throw error;
+      logger.log('warn', 'the history leaves out a namespace that is too large; raise --history-max-size', {
+        namespace,
+      });
+      return await this.#beginSegment({ ...start, lacking: [...(start.lacking ?? []), namespace] });
+    }
     for (const earlier of archive.segments.slice(0, -1)) await earlier.finish();
     await archive.makeRoom(0);
   }

@@ -2,8 +2,9 @@ import { type Bytes, CodedError, concatBytes, fromUtf8, utf8 } from '@trireme/ba
 import { type DiskFile, prefixEnd } from '@trireme/ports';
 import type { Archive } from '../files/archive.ts';
 import { encodeBlock, noFacts, type RowInMemory } from '../files/block.ts';
+import { bytesByScope } from '../files/fair-share.ts';
 import { Segment } from '../files/segment.ts';
-import { placeOf, registryPrefix } from '../keys.ts';
+import { isLacking, placeOf, registryPrefix } from '../keys.ts';
 import type { HistoryDeps, HistoryLimits, SegmentStart } from '../ports.ts';
 import type { Forgotten } from './forgotten.ts';
 
@@ -11,6 +12,17 @@ const pageSize = 250;
 
 /** The size of a block before compression. To read one object, the values of its resource in the block are decompressed. */
 export const blockBytesOf = ({ maxBytes }: HistoryLimits): number => Math.min(2 ** 20, maxBytes / 16);
+
+export class SnapshotTooLarge extends CodedError {
+  /** The namespace with a quarter of the snapshot or more. */
+  readonly namespace: string | undefined;
+
+  constructor({ info, openBlocks = [] }: Segment) {
+    super('too-large', 'the objects need more than a third of its size; raise --history-max-size');
+    const [scope, bytes = 0] = bytesByScope(openBlocks)[0] ?? [];
+    this.namespace = scope && bytes >= info.bytes / 4 ? scope : undefined;
+  }
+}
 
 /** Writes a new segment with all objects at the revision of `start`. */
 export async function writeSnapshot(
@@ -28,8 +40,7 @@ export async function writeSnapshot(
     [rows, bytes] = [[], 0];
     (await segment.append(encoded, (more) => archive.makeRoom(segment.info.bytes + more)))();
     // Two snapshots and the changes between them must fit.
-    if (segment.info.bytes > limits.maxBytes / 3)
-      throw new CodedError('too-large', 'the objects need more than a third of its size; raise --history-max-size');
+    if (segment.info.bytes > limits.maxBytes / 3) throw new SnapshotTooLarge(segment);
   };
   let key: Bytes = utf8(registryPrefix);
   const rangeEnd = prefixEnd(key);
@@ -40,7 +51,7 @@ export async function writeSnapshot(
     );
     for (const { key: found, value: stored, modRevision: revision } of page.kvs) {
       const place = placeOf(fromUtf8(found));
-      if (!place) continue;
+      if (!place || isLacking(start, place)) continue;
       const { resource, path } = place;
       // The store may still have a value under a key that is about to be dropped.
       const value = cipher?.keyOf(resource) ? await cipher.encryptAgain(fromUtf8(found), stored) : stored;
