@@ -11,6 +11,8 @@
  * if ('error' in program) console.log(program.error);
  * else console.log(program.evaluate({ self: { replicas: 3, max: 5 } })); // { cost: 5, value: true }
  */
+
+export type { Pattern } from '@trireme/patterns';
 export { type CelEnvironment, type CelProgram, createCelEnvironment } from './environment.ts';
 export {
   type Authorize,
@@ -19,7 +21,7 @@ export {
   resourceAuthorizerValue,
 } from './functions/authorizer-functions.ts';
 export { misplacedPatchType } from './functions/patch-types.ts';
-export { compilePattern, type Pattern } from './functions/pattern.ts';
+export { compilePattern } from './functions/pattern.ts';
 export { readQuantity } from './functions/quantity-functions.ts';
 export { readSemver } from './functions/semver-functions.ts';
 export { type Evaluation, matchConditionsBudget, runtimeCostBudget } from './run/evaluate.ts';

@@ -1,4 +1,3 @@
-import { RE2JS, RE2JSException } from 're2js';
 import {
   canonicalPath,
   canonicalPattern,
@@ -6,6 +5,7 @@ import {
   otherReadings,
   withoutDotSegments,
 } from './canonical-path.ts';
+import { routePattern } from './route-patterns.ts';
 import type { HttpMatch, HttpRule, PathChange, PathMatch, ValueMatch } from './routing.ts';
 
 /** The parts of a request that rules look at. */
@@ -31,7 +31,8 @@ type Test = (text: string) => boolean;
 
 export function compileRule(rule: HttpRule): CompiledRule {
   const { path, method, headers = [], query = [] } = rule.match;
-  const matchesPath = path ? compilePath(path) : () => true;
+  const regex = path?.type === 'regex' ? routePattern(canonicalPattern(path.pattern)) : undefined;
+  const matchesPath = regex?.matchesWhole ?? (path ? compilePath(path) : () => true);
   const values = [...headers.map((match) => compileHeader(match)), ...compileQuery(query)];
   return {
     rule,
@@ -39,7 +40,10 @@ export function compileRule(rule: HttpRule): CompiledRule {
       matchesPath(request.path) &&
       (method === undefined || method === request.method) &&
       values.every((matches) => matches(request)),
-    changePath: (text, change) => changePath(text, { ...change, path: escapePath(change.path) }, rule.match),
+    changePath: (text, { type, path: target }) =>
+      type === 'groups'
+        ? withGroups(escapePath(target), regex?.groupsOf(canonicalPath(text)) ?? [])
+        : changePath(text, { type, path: escapePath(target) }, rule.match),
   };
 }
 
@@ -71,13 +75,9 @@ export function withQuery(path: string, query: string): string {
   return query === '' ? path : `${path}${path.includes('?') ? '&' : '?'}${query}`;
 }
 
-/** True if RE2 can compile the text. */
-export function isPattern(text: string): boolean {
-  return parsePattern(text) !== undefined;
-}
-
+/** For all but valid regular expressions. */
 function compilePath(match: PathMatch): Test {
-  if (match.type === 'regex') return compilePattern(canonicalPattern(match.pattern));
+  if (match.type === 'regex') return () => false;
   const path = canonicalRulePath(match.path);
   if (match.type === 'exact') return (text) => text === path;
   const prefix = withoutSlash(path);
@@ -133,25 +133,14 @@ function decode(text: string): string {
   }
 }
 
-/** RE2 takes linear time, so an expression of one user cannot delay the requests of others. An invalid one matches nothing. */
-function compilePattern(pattern: string): Test {
-  const regex = parsePattern(pattern);
-  return regex ? (text) => regex.matches(text) : () => false;
+/** An invalid expression matches nothing. */
+function compilePattern(source: string): Test {
+  return routePattern(source)?.matchesWhole ?? (() => false);
 }
 
 /** As `compilePattern`, but the expression may match any part of the text. */
-export function compileSearch(pattern: string): Test {
-  const regex = parsePattern(pattern);
-  return (text) => regex?.matcher(text).find() ?? false;
-}
-
-function parsePattern(pattern: string): RE2JS | undefined {
-  try {
-    return RE2JS.compile(pattern);
-  } catch (error) {
-    if (error instanceof RE2JSException) return undefined;
-    throw error;
-  }
+export function compileSearch(source: string): Test {
+  return routePattern(source)?.test ?? (() => false);
 }
 
 /** The path of a filter may contain any character. An unescaped space or line end would break the request line or a header. */
@@ -160,7 +149,6 @@ function escapePath(path: string): string {
 }
 
 function changePath(path: string, change: PathChange, { path: match }: HttpMatch): string {
-  if (change.type === 'groups') return withGroups(change.path, canonicalPath(path), match);
   if (change.type === 'full') return change.path;
   // The rest keeps its spelling, so the prefix is skipped by its number of segments.
   const segments = match?.type === 'prefix' ? match.path.split('/').filter((part) => part !== '').length : 0;
@@ -173,11 +161,9 @@ function changePath(path: string, change: PathChange, { path: match }: HttpMatch
 const unsafeInPath = /[^\w\-.~!$&'()*+,;=:@/%]/g;
 const unsafeInQuery = /[^\w\-.~!$'()*,:@/%]/g;
 
-function withGroups(target: string, path: string, match: PathMatch | undefined): string {
-  const matcher = match?.type === 'regex' ? parsePattern(canonicalPattern(match.pattern))?.matcher(path) : undefined;
-  const groups = matcher?.matches() ? matcher.groupCount() : 0;
+function withGroups(target: string, groups: readonly string[]): string {
   const changed = target.replaceAll(/\$([1-9])/g, (_, digit: string, at: number) => {
-    const text = Number(digit) <= groups ? (matcher?.group(Number(digit)) ?? '') : '';
+    const text = groups[Number(digit) - 1] ?? '';
     return text.replaceAll(target.lastIndexOf('?', at) < 0 ? unsafeInPath : unsafeInQuery, encodeURIComponent);
   });
   return changed.startsWith('/') ? changed : `/${changed}`;

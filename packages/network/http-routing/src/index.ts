@@ -28,7 +28,6 @@ export {
   compileSearch,
   cookieOf,
   findRule,
-  isPattern,
   type RequestFacts,
   withQuery,
 } from './compile-rule.ts';
@@ -53,6 +52,7 @@ export {
 } from './public-port.ts';
 export { createRateLimiter, type RateLimiter } from './rate-limiter.ts';
 export { redirectLocation } from './redirect-location.ts';
+export { areAffordable, expectedPattern, isPattern } from './route-patterns.ts';
 export { routedPorts } from './routed-ports.ts';
 export type {
   BackendTls,

@@ -1,9 +1,10 @@
 import { getOwn } from '@trireme/base';
+import type { Pattern } from '@trireme/patterns';
 import { Failure, type List, type Value, ValueList } from '../values/value.ts';
-import { countWork } from '../values/work-limit.ts';
+import { countWork, countWorkOnce } from '../values/work-limit.ts';
 import { indexInText, lastIndexInText, sliceText, textLength } from './code-points.ts';
 import { formatText } from './format-text.ts';
-import { compilePattern, type Pattern } from './pattern.ts';
+import { compilePattern } from './pattern.ts';
 import { fn, method, type Overload } from './signature.ts';
 
 const outOfRange = (index: bigint): Failure => new Failure(`index out of range: ${index}`);
@@ -92,6 +93,8 @@ const withPattern =
   (text: string, source: string, limit?: bigint): Value => {
     countWork((text.length * source.length) / 10);
     const pattern = compilePattern(source);
+    // Expressions can come from the object, so that each item of a list has another one to compile.
+    countWorkOnce(source, 100 * (pattern instanceof Failure ? source.length : pattern.cost));
     return pattern instanceof Failure ? pattern : use(pattern, text, limit);
   };
 const matches = withPattern((pattern, text) => pattern.test(text));

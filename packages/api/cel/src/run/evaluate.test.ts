@@ -28,6 +28,23 @@ describe('the cost of an evaluation', () => {
     expect(evaluate(source, self)).toEqual({ cost, value: true });
   });
 
+  it('ends an evaluation that compiles many large expressions, but not one that repeats one', () => {
+    const large = (i: number): string => `[A-\\x{1e900}]{1}(?i)${i}`;
+    const rule = 'self.all(p, !"".matches(p))';
+    expect(
+      evaluate(
+        rule,
+        Array.from({ length: 100 }, () => large(0)),
+      ),
+    ).toMatchObject({ value: true });
+    expect(
+      evaluate(
+        rule,
+        Array.from({ length: 100 }, (_, i) => large(i)),
+      ),
+    ).toMatchObject({ error: { reason: 'cost-limit' } });
+  });
+
   it('ends an evaluation', () => {
     const error = { reason: 'cost-limit', message: 'operation cancelled: actual cost limit exceeded' };
     expect(evaluate('self.all(x, x > 0)', [1, 2, 3], 10)).toEqual({ cost: 11, error });

@@ -1,4 +1,4 @@
-import { type HttpMatch, isPattern, type PathMatch, pathsStartingLike, type ValueMatch } from '@trireme/http-routing';
+import { type HttpMatch, type PathMatch, pathsStartingLike, type ValueMatch } from '@trireme/http-routing';
 import type { GRPCRouteMatch, HTTPRouteMatch, NamedMatch } from '../kinds/routes.ts';
 
 export function httpMatch({ path, headers = [], queryParams = [], method }: HTTPRouteMatch): HttpMatch {
@@ -44,8 +44,11 @@ function valueMatch({ type, value }: NamedMatch, name: string): ValueMatch {
 }
 
 /** A match for at least the requests that were meant, although some of its expressions cannot be compiled. */
-export function withoutInvalidPatterns({ path, headers, query, ...others }: HttpMatch): HttpMatch {
-  const isValid = (each: PathMatch | ValueMatch): boolean => each.type !== 'regex' || isPattern(each.pattern);
+export function withoutInvalidPatterns(
+  { path, headers, query, ...others }: HttpMatch,
+  isUsable: (pattern: string) => boolean,
+): HttpMatch {
+  const isValid = (each: PathMatch | ValueMatch): boolean => each.type !== 'regex' || isUsable(each.pattern);
   return {
     ...others,
     ...(path && { path: path.type === 'regex' && !isValid(path) ? pathsStartingLike(path.pattern) : path }),

@@ -1,6 +1,8 @@
 import { parseDurationMs } from '@trireme/base';
 import {
+  areAffordable,
   type Destination,
+  expectedPattern,
   guardsIn,
   type HttpMatch,
   type HttpRule,
@@ -66,7 +68,10 @@ export interface RouteRules {
 
 /** Translates the rules of a route, without regard to its parents and hosts. For the references of all kinds; `rules` is for HTTP. */
 export function routeRules(view: RoutingView, route: AnyRoute): RouteRules {
-  const translated = (route.spec.rules ?? []).map((rule, at) => translate(view, route, rule, at + 1));
+  const rules: readonly (HTTPRouteRule | GRPCRouteRule)[] = route.spec.rules ?? [];
+  const patterns = rules.flatMap((rule) => matchesOf(route, rule)).flatMap(({ match }) => patternsOf(match));
+  const isUsable = areAffordable(patterns) ? isPattern : () => false;
+  const translated = rules.map((rule, at) => translate(view, route, rule, at + 1, isUsable));
   const unresolved = translated.flatMap((each) => each.unresolved);
   return {
     unresolved,
@@ -86,6 +91,7 @@ function translate(
   route: AnyRoute,
   rule: HTTPRouteRule | GRPCRouteRule,
   position: number,
+  isUsable: (pattern: string) => boolean,
 ): Translated {
   const matches = matchesOf(route, rule);
   const own = translateFilters(view, route, rule.filters);
@@ -96,13 +102,14 @@ function translate(
   const reason = unsupported(
     rule,
     matches.map(({ match }) => match),
+    isUsable,
   );
   const isRefusal = own.blocked || guards.length > 0 || targets.some((each) => each.blocked);
   // A rule that lacks its protection stays even if it is invalid, or its requests would go to another rule.
   if (own.blocked || guards.length > 0 || (isRefusal && reason)) {
     const refusal = { source, destinations: [failing(route, 1)], isRefusal };
     const rules = matches.map(({ match, rank }) => ({
-      rule: { ...refusal, match: withoutInvalidPatterns(match) },
+      rule: { ...refusal, match: withoutInvalidPatterns(match, isUsable) },
       rank,
     }));
     return { rules, unresolved };
@@ -154,10 +161,14 @@ function target(
   };
 }
 
-function unsupported(rule: HTTPRouteRule | GRPCRouteRule, matches: readonly HttpMatch[]): string | undefined {
+function unsupported(
+  rule: HTTPRouteRule | GRPCRouteRule,
+  matches: readonly HttpMatch[],
+  isUsable: (pattern: string) => boolean,
+): string | undefined {
   const filters = [...(rule.filters ?? []), ...(rule.backendRefs ?? []).flatMap((each) => each.filters ?? [])];
   const [ofFilter] = filters.flatMap(headerProblems);
   if (ofFilter) return ofFilter;
-  const wrong = matches.flatMap(patternsOf).find((pattern) => !isPattern(pattern));
-  return wrong === undefined ? undefined : `${wrong} is not a regular expression of RE2`;
+  const wrong = matches.flatMap(patternsOf).find((pattern) => !isUsable(pattern));
+  return wrong === undefined ? undefined : `${wrong} is not ${expectedPattern}`;
 }

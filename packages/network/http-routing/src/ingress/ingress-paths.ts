@@ -1,6 +1,6 @@
-import type { HTTPIngressPath } from '@trireme/schema/types/networking/v1';
+import type { HTTPIngressPath, Ingress } from '@trireme/schema/types/networking/v1';
 import { canonicalRulePath } from '../canonical-path.ts';
-import { isPattern } from '../compile-rule.ts';
+import { areAffordable, isPattern } from '../route-patterns.ts';
 import type { HttpFilter, PathMatch } from '../routing.ts';
 import type { IngressSettings } from './ingress-annotations.ts';
 
@@ -15,22 +15,36 @@ export function isRegex(
   return pathType !== 'Exact' && (usesRegex || (rewriteTarget !== undefined && rewriteTarget !== path));
 }
 
-/** Undefined for a regular expression that RE2 cannot compile. ImplementationSpecific means Prefix. */
-export function pathMatch({ path = '/', pathType }: HTTPIngressPath, asRegex: boolean): PathMatch | undefined {
+const affordable = new WeakMap<Ingress, boolean>();
+
+function hasAffordablePaths(ingress: Ingress): boolean {
+  const paths = (): readonly string[] =>
+    (ingress.spec?.rules ?? []).flatMap(({ http }) => http?.paths.map(({ path = '/' }) => regexOf(path)) ?? []);
+  if (!affordable.has(ingress)) affordable.set(ingress, areAffordable([...new Set(paths())]));
+  return affordable.get(ingress) === true;
+}
+
+/** Undefined for a regular expression that is invalid or too large. ImplementationSpecific means Prefix. */
+export function pathMatch(
+  ingress: Ingress,
+  { path = '/', pathType }: HTTPIngressPath,
+  asRegex: boolean,
+): PathMatch | undefined {
   if (pathType === 'Exact') return { type: 'exact', path };
   if (!asRegex) return { type: 'prefix', path: path || '/' };
-  return isPattern(path) ? regexMatch(path) : undefined;
+  return hasAffordablePaths(ingress) && [regexOf(path), path].every(isPattern) ? regexMatch(path) : undefined;
 }
 
 /** As in ingress-nginx, case does not matter and the expression need not match the end of the path. */
-const regexMatch = (pattern: string): PathMatch => ({ type: 'regex', pattern: `(?i)(?:${pattern}).*` });
+const regexOf = (path: string): string => `(?i)(?:${path}).*`;
+const regexMatch = (path: string): PathMatch => ({ type: 'regex', pattern: regexOf(path) });
 
 /**
  * The match for a path that must not be served. Other controllers read ImplementationSpecific as a string prefix, a glob or a
  * regular expression, so such a path covers everything that begins as it does.
  */
-export function refusedMatch(path: HTTPIngressPath, asRegex: boolean): PathMatch {
-  const match = pathMatch(path, asRegex);
+export function refusedMatch(ingress: Ingress, path: HTTPIngressPath, asRegex: boolean): PathMatch {
+  const match = pathMatch(ingress, path, asRegex);
   if (match && (asRegex || path.pathType !== 'ImplementationSpecific')) return match;
   // Kong marks regular expressions with '/~'.
   return pathsStartingLike((path.path ?? '').replace(/^\/~(?=\/)/, ''));
@@ -41,7 +55,8 @@ export function pathsStartingLike(pattern: string): PathMatch {
   const start = literalStart(pattern.replace(/^\^/, ''));
   // '/admin/*' also guards '/admin'.
   if (start.endsWith('/')) return { type: 'prefix', path: start };
-  return regexMatch(start.replaceAll('.', '\\.'));
+  // A shorter start covers more, and stays within the limits.
+  return regexMatch([...start].slice(0, 100).join('').replaceAll('.', '\\.'));
 }
 
 /** The text that all matches of a regular expression or glob begin with. A dot counts as text unless it is repeated. */

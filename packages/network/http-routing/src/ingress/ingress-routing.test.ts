@@ -183,6 +183,12 @@ describe('an Ingress beside others', () => {
       '/admin/y',
       503,
     ],
+    [
+      'its expression may be invalid only as a part of a longer one',
+      [at('a', '/'), at('b', '/admin/\\Qy', { ...login, ...nginx('use-regex', 'true') })],
+      '/admin/y',
+      503,
+    ],
     ['its path may be a glob', [at('a', '/'), at('b', '/admin/*', login, specific)], '/admin/y', 503],
     [
       'a client certificate closes the whole host',
@@ -329,6 +335,13 @@ describe('the problems of an Ingress', () => {
       ['ProtectionUnavailable'],
     ]),
     ['a lookahead', at('z', '/(?!x)', nginx('use-regex', 'true')), [], ['PathInvalid']],
+    ['a large expression', at('z', '/a{1000}b{1000}c{1000}', nginx('use-regex', 'true')), [], ['PathInvalid']],
+    [
+      'a wide range, whose case is ignored',
+      at('z', '/[B-\\x{1e900}]', nginx('use-regex', 'true')),
+      [],
+      ['PathInvalid'],
+    ],
     ['an older twin', at('z', '/x/'), [at('a', '/x')], ['PathConflict']],
     ['a newer twin', at('a', '/x'), [at('z', '/x')], []],
     ['its stored version', at('a', '/x'), [at('a', '/x')], []],

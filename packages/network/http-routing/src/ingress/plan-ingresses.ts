@@ -5,6 +5,7 @@ import type { HTTPIngressPath, Ingress, IngressBackend } from '@trireme/schema/t
 import type { AccessPolicy } from '../access-policy.ts';
 import { guardsIn, guardText, unmetAnnotations } from '../annotation-table.ts';
 import { needsTls } from '../http-backend.ts';
+import { expectedPattern } from '../route-patterns.ts';
 import type { BackendTls, Destination, HttpFilter, PathMatch } from '../routing.ts';
 import type { RoutingView } from '../routing-source.ts';
 import { type IngressSettings, ingressSettings } from './ingress-annotations.ts';
@@ -118,8 +119,8 @@ function planPath({ backend, ...claim }: Claim, facts: HostFacts, view: View): P
   const problems = [...ofAccess, ...ofBackend];
   const asRegex =
     path !== undefined && (isRegex(path, settings) || (facts.hasRegex && path.pathType === 'ImplementationSpecific'));
-  const match = path ? pathMatch(path, asRegex) : everyPath;
-  const invalid = `path "${path?.path}" is not a regular expression of RE2 (which has no lookaround and no backreferences)`;
+  const match = path ? pathMatch(ingress, path, asRegex) : everyPath;
+  const invalid = `path "${path?.path}" is not ${expectedPattern}`;
   if (!match)
     problems.push(
       access
@@ -128,7 +129,7 @@ function planPath({ backend, ...claim }: Claim, facts: HostFacts, view: View): P
     );
   const isRefused = problems.some(({ reason }) => reason === 'ProtectionUnavailable');
   // A protection covers each request that it would cover at another controller.
-  const wideMatch = (): PathMatch => (path ? refusedMatch(path, asRegex || facts.hasRegex) : everyPath);
+  const wideMatch = (): PathMatch => (path ? refusedMatch(ingress, path, asRegex || facts.hasRegex) : everyPath);
   if (isRefused)
     return {
       ...claim,

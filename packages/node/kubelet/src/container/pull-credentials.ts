@@ -1,4 +1,5 @@
 import { fromBase64, fromUtf8, isJsonObject, parseImageReference } from '@trireme/base';
+import { compilePattern } from '@trireme/patterns';
 import type { ImageAuth } from '@trireme/ports';
 import type { Secret } from '@trireme/schema/types/core/v1';
 
@@ -74,10 +75,7 @@ function matchesGlob(glob: string, text: string): boolean {
     if (found === '?') return '.';
     return set === undefined ? `\\${found}` : `[${negated}${set.replace(/[\\^[]/g, '\\$&')}]`;
   });
-  try {
-    return new RegExp(`^${pattern}$`).test(text);
-  } catch {
-    // An invalid set such as [z-a] matches nothing.
-    return false;
-  }
+  const compiled = compilePattern(pattern, 'route');
+  // An invalid set such as [z-a] matches nothing.
+  return 'matchesWhole' in compiled && compiled.matchesWhole(text);
 }

@@ -3,7 +3,7 @@ import { secrets } from '@trireme/schema/resources';
 import type { Secret } from '@trireme/schema/types/core/v1';
 import type { Ingress } from '@trireme/schema/types/networking/v1';
 import { nginxPrefix, parseSwitch, type UnmetAnnotation } from '../../annotation-table.ts';
-import { isPattern } from '../../compile-rule.ts';
+import { expectedPattern, isPattern } from '../../route-patterns.ts';
 import type { RoutingView } from '../../routing-source.ts';
 import { unknownVariable } from '../../variables.ts';
 
@@ -98,7 +98,7 @@ export const headerText = matching(/^[ -~]+$/, 'one line of ASCII');
 export const token = matching(/^[\w!#$%&'*+.^`|~-]+$/, 'a name without spaces');
 
 export const expression: Format<string> = {
-  expected: 'a regular expression of RE2',
+  expected: expectedPattern,
   parse: (text) => (isPattern(text) ? text : undefined),
 };
 
