@@ -74,13 +74,18 @@ describe.skipIf(!canRunContainers(title) || !canUseS3(title))('a cluster with a 
     await m2.powerOn();
     await eventually('the pod waits', async () =>
       (await m2.type('trireme kubectl get events'))
-        .match(/FailedMount .* the pod waits for its backup: .* mkdir /)
+        .match(/FailedMount .* is missing\. Backup: .* trireme volume accept /)
         ?.at(0),
     );
     await m2.type('trireme kubectl run other --image trireme.local/busybox -- sleep 9999');
     await m2.type(`trireme kubectl wait --for=condition=Ready pod/other ${waitLimit}`);
     startS3();
     expect(await inDatabase(m2, facts)).toBe(expected);
+    await eventually(
+      'the loss is shown',
+      async () => /VolumeRestored .* Later writes are lost/.exec(await m2.type('trireme kubectl get events'))?.[0],
+    );
+    await m2.type('trireme volume accept default/data-db-0');
 
     await m1.powerOn();
     const line = (await m2.type('trireme token')).split('\n')[0]?.replace('trireme server', 'trireme setup');

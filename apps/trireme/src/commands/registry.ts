@@ -42,6 +42,7 @@ import { registerUp } from './up/command.ts';
 import { registerUpgrade, registerUpgradeWorker } from './upgrade/command.ts';
 import { registerUser } from './user/command.ts';
 import { registerVersion } from './version/command.ts';
+import { registerVolume } from './volume/command.ts';
 import { registerWatchdog } from './watchdog/command.ts';
 import { registerWhatIf } from './what-if/command.ts';
 import { registerWhy } from './why/command.ts';
@@ -60,7 +61,7 @@ export const commandGroups: Readonly<Record<string, readonly ((program: Command)
   ],
   Maintain: [
     ...[registerBackup, registerRecover, registerUpgrade, registerToken, registerMember, registerNode, registerUser],
-    ...[registerCertificate, registerEncryption, registerRegistries, registerUninstall],
+    ...[registerVolume, registerCertificate, registerEncryption, registerRegistries, registerUninstall],
   ],
   Test: [registerEnvtest, registerTestCluster, registerSimulate, registerTypes],
   Parts: [registerServer, registerAgent, registerService, registerStore],

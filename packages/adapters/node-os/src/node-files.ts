@@ -7,6 +7,7 @@ import {
   lstat,
   mkdir,
   open,
+  opendir,
   readdir,
   readlink,
   realpath,
@@ -82,7 +83,8 @@ export function createNodeFiles(options: NodeFilesOptions = {}): NodeFiles {
         if (isRoot) await lchown(path, access.uid ?? -1, access.gid ?? -1);
       }),
     rename: (from, to) => attempt('rename', from, () => rename(from, to)),
-    list: async (path) => ((await attemptPresent('list', path, () => readdir(path))) ?? []).sort(),
+    sync: (path) => attempt('sync', path, () => sync(path)),
+    list: async (path, limit) => ((await attemptPresent('list', path, () => namesIn(path, limit))) ?? []).sort(),
     stat: (path) => attemptPresent('stat', path, async () => statOf(await lstat(path))),
     remove: (path) =>
       attempt('remove', path, async () => {
@@ -132,6 +134,22 @@ async function replace(path: string, make: (temporaryPath: string) => Promise<vo
     await unlink(fresh).catch(() => undefined);
     throw error;
   }
+}
+
+async function sync(path: string): Promise<void> {
+  const file = await open(path, 'r');
+  try {
+    await file.sync();
+  } finally {
+    await file.close();
+  }
+}
+
+async function namesIn(path: string, limit: number | undefined): Promise<string[]> {
+  if (limit === undefined) return readdir(path);
+  const names: string[] = [];
+  for await (const { name } of await opendir(path)) if (names.push(name) >= limit) break;
+  return names;
 }
 
 async function readUpTo(path: string, limitBytes: number): Promise<Uint8Array> {

@@ -24,6 +24,8 @@ export function statOf(stats: Stats): FileStat {
     gid: stats.gid,
     // A program that starts again can get the same inode for its new socket.
     identity: stats.isSocket() ? `${identityOf(stats)}:${stats.ctimeMs}` : identityOf(stats),
+    // The number of the device can change with a reboot, and a file system uses the number of an inode again.
+    stamp: `${stats.ino}:${stats.birthtimeMs}`,
   };
 }
 

@@ -207,6 +207,45 @@ describe('a node writes pods', () => {
   ])('%s', (...row) => check(row));
 });
 
+describe('a node records the identity of its volumes', () => {
+  const volumes = '/api/v1/persistentvolumes';
+  const annotated = (annotations: object) => ({ metadata: { annotations } });
+  const id = (value: string | null) => annotated({ 'trireme.dev/volume-id': value });
+  beforeAll(async () => {
+    const builtIn = { 'pv.kubernetes.io/provisioned-by': 'trireme.dev/local-path', 'trireme.dev/volume-id': 'first' };
+    for (const [name, node, annotations] of [
+      ['here', 'n1', builtIn],
+      ['there', 'n2', builtIn],
+      ['by-hand', 'n1', {}],
+    ] as const) {
+      const matchExpressions = [{ key: 'kubernetes.io/hostname', operator: 'In', values: [node] }];
+      const spec = {
+        accessModes: ['ReadWriteOnce'],
+        capacity: { storage: '1Gi' },
+        local: { path: `/volumes/${name}` },
+        nodeAffinity: { required: { nodeSelectorTerms: [{ matchExpressions }] } },
+        // A pod of n1 uses this claim.
+        ...(name === 'there' && { claimRef: { namespace: 'default', name: 'mine' } }),
+      };
+      expect((await test.ask('POST', volumes, { metadata: { name, annotations }, spec })).status).toBe(201);
+    }
+    await test.time.settle();
+  });
+  const here = `${volumes}/here${dry}`;
+  it.each<Row>([
+    ['reads a volume without a pod', 'GET', `${volumes}/here`, undefined, 200],
+    ['an identity', 'PATCH', here, id('second'), 200],
+    ['a report', 'PATCH', here, annotated({ 'trireme.dev/volume-report': '{}' }), 200],
+    ['not that a volume is unused', 'PATCH', here, id('new'), 'cannot mark a volume as unused'],
+    ['no removal of the identity', 'PATCH', here, id(null), 'cannot mark a volume as unused'],
+    ['no other annotation', 'PATCH', here, annotated({ other: 'x' }), 'can only update the annotations'],
+    ['no other field', 'PATCH', here, { spec: { storageClassName: 'x' } }, 'can only update the annotations'],
+    ["not for another node's volume", 'PATCH', `${volumes}/there${dry}`, id('second'), 'cannot patch'],
+    ['not for other storage', 'PATCH', `${volumes}/by-hand${dry}`, id('second'), 'cannot patch'],
+    ['no deletion', 'DELETE', here, undefined, 'cannot delete'],
+  ])('%s', (...row) => check(row));
+});
+
 describe('a node writes claims', () => {
   const status = (name: string): string => `${core}/persistentvolumeclaims/${name}/status${dry}`;
   const fields = 'is not allowed to update fields other than status.quantity and status.conditions';

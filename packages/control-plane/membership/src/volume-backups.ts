@@ -10,6 +10,8 @@ export const restoreOnNodeAnnotation = 'trireme.dev/restore-on-node';
 export interface VolumeBackupAnswer {
   /** Absent if the cluster has no repository. */
   readonly intervalMs?: number;
+  /** The node's volumes, also without a repository. Absent in the answers of 0.3. */
+  readonly volumeNames?: readonly string[];
   /** Absent if there is nothing to do. */
   readonly work?: VolumeBackupWork;
 }

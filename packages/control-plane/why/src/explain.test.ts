@@ -1,5 +1,14 @@
 import type { ApiObject } from '@trireme/schema';
-import { apiservices, cronjobs, events, namespaces, nodes, pods } from '@trireme/schema/resources';
+import {
+  apiservices,
+  cronjobs,
+  events,
+  namespaces,
+  nodes,
+  persistentvolumeclaims,
+  persistentvolumes,
+  pods,
+} from '@trireme/schema/resources';
 import { expect, it } from 'vitest';
 import { explain } from './explain.ts';
 import { type Finding, firstCauses, named } from './finding.ts';
@@ -11,7 +20,8 @@ function causesOf(subject: ApiObject, others: readonly ApiObject[], nowMs = 0): 
   let step = reading.next();
   while (!step.done) {
     const read = step.value;
-    step = reading.next(read.type === 'list' ? others.filter(({ kind }) => kind === read.ref.kind) : undefined);
+    const ofKind = (): readonly ApiObject[] => others.filter(({ kind }) => 'ref' in read && kind === read.ref.kind);
+    step = reading.next(read.type === 'list' ? ofKind() : read.type === 'get' ? ofKind()[0] : undefined);
   }
   return firstCauses(step.value);
 }
@@ -22,6 +32,14 @@ const conditions = (status: string, ...types: string[]) => ({
 });
 const widget = { apiVersion: 'example.com/v1', kind: 'Pod', metadata: { name: 'web' } };
 const ending = { ...named(namespaces, 'shop'), metadata: { name: 'shop', deletionTimestamp: '2026-01-01T00:00:00Z' } };
+const claim = withStatus(named(persistentvolumeclaims, 'data', 'shop'), { phase: 'Bound' }, { volumeName: 'v' });
+const volumeWith = (reason: string): ApiObject => ({
+  ...withStatus(named(persistentvolumes, 'v'), { phase: 'Bound' }),
+  metadata: {
+    name: 'v',
+    annotations: { 'trireme.dev/volume-report': JSON.stringify({ reason, message: '', remedy: '' }) },
+  },
+});
 
 it.each<[string, ApiObject, ...ApiObject[]]>([
   ['DiskPressure', withStatus(named(nodes, 'a'), conditions('True', 'Ready', 'DiskPressure'))],
@@ -53,6 +71,19 @@ it.each<[string, ApiObject, ...ApiObject[]]>([
     withStatus(named(pods, 'a'), { phase: 'Pending' }, { nodeName: 'a', containers: [] }),
     { ...named(events, 'a'), reason: 'FailedCreatePodContainer' } as ApiObject,
   ],
+  [
+    'DataMissing',
+    withStatus(
+      named(pods, 'a'),
+      { phase: 'Pending' },
+      { nodeName: 'a', containers: [], volumes: [{ name: 'v', persistentVolumeClaim: { claimName: 'data' } }] },
+    ),
+    { ...named(events, 'a'), reason: 'FailedMount' } as ApiObject,
+    claim,
+    volumeWith('Missing'),
+  ],
+  ['DataRestored', claim, volumeWith('Restored')],
+  ['DataReplaced', volumeWith('Replaced')],
   ['ConditionUnmet', withStatus(widget, conditions('False', 'Ready'))],
   ['Exists', withStatus(widget, { conditions: [null, 'Ready'] })],
   ['Exists', withStatus(widget, 'fine')],

@@ -30,8 +30,10 @@ export interface NodeFiles {
   copyCompressed?(from: string, to: string): Promise<void>;
   /** The content of a gzip stream. Throws if the stream is damaged. Absent as `compress` is. */
   decompress?(compressed: AsyncIterable<Bytes>): AsyncIterable<Bytes>;
-  /** The names in a directory, sorted. Empty if it does not exist. */
-  list(path: string): Promise<readonly string[]>;
+  /** Resolves when the content of a file, or the names in a directory, survive a power cut. Absent for files in memory. */
+  sync?(path: string): Promise<void>;
+  /** The names in a directory, sorted. Empty if it does not exist. With `limit`, any so many of them. */
+  list(path: string, limit?: number): Promise<readonly string[]>;
   /** Does not follow a symbolic link. */
   stat(path: string): Promise<FileStat | undefined>;
   /**
@@ -112,6 +114,8 @@ export interface FileStat {
   readonly gid?: number | undefined;
   /** Equal for two paths only if they are the same file. Distinguishes a rotated log from the new one. */
   readonly identity: string;
+  /** Stays over a rename and a reboot. Differs for a copy, and for a new file at the same path. Absent if `identity` does that. */
+  readonly stamp?: string | undefined;
 }
 
 /** A file open for reading; a rename or removal of its path does not disturb it. */

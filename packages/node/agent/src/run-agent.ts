@@ -17,8 +17,20 @@ import { hasCode, splitRanges } from '@trireme/base';
 import { kubernetesVersion } from '@trireme/base/kubernetes-release';
 import { createMetrics, type Metrics } from '@trireme/base/metrics';
 import { type ApiClient, createApiClient, createRequestMetrics } from '@trireme/client';
-import { durationText, type EvictionPolicy, type ImageDiskLimits, persistentVolumesDirectory } from '@trireme/kubelet';
-import { createNodeAgent, type NodeAgent } from '@trireme/kubelet/host';
+import {
+  durationText,
+  type EvictionPolicy,
+  type ImageDiskLimits,
+  persistentVolumesDirectory,
+  podsDirectory,
+} from '@trireme/kubelet';
+import {
+  createNodeAgent,
+  createVolumeKeeper,
+  createVolumeRecords,
+  type NodeAgent,
+  type VolumeSource,
+} from '@trireme/kubelet/host';
 import { caAnnotation, caMark, nodeKeyAnnotation } from '@trireme/membership';
 import { hostOf } from '@trireme/membership/host';
 import { connectToMembers, hideToken, nodeKeyOf, readOptionalToken, readToken } from '@trireme/membership/node';
@@ -139,8 +151,11 @@ export async function runAgent(flags: AgentOptions): Promise<void> {
   if (host) keepProxy(supervisor, root, proxyFlags);
   // PersistentVolumes name this path, so it is the same with either choice of paths.
   const volumesDirectory = persistentVolumesDirectory({ rootDirectory: paths.kubelet });
+  const places = { directory: volumesDirectory, podsDirectory: podsDirectory(seen) };
+  const keeperDeps = { ...world, files: runtime.files, records: createVolumeRecords(client, time) };
+  const keeperOf = host && ((copies: VolumeSource) => createVolumeKeeper({ ...keeperDeps, copies }, places));
   const backups = createVolumeBackups(
-    { time, logger, random: world.random, transport, client, metrics },
+    { time, logger, random: world.random, transport, client, metrics, keeperOf },
     { root, nodeName, volumesDirectory },
     tasks.signal,
   );
@@ -282,7 +297,7 @@ async function startKubelet(
   });
   // The library is large, and few pods have certificates.
   const createPodKey = async (keyType: string) => (await import('@trireme/pki')).createPodKey(keyType);
-  const ports = { ...runtime, createPodKey, time, random, logger, metrics, client, restoreVolume: backups.prepare };
+  const ports = { ...runtime, createPodKey, time, random, logger, metrics, client, volumeKeeper: backups.keeper };
   const agent = createNodeAgent(ports, {
     nodeName,
     facts: { ...(await readMachineFacts(root)), maxPods, reserved, internalIps: addresses, externalIps },

@@ -20,7 +20,7 @@ export {
 } from './node/eviction-policy.ts';
 export { defaultImageDiskLimits, type ImageDiskLimits } from './node/image-garbage.ts';
 export type { ShutdownGrace } from './node/shutdown-stages.ts';
-export { persistentVolumesDirectory } from './pod-paths.ts';
+export { persistentVolumesDirectory, podsDirectory } from './pod-paths.ts';
 export { possiblePodCgroups } from './sandbox/pod-cgroups.ts';
 export { durationText } from './sync/backoff.ts';
 export type { PodMemory } from './sync/memory.ts';
@@ -30,3 +30,5 @@ export { emptyMemory } from './sync/memory.ts';
 export { emptyObservation } from './sync/observed.ts';
 /** @public The example uses it. */
 export { syncPod } from './sync/sync-pod.ts';
+/** @public For simulations. */
+export { decideVolume, type VolumeDecision, type VolumeFacts, type VolumeMarker } from './volumes/decide-volume.ts';

@@ -14,7 +14,7 @@ export function podDirectory({ rootDirectory }: Pick<PodPaths, 'rootDirectory'>,
   return `${rootDirectory}/pods/${uid}`;
 }
 
-export function podsDirectory({ rootDirectory }: PodPaths): string {
+export function podsDirectory({ rootDirectory }: Pick<PodPaths, 'rootDirectory'>): string {
   return `${rootDirectory}/pods`;
 }
 

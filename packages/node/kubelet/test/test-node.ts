@@ -5,6 +5,7 @@ import { events, pods } from '@trireme/schema/resources';
 import type { Container, Event, Pod, PodSpec } from '@trireme/schema/types/core/v1';
 import { createSimulatedRuntime, type SimulatedRuntime } from '@trireme/simulated-runtime';
 import { createSeededRandom, createVirtualTime, type VirtualTime } from '@trireme/testkit';
+import { createVolumeKeeper, createVolumeRecords, type VolumeSource } from '../src/host/index.ts';
 import { createKubelet, type NodeAgent } from '../src/host/kubelet.ts';
 import type { KubeletOptions, NodePorts } from '../src/host/kubelet-options.ts';
 import { createAnsweringProber } from '../src/host/testing/answering-prober.ts';
@@ -61,13 +62,16 @@ export const container = (name = 'app', more: Partial<Container> = {}): Containe
 export async function createTestNode(
   features?: () => Promise<RuntimeFeatures>,
   {
-    restoreVolume,
+    copies,
     createPodKey,
     devicePlugins,
     claimDrivers,
     ...options
   }: Partial<KubeletOptions> &
-    Pick<NodePorts, 'restoreVolume' | 'createPodKey' | 'devicePlugins' | 'claimDrivers'> = {},
+    Pick<NodePorts, 'createPodKey' | 'devicePlugins' | 'claimDrivers'> & {
+      /** With this, the node keeps the identities of its volumes. */
+      readonly copies?: VolumeSource;
+    } = {},
   change: (runtime: SimulatedRuntime, api: FakeApi, time: VirtualTime) => void = () => undefined,
 ): Promise<TestNode> {
   const time = createVirtualTime();
@@ -92,7 +96,6 @@ export async function createTestNode(
     storage: drivers,
     programs: createFakePrograms(written),
     watchdog: runtime.watchdog,
-    restoreVolume,
     createPodKey,
     devicePlugins,
     claimDrivers,
@@ -103,7 +106,13 @@ export async function createTestNode(
   const make = (changes: Partial<KubeletOptions> = {}): NodeAgent => {
     const informers = createInformerFactory({ client: api, time, random, logger: silentLogger }, { freeze: true });
     const own = { nodeName: 'node1', facts: testFacts, clusterDns: ['10.96.0.10'], ...options, ...changes };
-    return createKubelet(deps, informers, own);
+    const places = {
+      directory: own.volumesDirectory ?? '/var/lib/kubelet/persistent-volumes',
+      podsDirectory: '/var/lib/kubelet/pods',
+    };
+    const volumeKeeper =
+      copies && createVolumeKeeper({ ...deps, records: createVolumeRecords(api, time), copies }, places);
+    return createKubelet({ ...deps, volumeKeeper }, informers, own);
   };
   const kubelet = make();
   const pod = (name: string): Pod | undefined => api.store.get(pods, `default/${name}`) as Pod | undefined;

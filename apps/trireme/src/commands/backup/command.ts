@@ -1,9 +1,9 @@
 import { defaultConfigFile } from '@trireme/adapter-installation';
 import type { ClaimName } from '@trireme/backup';
 import { backupJobCommand } from '@trireme/server';
-import { type Command, InvalidArgumentError, Option } from 'commander';
+import { type Command, Option } from 'commander';
 import { serverOption } from '../config/setting-option.ts';
-import { examples, file, newFile, nonEmpty, withCluster, withLocalCluster } from '../options/index.ts';
+import { claimName, examples, file, newFile, nonEmpty, withCluster, withLocalCluster } from '../options/index.ts';
 import type { BackupCommandOptions as Options } from './command-options.ts';
 
 const load = () => import('./run-backup.ts');
@@ -93,12 +93,6 @@ function passphraseFile(): Option {
     '--passphrase-file <file|->',
     "a file with the passphrase; - for standard input (default: that of the cluster's scheduled backups)",
   ).argParser((text) => (text === '-' ? text : file(text)));
-}
-
-function claimName(text: string): ClaimName {
-  const [, namespace, name] = /^([a-z0-9-]+)\/([a-z0-9][a-z0-9.-]*)$/.exec(text) ?? [];
-  if (namespace && name) return { namespace, name };
-  throw new InvalidArgumentError('Give the namespace and the name, like default/data-db-0.');
 }
 
 function withRepository(command: Command, help: string): Command {

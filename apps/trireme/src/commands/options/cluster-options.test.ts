@@ -37,6 +37,7 @@ const rows: readonly Row[] = [
   ['certificate rotate-service-account-key', '', 'machine', 'which'],
   ['certificate status', '', 'machine'],
   ['node remove', 'a', 'machine', 'which'],
+  ['volume accept', 'a/b', 'machine', 'which'],
   ['member list', '', 'machine'],
   ['member find', '127.0.0.1', 'machine', 'which'],
   ['member remove', 'a', 'machine', 'which'],

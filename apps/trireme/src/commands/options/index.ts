@@ -25,7 +25,7 @@ export {
   withUserCluster,
 } from './cluster-options.ts';
 export { moment } from './moment.ts';
-export { clusterName, domain, machineName } from './names.ts';
+export { claimName, clusterName, domain, machineName } from './names.ts';
 export { duration, integerIn, timeout } from './numbers.ts';
 export { directory, file, newFile } from './paths.ts';
 export { type PodChoiceOptions, withPodChoice } from './pod-choice-options.ts';

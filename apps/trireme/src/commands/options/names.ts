@@ -1,3 +1,4 @@
+import type { ClaimName } from '@trireme/backup';
 import { InvalidArgumentError } from 'commander';
 
 const label = '[a-z0-9](?:[a-z0-9-]{0,61}[a-z0-9])?';
@@ -18,6 +19,12 @@ export function machineName(text: string): string {
 export function domain(text: string): string {
   if (isSubdomain(text)) return text;
   throw new InvalidArgumentError('Give a DNS domain in lower case, like cluster.local.');
+}
+
+export function claimName(text: string): ClaimName {
+  const [, namespace, name] = /^([a-z0-9-]+)\/([a-z0-9][a-z0-9.-]*)$/.exec(text) ?? [];
+  if (namespace && name) return { namespace, name };
+  throw new InvalidArgumentError('Give the namespace and the name, like default/data-db-0.');
 }
 
 export function isSubdomain(text: string): boolean {

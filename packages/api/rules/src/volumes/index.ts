@@ -24,3 +24,12 @@ export {
 } from './local-path.ts';
 export { bindingAnnotations, isReservedFor, reserveVolume } from './reserve-volume.ts';
 export { betaClassAnnotation, isDefaultStorageClass, storageClassName } from './storage-class-name.ts';
+export {
+  acceptVolumeRoute,
+  restoredReason,
+  unusedVolumeId,
+  type VolumeReport,
+  volumeIdAnnotation,
+  volumeReportAnnotation,
+  volumeReportOf,
+} from './volume-identity.ts';

@@ -2,6 +2,7 @@ import { parseFieldSelector } from '@trireme/api-machinery';
 import { getOwn } from '@trireme/base';
 import { nodeLeaseNamespace, registriesSecret } from '@trireme/rules/nodes';
 import { claimNamesOf, isMirrorPod, podReferences } from '@trireme/rules/pods';
+import { nodeOfVolume } from '@trireme/rules/volumes';
 import type { ApiObject, ResourceRef } from '@trireme/schema';
 import { persistentvolumeclaims, persistentvolumes } from '@trireme/schema/resources';
 import type { PersistentVolume, Pod } from '@trireme/schema/types/core/v1';
@@ -66,7 +67,7 @@ const narrowed: Readonly<Record<string, (question: Question) => Verdict>> = {
   '/configmaps': (question) => readReferenced(question),
   '/persistentvolumeclaims': (question) =>
     question.resource.subresource === 'status' ? updateStatus(question) : getReferenced(question),
-  '/persistentvolumes': (question) => getReferenced(question),
+  '/persistentvolumes': (question) => (usesOwnVolume(question) ? allow : getReferenced(question)),
   'resource.k8s.io/resourceclaims': (question) => getReferenced(question),
   '/serviceaccounts': serviceAccount,
   '/nodes': ownNode,
@@ -88,6 +89,18 @@ const narrowed: Readonly<Record<string, (question: Question) => Verdict>> = {
 function readsRegistries({ verb, resource: { namespace, name, subresource } }: Question): boolean {
   const isRegistries = namespace === registriesSecret.namespace && name === registriesSecret.name;
   return isRegistries && subresource === '' && ['get', 'list', 'watch'].includes(verb);
+}
+
+/** A node records the identity of its volumes of the built-in provisioner, also of those without a pod. Admission checks the change. */
+function usesOwnVolume({ node, verb, resource, feed }: Question): boolean {
+  if (!['get', 'patch'].includes(verb) || resource.subresource !== '' || resource.name === '') return false;
+  const volume = cachedVolume(feed, resource.name);
+  return volume !== undefined && nodeOfVolume(volume) === node;
+}
+
+function cachedVolume(feed: ObjectFeed, name: string): PersistentVolume | undefined {
+  const found = feed.cache(persistentvolumes).get(objectKey(persistentvolumes, undefined, name));
+  return found?.object as PersistentVolume | undefined;
 }
 
 function readReferenced(question: Question): Verdict {
@@ -166,9 +179,7 @@ function claimOf(
   feed: ObjectFeed,
   volume: string,
 ): Pick<ResourceAttributes, 'resource' | 'namespace' | 'name'> | undefined {
-  const ref = { group: '', resource: 'persistentvolumes' };
-  const claim = (feed.cache(ref).get(objectKey(ref, undefined, volume))?.object as PersistentVolume | undefined)?.spec
-    ?.claimRef;
+  const claim = cachedVolume(feed, volume)?.spec?.claimRef;
   return claim && { resource: 'persistentvolumeclaims', namespace: claim.namespace ?? '', name: claim.name ?? '' };
 }
 

@@ -1,4 +1,11 @@
-import { bindingAnnotations, enforceSizeAnnotation, localPathProvisioner, reserveVolume } from '@trireme/rules/volumes';
+import {
+  bindingAnnotations,
+  enforceSizeAnnotation,
+  localPathProvisioner,
+  reserveVolume,
+  unusedVolumeId,
+  volumeIdAnnotation,
+} from '@trireme/rules/volumes';
 import type { Node, PersistentVolume, PersistentVolumeClaim } from '@trireme/schema/types/core/v1';
 import type { StorageClass } from '@trireme/schema/types/storage/v1';
 
@@ -29,7 +36,11 @@ export function localVolume(
     kind: 'PersistentVolume',
     metadata: {
       name,
-      annotations: { [bindingAnnotations.provisionedBy]: localPathProvisioner, [enforceSizeAnnotation]: 'true' },
+      annotations: {
+        [bindingAnnotations.provisionedBy]: localPathProvisioner,
+        [enforceSizeAnnotation]: 'true',
+        [volumeIdAnnotation]: unusedVolumeId,
+      },
     },
     spec: {
       accessModes: claim.spec.accessModes,

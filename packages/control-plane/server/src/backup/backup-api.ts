@@ -75,10 +75,12 @@ async function answerNode(
   if (!nodeName || !certificate?.organizations.includes('system:nodes'))
     return text(403, 'only nodes may ask for their volumes');
   const repository = settings.repository();
-  if (!repository) return json({});
-  const { host, intervalMs } = settings;
   const volumes = await listNodeVolumes(client, nodeName);
+  const volumeNames = volumes.map(({ name }) => name);
+  if (!repository) return json({ volumeNames } satisfies VolumeBackupAnswer);
+  const { host, intervalMs } = settings;
   return json({
+    volumeNames,
     intervalMs,
     ...(volumes.length > 0 && { work: { repository, host, volumes } }),
   } satisfies VolumeBackupAnswer);

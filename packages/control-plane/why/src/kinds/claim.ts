@@ -17,7 +17,7 @@ import type { Inquiry } from '../inquiry.ts';
 import { followPods } from '../pod/pod-status.ts';
 import { get, list, type Reading } from '../reads.ts';
 import { listedNames, present } from '../wording.ts';
-import { released } from './volume.ts';
+import { dataReportOfClaim, released } from './volume.ts';
 
 export function* explainClaim(claim: PersistentVolumeClaim, inquiry: Inquiry): Reading<Finding> {
   const { volumeName } = claim.spec;
@@ -71,6 +71,8 @@ function* volumeOfOtherClass(claim: PersistentVolumeClaim): Reading<readonly Fin
 
 function* bound(claim: PersistentVolumeClaim, { isSubject }: Inquiry): Reading<Finding> {
   const message = `is bound to the volume ${claim.spec.volumeName}`;
+  const data = isSubject ? yield* dataReportOfClaim(claim) : undefined;
+  if (data) return waiting(claim, 'Bound', message, { causes: [data] });
   const [wanted, has] = [claim.spec.resources?.requests, claim.status?.capacity];
   if (!isSubject || compareQuantities(storageOf(has), storageOf(wanted)) >= 0) return ok(claim, 'Bound', message);
   const [event] = yield* eventsOf(claim);

@@ -1,9 +1,10 @@
-import { isUsableOn } from '@trireme/rules/volumes';
-import { nodes } from '@trireme/schema/resources';
-import type { PersistentVolume } from '@trireme/schema/types/core/v1';
+import { claimNamesOf } from '@trireme/rules/pods';
+import { isUsableOn, restoredReason, volumeReportOf } from '@trireme/rules/volumes';
+import { nodes, persistentvolumeclaims, persistentvolumes } from '@trireme/schema/resources';
+import type { PersistentVolume, PersistentVolumeClaim, Pod } from '@trireme/schema/types/core/v1';
 import { lastWarning } from '../events.ts';
 import { type Finding, failing, ok, waiting } from '../finding.ts';
-import { list, type Reading } from '../reads.ts';
+import { get, list, type Reading } from '../reads.ts';
 import { kubectlOn, present } from '../wording.ts';
 
 export function* explainVolume(volume: PersistentVolume): Reading<Finding> {
@@ -26,12 +27,40 @@ export function* explainVolume(volume: PersistentVolume): Reading<Finding> {
       next: 'Bring that node back, or create the volume again for a node that exists.',
     });
   }
+  const reported = dataReport(volume);
+  if (reported) return reported;
   if (phase === 'Bound') return ok(volume, 'Bound', `is bound to the claim ${claim}`);
   return (phase === 'Available' ? ok : waiting)(
     volume,
     phase,
     `is ${phase.toLowerCase()}${claimRef ? `, and reserved for the claim ${claim}` : ''}`,
   );
+}
+
+/** The report of a node about the directory of a volume of the built-in provisioner. */
+function dataReport(volume: PersistentVolume): Finding | undefined {
+  const report = volumeReportOf(volume);
+  if (!report) return undefined;
+  const extras = { details: [report.message], next: report.remedy };
+  return report.reason === restoredReason
+    ? waiting(volume, 'DataRestored', 'has the data of an older copy', extras)
+    : failing(volume, `Data${report.reason}`, 'does not have its data, so no pod starts on it', extras);
+}
+
+export function* dataReportOfClaim({ spec: { volumeName } }: PersistentVolumeClaim): Reading<Finding | undefined> {
+  const volume = volumeName ? yield* get(persistentvolumes, volumeName) : undefined;
+  return volume && volume !== 'absent' ? dataReport(volume) : undefined;
+}
+
+/** The volumes that keep a pod waiting for their data. */
+export function* volumesWithoutData(pod: Pod): Reading<readonly Finding[]> {
+  const causes: Finding[] = [];
+  for (const name of claimNamesOf(pod)) {
+    const claim = yield* get(persistentvolumeclaims, name, pod.metadata.namespace);
+    const finding = claim && claim !== 'absent' ? yield* dataReportOfClaim(claim) : undefined;
+    if (finding?.state === 'failing') causes.push(finding);
+  }
+  return causes;
 }
 
 export function released(volume: PersistentVolume, inState: typeof failing): Finding {

@@ -2,6 +2,7 @@ import { containerStatusesOf, containersOf, isSidecar } from '@trireme/rules/pod
 import type { Pod } from '@trireme/schema/types/core/v1';
 import { type Finding, failing, waiting } from '../finding.ts';
 import type { Inquiry } from '../inquiry.ts';
+import { volumesWithoutData } from '../kinds/volume.ts';
 import { logTail, type Reading } from '../reads.ts';
 import { kubectlOn, present } from '../wording.ts';
 import { diagnose } from './diagnose.ts';
@@ -64,6 +65,8 @@ function* notStarted(container: PodContainer, inquiry: Inquiry): Reading<Finding
   const before = status.lastState?.terminated;
   if (reason.includes('Image')) return yield* imageProblem(container, reason, message);
   if (reason === 'CreateContainerConfigError') {
+    const volumes = yield* volumesWithoutData(pod);
+    if (volumes.length > 0) return failing(pod, 'MountFailed', `cannot start its ${title} again`, { causes: volumes });
     const causes = yield* missingReference(pod, message);
     return failing(pod, 'ContainerConfigInvalid', `cannot create its ${title}`, {
       causes,

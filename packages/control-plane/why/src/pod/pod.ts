@@ -12,6 +12,7 @@ import { eventsOf } from '../events.ts';
 import { type Finding, failing, ok, waiting } from '../finding.ts';
 import type { Inquiry } from '../inquiry.ts';
 import { lostNodeOf } from '../kinds/node.ts';
+import { volumesWithoutData } from '../kinds/volume.ts';
 import type { Reading } from '../reads.ts';
 import { listed, present } from '../wording.ts';
 import { containerProblem } from './container.ts';
@@ -115,6 +116,8 @@ function* starting(pod: Pod): Reading<Finding> {
     (yield* eventsOf(pod)).find((event) => steps.includes(event.reason ?? '')) ?? {};
   const details = present(message);
   if (volumeEvents.includes(reason)) {
+    const causes = yield* volumesWithoutData(pod);
+    if (causes.length > 0) return failing(pod, 'MountFailed', 'cannot mount a volume', { details, causes });
     return failing(pod, 'MountFailed', 'cannot mount a volume', {
       details,
       causes: yield* missingReference(pod, message),

@@ -18,7 +18,6 @@ const away = () => Promise.reject(new Error('connection refused'));
 function createNode() {
   const time = createVirtualTime();
   const onDisk = new Set<string>();
-  const saved = new Map<string, number>();
   const outside = {
     answer: listing('db'),
     refusal: undefined as readonly [number, string] | undefined,
@@ -32,72 +31,63 @@ function createNode() {
     },
   };
   const copies: MissingVolumeDeps['copies'] = {
-    pathOf: ({ name }) => `/volumes/${name}`,
-    hasData: ({ name }) => onDisk.has(name),
-    savedAtMs: ({ name }) => saved.get(name),
-    forget: ({ name }) => void saved.delete(name),
+    forget: () => undefined,
     newest: () => outside.newest(),
     async restore(_work, { name }, _id, beforeSwap) {
       await outside.download();
-      await beforeSwap?.();
+      await beforeSwap?.('/download');
       onDisk.add(name);
       return undefined;
     },
   };
   const work = createVolumeWork(time, transport);
   const deps = { time, logger: silentLogger, work, copies, mutex: new KeyedMutex(), countFailure: () => undefined };
-  return { ...createMissingVolumes(deps, 'm1'), time, work, onDisk, saved, outside };
+  return { ...createMissingVolumes(deps), time, onDisk, outside };
 }
 
 type Node = ReturnType<typeof createNode>;
 
-it.each<[string, Partial<Node['outside']>, string]>([
-  ['the API is away', { refusal: [503, 'no majority'] }, 'no majority'],
-  ['the API refuses the node', { refusal: [403, 'removed'] }, 'removed'],
-  ['the repository is away', { newest: away }, 'connection refused'],
-  ['the download fails', { download: away }, 'connection refused'],
-])('holds a pod back while %s, and restores afterwards', async (_, fault, cause) => {
+it.each<[string, Partial<Node['outside']>, string, string]>([
+  ['the API is away', { refusal: [503, 'no majority'] }, 'unreachable', 'no majority'],
+  ['the API refuses the node', { refusal: [403, 'removed'] }, 'unreachable', 'removed'],
+  ['the server does not know the volume yet', { answer: listing() }, 'unreachable', 'do not list'],
+  ['the repository is away', { newest: away }, 'unreachable', 'connection refused'],
+  ['the download fails', { download: away }, 'coming', 'connection refused'],
+  ['the cluster has no repository', { answer: {} }, 'none', 'has no repository'],
+  [
+    'the members are of a release without backups',
+    { refusal: [404, `no GET ${volumeBackupPath}`] },
+    'none',
+    'no repository',
+  ],
+  ['the repository has no copy', { newest: async () => undefined }, 'none', 'no copy'],
+])('says so while %s, and fetches afterwards', async (_, fault, copy, cause) => {
   const node = createNode();
   const healthy = { ...node.outside };
   Object.assign(node.outside, fault);
-  await expect(node.prepare('db')).rejects.toThrow(new RegExp(`${cause}.*on m1: mkdir -p -m 777 /volumes/db$`));
+  expect(await node.fetch('db', async () => undefined)).toEqual({ copy, why: expect.stringContaining(cause) });
+  expect([...node.onDisk]).toEqual([]);
   Object.assign(node.outside, healthy);
-  await node.prepare('db');
+  await node.fetch('db', async () => undefined);
   expect([...node.onDisk]).toEqual(['db']);
 });
 
-it.each<[string, Partial<Node['outside']>]>([
-  ['the cluster has no repository', { answer: {} }],
-  ['the members are of a release without backups', { refusal: [404, `no GET ${volumeBackupPath}`] }],
-  ['the repository has no copy', { newest: async () => undefined }],
-])('allows an empty volume if %s', async (_, state) => {
-  const node = createNode();
-  Object.assign(node.outside, state);
-  await node.prepare('db');
-  expect([...node.onDisk]).toEqual([]);
-});
-
-it('needs no repository for a new volume, until it was saved and lost', async () => {
-  const node = createNode();
-  await node.work.ask();
-  Object.assign(node.outside, { answer: listing('db', 'new'), newest: away });
-  await node.prepare('new');
-  node.saved.set('new', 1);
-  await expect(node.prepare('new')).rejects.toThrow('connection refused');
-  expect(node.saved.has('new')).toBe(false);
-  node.outside.answer = {};
-  await expect(node.prepare('new')).rejects.toThrow('has no --backup-repository');
-});
-
-it('reports a long download, and does not replace a directory that was created meanwhile', async () => {
+it('answers during a long download, and lets the kubelet refuse its result', async () => {
   const node = createNode();
   const download = Promise.withResolvers<void>();
   node.outside.download = () => download.promise;
-  const waiting = expect(node.prepare('db')).rejects.toThrow('the copy 4f1c09ab is being downloaded');
+  const refuse = () => Promise.reject(new Error('its directory appeared'));
+  const first = node.fetch('db', refuse);
   await node.time.advance(10_000);
-  await waiting;
-  const restoring = node.restore('db');
-  node.onDisk.add('db');
+  expect(await first).toEqual({ copy: 'coming', why: 'the copy 4f1c09ab is being downloaded' });
+  const second = node.fetch('db', refuse);
   download.resolve();
-  await expect(restoring).rejects.toThrow('created during the download');
+  expect([(await second).why, ...node.onDisk]).toEqual([expect.stringContaining('its directory appeared')]);
+});
+
+it('lists the volumes of the node, with and without a repository', async () => {
+  const node = createNode();
+  expect(await node.names()).toEqual(['db']);
+  node.outside.answer = { volumeNames: ['cache'] };
+  expect(await node.names()).toEqual(['cache']);
 });

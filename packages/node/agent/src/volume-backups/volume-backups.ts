@@ -2,17 +2,20 @@ import { KeyedMutex } from '@trireme/async';
 import { CodedError, messageOf } from '@trireme/base';
 import type { Metrics } from '@trireme/base/metrics';
 import type { ApiClient } from '@trireme/client';
+import type { VolumeKeeper, VolumeSource } from '@trireme/kubelet/host';
 import type { BackedUpVolume, VolumeBackupWork, VolumeCommand, VolumeCommandAnswer } from '@trireme/membership';
 import { type HttpTransport, sleep, type World } from '@trireme/ports';
 import { claimNamesOf, isPodTerminal } from '@trireme/rules/pods';
 import { pods } from '@trireme/schema/resources';
-import { createMissingVolumes, type MissingVolumes } from './missing-volumes.ts';
+import { createMissingVolumes } from './missing-volumes.ts';
 import { createVolumeCopies, type VolumeCopies, type VolumePlace } from './volume-copies.ts';
 import { createVolumeWork, type VolumeWork } from './volume-work.ts';
 
 /** The backups of the volumes of the built-in provisioner on one node. Without a repository, they do nothing. */
-export interface VolumeBackups extends Pick<MissingVolumes, 'prepare'> {
-  /** Brings back the volumes that are not on this disk. Then saves each volume at the cluster's interval, until the signal aborts. */
+export interface VolumeBackups {
+  /** For the kubelet. It fetches missing volumes from these backups. Undefined on a simulated node. */
+  readonly keeper: VolumeKeeper | undefined;
+  /** Saves each volume at the cluster's interval, until the signal aborts. */
   keep(): Promise<void>;
   /** Does what an administrator asks for. */
   perform(command: VolumeCommand): Promise<VolumeCommandAnswer>;
@@ -22,12 +25,15 @@ export interface VolumeBackupDeps extends World {
   readonly transport: HttpTransport;
   readonly client: ApiClient;
   readonly metrics: Metrics;
+  /** Absent on a simulated node, whose volumes have no identity. */
+  readonly keeperOf?: ((copies: VolumeSource) => VolumeKeeper) | undefined;
 }
 
 interface Parts extends VolumeBackupDeps {
   readonly nodeName: string;
   readonly work: VolumeWork;
   readonly copies: VolumeCopies;
+  readonly keeper: VolumeKeeper | undefined;
   /** By the name of the volume. */
   readonly mutex: KeyedMutex;
   countFailure(): void;
@@ -57,14 +63,12 @@ export function createVolumeBackups(
         .filter(copies.hasData)
         .map((volume) => [(copies.savedAtMs(volume) ?? 0) / 1000, { claim: volume.claim }]),
   );
-  const parts = { ...deps, nodeName, work, copies, mutex: new KeyedMutex(), countFailure: () => failures.add(1) };
-  const missing = createMissingVolumes(parts, nodeName);
+  const shared = { ...deps, nodeName, work, copies, mutex: new KeyedMutex(), countFailure: () => failures.add(1) };
+  const parts = { ...shared, keeper: deps.keeperOf?.(createMissingVolumes(shared)) };
   return {
-    prepare: missing.prepare,
+    keeper: parts.keeper,
     async keep() {
-      // After a failure here, the pod that needs the volume causes the next attempt.
-      const first = await work.ask().catch(() => undefined);
-      for (const { name } of first?.work?.volumes ?? []) await missing.restore(name).catch(() => undefined);
+      await work.ask().catch(() => undefined);
       for (;;) {
         const pauseMs = Math.min(work.last().intervalMs ?? longestPauseMs, longestPauseMs);
         await sleep(time, pauseMs * (1 - random.float() / 4), signal);
@@ -91,13 +95,14 @@ async function saveAll(parts: Parts, signal: AbortSignal): Promise<void> {
 }
 
 async function saveIfDue(
-  { time, logger, copies }: Parts,
+  { time, logger, copies, keeper }: Parts,
   work: VolumeBackupWork,
   volume: BackedUpVolume,
   intervalMs: number,
 ): Promise<void> {
   const savedAtMs = copies.savedAtMs(volume);
   if (!copies.hasData(volume) || Math.abs(time.now() - (savedAtMs ?? 0)) < intervalMs) return;
+  await keeper?.requireIntact(volume.name);
   // Backups of a new, empty directory would push out those with the data.
   if (savedAtMs === undefined && (await copies.newest(work, volume)))
     throw new CodedError(
@@ -109,19 +114,24 @@ async function saveIfDue(
 }
 
 async function perform(parts: Parts, { claim, snapshotId }: VolumeCommand): Promise<VolumeCommandAnswer> {
-  const { client, nodeName, copies, mutex } = parts;
+  const { client, nodeName, copies, keeper, mutex } = parts;
   const { work } = await parts.work.ask();
   const volume = work?.volumes.find((each) => each.claim === claim);
   if (!work || !volume) throw new CodedError('no-volume', `the node ${nodeName} backs up no volume of ${claim}`);
   return mutex.run(volume.name, async () => {
     if (snapshotId === undefined) {
       if (!copies.hasData(volume)) throw new CodedError('no-volume', `${claim} has no data on ${nodeName}`);
+      await keeper?.requireIntact(volume.name);
       await copies.save(work, volume);
       return {};
     }
     if (!(await copies.snapshots(work, volume)).some(({ id }) => id === snapshotId))
       throw new CodedError('no-snapshot', `${snapshotId} is no snapshot of ${claim}`);
-    return { kept: await copies.restore(work, volume, snapshotId, () => requireUnused(client, nodeName, claim)) };
+    const beforeSwap = async (downloaded: string): Promise<void> => {
+      await requireUnused(client, nodeName, claim);
+      await keeper?.expectRestored(volume.name, downloaded);
+    };
+    return { kept: await copies.restore(work, volume, snapshotId, beforeSwap) };
   });
 }
 

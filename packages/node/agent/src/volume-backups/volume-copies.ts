@@ -2,7 +2,7 @@ import { existsSync, mkdirSync, renameSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { createRestic, type Snapshot } from '@trireme/adapter-restic';
-import { moveDurably, pathsIn, readJsonFile, timeInName, writeFileDurably } from '@trireme/adapter-system';
+import { moveDurably, mustRun, pathsIn, readJsonFile, timeInName, writeFileDurably } from '@trireme/adapter-system';
 import { CodedError } from '@trireme/base';
 import type { BackedUpVolume, VolumeBackupWork } from '@trireme/membership';
 import type { Clock } from '@trireme/ports';
@@ -27,7 +27,7 @@ export interface VolumeCopies {
     work: VolumeBackupWork,
     volume: BackedUpVolume,
     id: string,
-    beforeSwap?: () => Promise<void>,
+    beforeSwap?: (downloaded: string) => Promise<void>,
   ): Promise<string | undefined>;
 }
 
@@ -81,7 +81,9 @@ export function createVolumeCopies(
         const [restored, ...more] = pathsIn(download);
         if (!restored || more.length > 0)
           throw new CodedError('no-volume', `restore ${id}: it is not the snapshot of a volume`);
-        await beforeSwap?.();
+        // restic does not wait for the disk, and after a power cut the volume would have its name without its data.
+        await mustRun('sync', ['-f', restored], { timeoutMs: 0 });
+        await beforeSwap?.(restored);
         const kept = existsSync(path) ? `${path}.before-restore-${timeInName(clock.now())}` : undefined;
         if (kept) renameSync(path, kept);
         moveDurably(restored, path);

@@ -10,8 +10,6 @@ export interface VolumeWork {
   /** Throws if no member answers. */
   ask(): Promise<VolumeBackupAnswer>;
   last(): VolumeBackupAnswer;
-  /** Whether the volume came to this node while this agent ran. Only then can it have no former data that the node has forgotten. */
-  isNew(name: string): boolean;
 }
 
 const askMs = 5000;
@@ -19,7 +17,6 @@ const what = 'ask for the backups of volumes';
 
 export function createVolumeWork(timers: Timers, transport: HttpTransport): VolumeWork {
   let last: VolumeBackupAnswer = {};
-  let atStart: ReadonlySet<string> | undefined;
   const request = (signal: AbortSignal): Promise<VolumeBackupAnswer> =>
     requestJson<VolumeBackupAnswer>(transport, { what, method: 'GET', path: volumeBackupPath, signal }).catch(
       (error) => {
@@ -33,10 +30,8 @@ export function createVolumeWork(timers: Timers, transport: HttpTransport): Volu
       last = await withTimeout(timers, askMs, request, () => {
         throw new CodedError('not-ready', `${what}: no server answers`);
       });
-      if (last.intervalMs !== undefined) atStart ??= new Set(last.work?.volumes.map(({ name }) => name));
       return last;
     },
     last: () => last,
-    isNew: (name) => atStart?.has(name) === false,
   };
 }

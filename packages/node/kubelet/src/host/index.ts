@@ -21,3 +21,10 @@ export { createNodeAgent, type NodeAgent } from './kubelet.ts';
 export type { NodePorts } from './kubelet-options.ts';
 export { type SuspendedNode, type SuspendOptions, type Suspension, suspendPods } from './node/suspend-pods.ts';
 export type { SimulatedNodeHooks } from './simulated-node-hooks.ts';
+export {
+  createVolumeKeeper,
+  type FetchAnswer,
+  type VolumeKeeper,
+  type VolumeSource,
+} from './volumes/identity/volume-keeper.ts';
+export { createVolumeRecords } from './volumes/identity/volume-records.ts';

@@ -30,6 +30,7 @@ import type { PodSettings } from '../sandbox/sandbox-config.ts';
 import type { LocalImages } from './runtime/local-images.ts';
 import type { AllowedClients } from './server/client-access.ts';
 import type { SimulatedNodeHooks } from './simulated-node-hooks.ts';
+import type { VolumeKeeper } from './volumes/identity/volume-keeper.ts';
 
 /** What a node's agent takes from its surroundings: the API, a container runtime, files and probes. */
 export interface NodePorts {
@@ -53,11 +54,8 @@ export interface NodePorts {
   readonly claimDrivers?: ClaimDrivers | undefined;
   /** Absent: the node mounts no volumes of NFS or iSCSI. */
   readonly programs?: NodePrograms | undefined;
-  /**
-   * Called with the name of a volume of the built-in provisioner whose directory is missing. If it is still missing afterwards, the
-   * kubelet creates an empty one. If the call throws, the pod waits. Absent: the node has no backups.
-   */
-  readonly restoreVolume?: ((name: string) => Promise<void>) | undefined;
+  /** Absent on a simulated node: its volumes have no data to lose, so it creates the directories that it does not find. */
+  readonly volumeKeeper?: VolumeKeeper | undefined;
   readonly time: Time;
   readonly random: Random;
   readonly logger: Logger;

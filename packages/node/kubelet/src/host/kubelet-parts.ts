@@ -143,7 +143,8 @@ export function createVolumeParts(ports: NodePorts, nodeParts: NodeParts) {
     limits,
     features,
     currentNode,
-    restoreVolume: ports.restoreVolume,
+    recorder,
+    keeper: ports.volumeKeeper,
   });
   return {
     storage,

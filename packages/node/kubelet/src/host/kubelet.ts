@@ -85,6 +85,8 @@ export function createKubelet(ports: NodePorts, informers: InformerFactory, opti
       // Renew again: the first renewal may have run before the pods were listed.
       if (fencing) node.lease.renew();
       tasks.start('adopt control groups', () => cgroups.adopt(allocatedPods().filter((pod) => view.has(podUid(pod)))));
+      // A failure is logged when the periodic task meets it again.
+      tasks.start('check volumes', async () => ports.volumeKeeper?.checkAll().catch(() => undefined));
       tasks.start('run the periodic tasks', () => repeatTasks(time, logger, periodicTasks, signal));
       tasks.start('follow the container runtime', () => followEvents({ runtime, time, logger }, pods.relist, signal));
     },
@@ -118,6 +120,7 @@ export function createKubelet(ports: NodePorts, informers: InformerFactory, opti
         volumeUsage,
         volumeGauge,
         limits,
+        keeper: ports.volumeKeeper,
         probeMetrics,
         registry,
         nodeName,

@@ -32,7 +32,7 @@ export function nodeTasks(
   { pods, claims, nodePods, pullRecords, cgroups, statuses }: PodParts,
   records: NodeRecords,
 ): readonly PeriodicTask[] {
-  const { client, files, time, random, logger } = ports;
+  const { client, files, time, random, logger, volumeKeeper } = ports;
   const { nodeName, staticPodPath, imageDiskLimits: limits = defaultImageDiskLimits, keptImages = [] } = options;
   // Spread, so that nodes that started together do not read all their Secrets at the same moments.
   const volumeRefreshMs = 60_000 * (0.9 + 0.2 * random.float());
@@ -61,6 +61,12 @@ export function nodeTasks(
     { name: 'restore control groups', periodMs: 60_000, run: () => cgroups.restore() },
     { name: 'refresh volumes', periodMs: volumeRefreshMs, run: () => refreshVolumes(pods, recorder) },
     ...(ports.storage ? [{ name: 'follow storage drivers', periodMs: 1000, run: storage.syncDrivers }] : []),
+    ...(volumeKeeper
+      ? [
+          { name: 'check volumes', periodMs: 60_000, run: volumeKeeper.checkAll },
+          { name: 'note which volumes have files', periodMs: 5000, run: volumeKeeper.followOpened },
+        ]
+      : []),
     { name: 'measure volumes', periodMs: 60_000, run: () => volumeGauge.measure(activePods()) },
     { name: 'release unused volumes', periodMs: 10_000, run: storage.releaseUnused },
     { name: 'remove leftovers of deleted pods', periodMs: 10_000, run: removeOrphans },

@@ -1,15 +1,14 @@
-import { dnsSubdomainErrors, isStatus } from '@trireme/api-machinery';
+import { isStatus } from '@trireme/api-machinery';
 import { hasCode, messageOf } from '@trireme/base';
 import type { HttpHandler, HttpRequest, HttpResponse } from '@trireme/ports';
+import { acceptVolumeRoute } from '@trireme/rules/volumes';
 import { nodeLogsRoute, nodeUsageRoute } from '@trireme/telemetry/queries';
-import { persistentVolumesDirectory } from '../../pod-paths.ts';
 import type { PodSettings } from '../../sandbox/sandbox-config.ts';
 import { sandboxIps } from '../../sync/observed.ts';
 import type { LocalNode } from '../node/local-node.ts';
 import type { PodManager } from '../pods/pod-manager.ts';
 import type { PodWorker } from '../pods/pod-worker.ts';
 import type { NodeRecords } from '../records/node-records.ts';
-import type { ClaimLimits } from '../volumes/claim-limits.ts';
 import type { CheckAccess } from './client-access.ts';
 import { HttpRefusal, isPort, jsonAnswer, notFound, parsePath, textAnswer } from './http-answers.ts';
 import { answerListeners } from './listeners-request.ts';
@@ -17,14 +16,14 @@ import { answerLogFiles } from './log-files.ts';
 import { answerLogs, type LogDeps } from './log-request.ts';
 import { answerStream, runningSandbox, type StreamDeps, type StreamKind } from './stream-request.ts';
 import { answerMetrics, answerStats, type UsageDeps } from './usage-request.ts';
+import { acceptVolume, removeVolume, type VolumeRequestDeps } from './volume-requests.ts';
 
 interface TunnelDeps extends StreamDeps {
   readonly node: Pick<LocalNode, 'hostIps'>;
 }
 
-export interface HandlerDeps extends LogDeps, StreamDeps, TunnelDeps, UsageDeps {
+export interface HandlerDeps extends LogDeps, StreamDeps, TunnelDeps, UsageDeps, VolumeRequestDeps {
   readonly settings: PodSettings;
-  readonly limits: Pick<ClaimLimits, 'release'>;
   readonly records: Pick<NodeRecords, 'answerUsage' | 'answerLogs'>;
   readonly routes?: ReadonlyMap<string, (request: HttpRequest) => Promise<HttpResponse>> | undefined;
   /** The settings of the kubelet as upstream's KubeletConfiguration. */
@@ -74,6 +73,8 @@ async function route(deps: HandlerDeps, request: HttpRequest): Promise<HttpRespo
       return deps.records.answerLogs(query, request);
     case 'removeVolume':
       return removeVolume(deps, rest, request);
+    case acceptVolumeRoute:
+      return acceptVolume(deps, rest, query, request);
     case 'exec':
     case 'attach':
     case 'portForward':
@@ -89,21 +90,6 @@ async function route(deps: HandlerDeps, request: HttpRequest): Promise<HttpRespo
     default:
       return deps.routes?.get(root ?? '')?.(request) ?? notFound;
   }
-}
-
-/** Handles POST /removeVolume/{name}, by which the built-in provisioner deletes the data of a volume. */
-async function removeVolume(
-  { files, settings, limits }: HandlerDeps,
-  [name = '', ...more]: readonly string[],
-  { method }: HttpRequest,
-): Promise<HttpResponse> {
-  if (method !== 'POST') throw new HttpRefusal(405, 'use POST');
-  if (more.length > 0 || dnsSubdomainErrors(name).length > 0)
-    throw new HttpRefusal(400, `invalid volume name "${name}"`);
-  const path = `${persistentVolumesDirectory(settings)}/${name}`;
-  await limits.release(path);
-  await files.remove(path);
-  return jsonAnswer({ apiVersion: 'v1', kind: 'Status', metadata: {}, status: 'Success' });
 }
 
 /** Handles /exec/{namespace}/{pod}/{container} and /exec/{namespace}/{pod}/{uid}/{container}. */

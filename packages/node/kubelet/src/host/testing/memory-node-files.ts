@@ -158,7 +158,7 @@ function fileReads(tree: MemoryTree) {
     async realPath(path) {
       return tree.lookup(path) ? tree.resolve(path, true) : undefined;
     },
-    list: async (path) => tree.children(path),
+    list: async (path, limit) => tree.children(path).slice(0, limit),
     async stat(path) {
       const inode = tree.lookup(path, false);
       return inode && statOf(inode);

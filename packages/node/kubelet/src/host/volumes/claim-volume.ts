@@ -1,26 +1,22 @@
 import { isControlledBy } from '@trireme/api-machinery';
 import { messageOf } from '@trireme/base';
-import type { NodeFiles } from '@trireme/ports';
 import { claimNameOf } from '@trireme/rules/pods';
-import { bindingAnnotations, isUsableOn, localPathProvisioner } from '@trireme/rules/volumes';
+import { isUsableOn } from '@trireme/rules/volumes';
 import type { Node, PersistentVolume, PersistentVolumeClaim, Pod } from '@trireme/schema/types/core/v1';
 import { podUid } from '../../identity.ts';
-import { formerClaimLinksDirectory, type PodPaths } from '../../pod-paths.ts';
+import { formerClaimLinksDirectory } from '../../pod-paths.ts';
 import type { ObjectReader } from '../object-reader.ts';
 import type { ClaimGrowth } from './claim-growth.ts';
 import type { ClaimLimits } from './claim-limits.ts';
+import { builtInPathOf, type ClaimPathDeps, isStillThere, preparePath } from './claim-path.ts';
 import { volumeOfClaim } from './csi/driver-volume.ts';
 import type { DriverVolumes } from './csi/driver-volumes.ts';
-import { checkHostPath } from './host-path.ts';
 import type { LocalVolumes } from './local-volume.ts';
 import type { RemoteVolumes } from './remote/remote-volumes.ts';
-import { shareWithGroup } from './share-with-group.ts';
 import type { VolumePlugin, VolumeRequest } from './volume-plugin.ts';
 import { mountFailed, VolumeError } from './volume-plugin.ts';
 
-export interface ClaimVolumeDeps {
-  readonly files: NodeFiles;
-  readonly paths: PodPaths;
+export interface ClaimVolumeDeps extends ClaimPathDeps {
   readonly objects: Pick<ObjectReader, 'claim' | 'volume'>;
   /** The node of this kubelet; undefined until it is registered. */
   readonly currentNode: () => Node | undefined;
@@ -28,8 +24,6 @@ export interface ClaimVolumeDeps {
   readonly drivers: DriverVolumes;
   readonly growth: ClaimGrowth;
   readonly limits: ClaimLimits;
-  /** See `NodePorts`. */
-  readonly restoreVolume?: ((name: string) => Promise<void>) | undefined;
 }
 
 /**
@@ -40,6 +34,8 @@ export function createClaimPlugin(deps: ClaimVolumeDeps, remote: RemoteVolumes, 
   const { files, paths, objects, currentNode, drivers, growth, limits } = deps;
   /** The directories of volumes that can change while a pod uses them: those of drivers, and those with a limit. */
   const changing = new Set<string>();
+  /** The volumes that are paths of the node, by their directory in the pod, with the request that mounted them. */
+  const onNode = new Map<string, { readonly bound: PersistentVolume; readonly request: VolumeRequest }>();
 
   const find = async ({ pod, volume }: VolumeRequest): Promise<BoundClaim> => {
     const claimName = claimNameOf(volume, pod.metadata.name) ?? '';
@@ -50,7 +46,7 @@ export function createClaimPlugin(deps: ClaimVolumeDeps, remote: RemoteVolumes, 
   };
 
   const limit = async (directory: string, claim: PersistentVolumeClaim, bound: PersistentVolume): Promise<void> => {
-    const path = isProvisioned(bound) ? bound.spec.local?.path : undefined;
+    const path = builtInPathOf(paths, bound);
     if (path !== undefined && (await limits.apply(claim, bound, path))) changing.add(directory);
     else changing.delete(directory);
   };
@@ -58,13 +54,12 @@ export function createClaimPlugin(deps: ClaimVolumeDeps, remote: RemoteVolumes, 
   const mountWithoutDriver = async (request: VolumeRequest, claim: PersistentVolumeClaim, bound: PersistentVolume) => {
     const { pod } = request;
     const path =
-      (await remote.mountClaim(request, claim, bound.spec)) ??
-      (await preparePath(deps, bound, pod.spec.securityContext));
+      (await remote.mountClaim(request, claim, bound.spec)) ?? (await preparePath(deps, bound, { claim, pod }));
     if (bound.spec.local) await local.mount(podUid(pod), bound.metadata.name, path);
     return path;
   };
 
-  return {
+  const plugin: VolumePlugin = {
     async mount(request) {
       const { pod, volume, directory } = request;
       const { claim, volume: bound } = await find(request);
@@ -87,6 +82,12 @@ export function createClaimPlugin(deps: ClaimVolumeDeps, remote: RemoteVolumes, 
       await files.makeDirectory(directory.slice(0, directory.lastIndexOf('/')), { mode: 0o750 });
       await files.symlink(path, directory);
       await files.remove(`${formerClaimLinksDirectory(paths, podUid(pod))}/${volume.name}`);
+      if (bound.spec.local || bound.spec.hostPath) onNode.set(directory, { bound, request });
+    },
+    async verify({ pod, directory }) {
+      const mounted = onNode.get(directory);
+      // The check needs no server, so containers restart while the cluster is away.
+      if (mounted && !(await isStillThere(deps, mounted.bound))) await plugin.mount({ ...mounted.request, pod });
     },
     async refresh(request) {
       const { pod, volume, directory } = request;
@@ -99,9 +100,11 @@ export function createClaimPlugin(deps: ClaimVolumeDeps, remote: RemoteVolumes, 
     },
     async unmount({ directory }) {
       changing.delete(directory);
+      onNode.delete(directory);
       await files.remove(directory);
     },
   };
+  return plugin;
 }
 
 /** Why the containers cannot use the volume as they ask: as a directory or as a device. */
@@ -162,34 +165,4 @@ function claimProblem(claim: PersistentVolumeClaim | undefined, name: string): s
   if (deletionTimestamp && !finalizers.includes('kubernetes.io/pvc-protection')) return 'PVC is being deleted';
   if (claim.status?.phase !== 'Bound') return 'PVC is not bound';
   return claim.spec.volumeName ? undefined : 'PVC has empty pvc.Spec.VolumeName';
-}
-
-const isProvisioned = ({ metadata }: PersistentVolume): boolean =>
-  metadata.annotations?.[bindingAnnotations.provisionedBy] === localPathProvisioner;
-
-/** Returns the path of the volume on the node. Creates the directory of a volume of the built-in provisioner. */
-async function preparePath(
-  { files, restoreVolume }: ClaimVolumeDeps,
-  volume: PersistentVolume,
-  { fsGroup, fsGroupChangePolicy }: NonNullable<Pod['spec']['securityContext']> = {},
-): Promise<string> {
-  const { metadata, spec } = volume;
-  if (spec.hostPath) {
-    const problem = await checkHostPath(files, spec.hostPath);
-    if (problem !== undefined) throw new Error(problem);
-    return spec.hostPath.path;
-  }
-  if (!spec.local) throw new Error('this kubelet does not mount volumes of this kind');
-  const { path } = spec.local;
-  if (isProvisioned(volume) && (await files.realPath(path)) === undefined) await restoreVolume?.(metadata.name);
-  const real = await files.realPath(path);
-  if (real !== undefined) {
-    const hasGroup = fsGroup !== undefined && spec.volumeMode !== 'Block';
-    if (hasGroup) await shareWithGroup(files, real, fsGroup, fsGroupChangePolicy);
-    return path;
-  }
-  if (!isProvisioned(volume)) throw new Error(`path "${path}" does not exist`);
-  // Containers of any user can write. A program may restrict its directory later, so only a new one gets a mode.
-  await files.makeDirectory(path, fsGroup === undefined ? { mode: 0o777 } : { mode: 0o2777, gid: fsGroup });
-  return path;
 }

@@ -1,6 +1,7 @@
 import { KeyedMutex } from '@trireme/async';
 import type { NodeFiles } from '@trireme/ports';
 import { localVolumeDirectory, type PodPaths } from '../../pod-paths.ts';
+import type { VolumeKeeper } from './identity/volume-keeper.ts';
 import type { VolumePlugin } from './volume-plugin.ts';
 
 /** Mounts the directories of `local` PersistentVolumes below their pods, where backup programs look for them. */
@@ -9,7 +10,11 @@ export interface LocalVolumes extends Pick<VolumePlugin, 'unmount'> {
   mount(podUid: string, name: string, path: string): Promise<void>;
 }
 
-export function createLocalVolumes(files: NodeFiles, paths: PodPaths): LocalVolumes {
+export function createLocalVolumes(
+  files: NodeFiles,
+  paths: PodPaths,
+  keeper: Pick<VolumeKeeper, 'recheck'> | undefined,
+): LocalVolumes {
   // Several volumes of a pod can name one claim.
   const mutex = new KeyedMutex();
   return {
@@ -19,6 +24,10 @@ export function createLocalVolumes(files: NodeFiles, paths: PodPaths): LocalVolu
       const target = localVolumeDirectory(paths, podUid, name);
       await mutex.run(target, async () => files.bindDirectory?.(source, target));
     },
-    unmount: async ({ directory }) => files.unbindDirectory?.(directory),
+    async unmount({ directory }) {
+      // The pod may have deleted all files just now. A broken disk must not keep the pod from ending.
+      await keeper?.recheck(directory.slice(directory.lastIndexOf('/') + 1)).catch(() => undefined);
+      await files.unbindDirectory?.(directory);
+    },
   };
 }

@@ -25,7 +25,7 @@ export interface VolumeManager {
   mount(pod: Pod, facts: DownwardFacts): Promise<void>;
   /** Brings volumes that are made from API objects up to date. A failure does not stop the others: their tokens would expire. */
   refresh(pod: Pod, facts: DownwardFacts): Promise<void>;
-  /** One mount for each of a container's `volumeMounts`, in order. Throws a `VolumeError` for a subPath that cannot be used. */
+  /** One mount for each of a container's `volumeMounts`, in order. Throws a `VolumeError` for a volume or subPath that cannot be used. */
   mountsOf(pod: Pod, container: Container, variables: ReadonlyMap<string, string>): Promise<readonly RuntimeMount[]>;
   /** The block devices of a container. */
   devicesOf(pod: Pod, container: Container): Promise<ContainerConfig['devices']>;
@@ -99,7 +99,18 @@ export function createVolumeManager(files: NodeFiles, paths: PodPaths, plugins: 
       }
       if (errors.length > 0) throw errors[0];
     },
-    mountsOf: (pod, container, variables) => mountsOf(files, paths, pod, container, variables),
+    async mountsOf(pod, container, variables) {
+      for (const volume of pod.spec.volumes ?? []) {
+        if (!container.volumeMounts?.some(({ name }) => name === volume.name)) continue;
+        const request = { pod, volume, directory: volumeDirectory(paths, podUid(pod), volume) };
+        if (volumeKindOf(volume))
+          await mounts.track(
+            podUid(pod),
+            call(volume, (plugin) => plugin.verify?.(request)),
+          );
+      }
+      return mountsOf(files, paths, pod, container, variables);
+    },
     devicesOf: (pod, container) => devicesOf(files, paths, pod, container),
     unmount: (uid) => mounts.afterAll(uid, () => unmount(uid)),
     removePod: (uid) =>

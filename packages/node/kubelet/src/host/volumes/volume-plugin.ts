@@ -28,6 +28,8 @@ export interface MountedVolume {
  */
 export interface VolumePlugin {
   mount(request: VolumeRequest): Promise<void>;
+  /** Runs before each start of a container that uses the volume. Throws if the volume is no longer the one that was mounted. */
+  verify?(request: Omit<VolumeRequest, 'facts'>): Promise<void>;
   /** Updates a mounted volume. Only for kinds whose content changes in the API. */
   refresh?(request: VolumeRequest): Promise<void>;
   /** Releases the volume and removes its directory. The pod may be known by its uid only, after a restart. */

@@ -19,7 +19,7 @@ export function createVolumePlugins(
 ): VolumePlugins {
   const written = createWrittenVolumePlugin(deps);
   const remote = createRemoteVolumes(deps);
-  const local = createLocalVolumes(deps.files, deps.paths);
+  const local = createLocalVolumes(deps.files, deps.paths, deps.keeper);
   return {
     ...remote.plugins,
     'empty-dir': createEmptyDirPlugin(deps.files),

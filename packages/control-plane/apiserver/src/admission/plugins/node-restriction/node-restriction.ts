@@ -2,17 +2,18 @@ import { semanticEqual, statusErrors } from '@trireme/api-machinery';
 import { getOwn } from '@trireme/base';
 import { forbiddenLabelChanges, nodeLeaseNamespace } from '@trireme/rules/nodes';
 import { apiObjectReference, isMirrorPod, mirrorPodAnnotation } from '@trireme/rules/pods';
+import { nodeOfVolume, unusedVolumeId, volumeIdAnnotation, volumeReportAnnotation } from '@trireme/rules/volumes';
 import type { ApiObject, ResourceRef } from '@trireme/schema';
 import { nodes, pods, serviceaccounts } from '@trireme/schema/resources';
 import type { PodCertificateRequest } from '@trireme/schema/types/certificates/v1';
-import type { Node, PersistentVolumeClaim, Pod } from '@trireme/schema/types/core/v1';
+import type { Node, PersistentVolume, PersistentVolumeClaim, Pod } from '@trireme/schema/types/core/v1';
 import type { OwnerReference } from '@trireme/schema/types/meta/v1';
 import type { ResourceSlice } from '@trireme/schema/types/resource/v1';
 import { nodeNameOf } from '../../../authz/node-authorizer.ts';
 import type { ObjectStore } from '../../../store/object-store.ts';
 import type { AdmissionPlugin, AdmissionRequest } from '../../admission.ts';
 
-/** Restricts kubelets to their own Node, the pods and devices on it, and their own Lease and CSINode. */
+/** Restricts kubelets to their own Node, the pods, volumes and devices on it, and their own Lease and CSINode. */
 export function nodeRestriction(store: ObjectStore): AdmissionPlugin {
   const check = async (request: AdmissionRequest): Promise<void> => {
     const node = nodeNameOf(request.user) ?? '';
@@ -59,6 +60,7 @@ const rules: Readonly<Record<string, Rule>> = {
     if (semanticEqual(withoutExpansion(object), withoutExpansion(old))) return undefined;
     return `node ${JSON.stringify(node)} is not allowed to update fields other than status.quantity and status.conditions`;
   },
+  '/persistentvolumes': volumeProblem,
   'resource.k8s.io/resourceslices': sliceProblem,
   'storage.k8s.io/csinodes': async ({ name }, node) =>
     name === node ? undefined : 'can only access CSINode with the same name as the requesting node',
@@ -70,6 +72,22 @@ function withoutExpansion(object: ApiObject | undefined): unknown {
   const { capacity, conditions, allocatedResources, allocatedResourceStatuses, ...others } = status;
   const { resourceVersion, managedFields, ...own } = metadata;
   return { metadata: own, spec, status: others };
+}
+
+async function volumeProblem(request: AdmissionRequest, node: string): Promise<string | undefined> {
+  const [object, old] = [request.object as PersistentVolume | undefined, request.old as PersistentVolume | undefined];
+  const self = `node ${JSON.stringify(node)}`;
+  if (!object || !old || nodeOfVolume(old) !== node) return `${self} can only update the volumes on its own disk`;
+  if (!semanticEqual(withoutIdentity(object), withoutIdentity(old)))
+    return `${self} can only update the annotations ${volumeIdAnnotation} and ${volumeReportAnnotation}`;
+  const [id, oldId] = [object, old].map(({ metadata }) => metadata.annotations?.[volumeIdAnnotation]);
+  return id === oldId || (id && id !== unusedVolumeId) ? undefined : `${self} cannot mark a volume as unused`;
+}
+
+function withoutIdentity({ metadata, spec, status }: PersistentVolume): unknown {
+  const { resourceVersion, managedFields, annotations = {}, ...own } = metadata;
+  const { [volumeIdAnnotation]: _id, [volumeReportAnnotation]: _report, ...others } = annotations;
+  return { metadata: own, annotations: others, spec, status };
 }
 
 async function sliceProblem({ operation, object, old }: AdmissionRequest, node: string): Promise<string | undefined> {

@@ -1,0 +1,59 @@
+import { humanDuration, timeText } from '@trireme/api-machinery';
+import { nodeOfVolume, restoredReason, type VolumeReport } from '@trireme/rules/volumes';
+import type { PersistentVolume } from '@trireme/schema/types/core/v1';
+import type { VolumeProblem } from './decide-volume.ts';
+
+function claimOf({ spec: { claimRef } }: PersistentVolume): string {
+  return `${claimRef?.namespace}/${claimRef?.name}`;
+}
+
+/** Why pods wait for a volume, and what a person can do. `path`: where the node looks for it. */
+export function problemReport(reason: VolumeProblem, volume: PersistentVolume, path: string): VolumeReport {
+  const place = `${path} on ${nodeOfVolume(volume) ?? 'its node'}`;
+  const accept = `trireme volume accept ${claimOf(volume)}`;
+  const restore = `To bring back a copy: trireme backup restore-claim ${claimOf(volume)}`;
+  const startEmpty = `To start again without the data: ${accept} --empty`;
+  const putBack = 'Mount its disk, or put the directory back.';
+  switch (reason) {
+    case 'Missing':
+      return { reason, message: `The data of ${place} is missing.`, remedy: `${putBack} ${restore}. ${startEmpty}` };
+    case 'Emptied':
+      return {
+        reason,
+        message: `The directory ${place} was emptied while no pod used it.`,
+        remedy: `Put its files back. ${restore}. ${startEmpty}`,
+      };
+    case 'Replaced':
+      return {
+        reason,
+        message: `The directory ${place} is not the one that pods last used.`,
+        remedy: `${putBack} ${restore}. To use the directory as it is: ${accept}`,
+      };
+    case 'Elsewhere':
+      return {
+        reason,
+        message: `The volume belongs in ${place}, but ${volume.spec.local?.path} still has files of it.`,
+        remedy: `Stop its pods. Move that directory and its file ${volume.metadata.name}.identity, if there is one, to the new place. If the new place has the right files already: ${accept}`,
+      };
+  }
+}
+
+/** The event of a pod that waits for the repository, although no record shows a use of its volume. */
+export function unusedEvent(volume: PersistentVolume, why: string): string {
+  return `The volume has no directory yet, and the repository may have data of it: ${why}. To start without that: trireme volume accept ${claimOf(volume)} --empty`;
+}
+
+export function restoredReport(volume: PersistentVolume, copyTakenAtMs: number): VolumeReport {
+  return {
+    reason: restoredReason,
+    message: `The data on ${nodeOfVolume(volume) ?? 'its node'} was missing, so the node fetched the copy of ${timeText(copyTakenAtMs)}. Later writes are lost.`,
+    remedy: `Check the application's data, and then run: trireme volume accept ${claimOf(volume)}`,
+  };
+}
+
+/** The event of a pod that starts on a fetched copy. */
+export function restoredEvent(volume: PersistentVolume, copyTakenAtMs: number, nowMs: number): string {
+  const { message, remedy } = restoredReport(volume, copyTakenAtMs);
+  const age = humanDuration(Math.max(0, nowMs - copyTakenAtMs));
+  return `The claim ${claimOf(volume)} was restored from a copy that is ${age} old. ${message} ${remedy}`;
+}
