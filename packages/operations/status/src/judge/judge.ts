@@ -1,4 +1,5 @@
 import type { ClusterFacts, Finding, Judgement } from '../cluster-status.ts';
+import { checkAddresses } from './addresses.ts';
 import { checkBackups } from './backups.ts';
 import { checkClaims } from './claims.ts';
 import type { Check } from './finding.ts';
@@ -13,6 +14,7 @@ const checks: readonly Check[] = [
   checkRepairs,
   checkMembers,
   checkNodes,
+  checkAddresses,
   checkKeeper,
   checkProcesses,
   checkFreeSpace,
