@@ -161,6 +161,15 @@ describe('tolerations', () => {
     expect(plan).toEqual({ actions: [], requeueAfterMs: 299_000 });
   });
 
+  it('leave a node two minutes to return after the whole cluster was off', () => {
+    const controller = createTaintEvictionController();
+    const lost = { ...taint, key: 'node.kubernetes.io/unreachable' };
+    const view = createView([node('a', [], [lost]), pod('p', 'a', {}, { tolerations: [all(300)] })]);
+    const bootMs = startMs + 86_400_000;
+    expect(controller.reconcile('ns/p', view, bootMs)).toEqual({ actions: [], requeueAfterMs: 120_000 });
+    expect(describePlan(controller.reconcile('ns/p', view, bootMs + 120_000))).toContain('delete pods p');
+  });
+
   it('delete the pod with an event and a condition', () => {
     const controller = createTaintEvictionController();
     const tainted = node('a', [], [taint]);

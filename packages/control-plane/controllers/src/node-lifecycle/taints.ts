@@ -16,10 +16,10 @@ const taintOfCondition: readonly (readonly [condition: string, status: string, k
 const unschedulableTaint = 'node.kubernetes.io/unschedulable';
 
 const noScheduleKeys: ReadonlySet<string> = new Set([...taintOfCondition.map(([, , key]) => key), unschedulableTaint]);
-const noExecuteKeys: ReadonlySet<string> = new Set([notReadyTaint, unreachableTaint]);
+export const lostNodeTaints: ReadonlySet<string> = new Set([notReadyTaint, unreachableTaint]);
 
 function isManaged({ key, effect }: Taint): boolean {
-  return effect === 'NoSchedule' ? noScheduleKeys.has(key) : effect === 'NoExecute' && noExecuteKeys.has(key);
+  return effect === 'NoSchedule' ? noScheduleKeys.has(key) : effect === 'NoExecute' && lostNodeTaints.has(key);
 }
 
 /**
@@ -34,7 +34,7 @@ export function taintsFor(node: Node, evict: boolean, now: string): readonly Tai
     .map(([, , key]) => key);
   if (node.spec?.unschedulable) keys.push(unschedulableTaint);
   const wanted: Taint[] = keys.map((key) => ({ key, effect: 'NoSchedule' }));
-  if (evict) for (const key of keys) if (noExecuteKeys.has(key)) wanted.push({ key, effect: 'NoExecute' });
+  if (evict) for (const key of keys) if (lostNodeTaints.has(key)) wanted.push({ key, effect: 'NoExecute' });
   const kept = current.filter((taint) => !isManaged(taint) || wanted.some((each) => isSameTaint(each, taint)));
   const missing = wanted.filter((each) => !current.some((taint) => isSameTaint(each, taint)));
   return [...kept, ...missing.map((taint) => ({ ...taint, timeAdded: now }))];

@@ -14,9 +14,11 @@ import { nodes, pods } from '@trireme/schema/resources';
 import type { Pod, PodCondition, Taint, Toleration } from '@trireme/schema/types/core/v1';
 import { eventAction, targetOf } from '../actions.ts';
 import { type Action, type Controller, type Gone, nothing, type Plan, type View, watchOf } from '../controller.ts';
+import { lostNodeTaints } from '../node-lifecycle/taints.ts';
 
 /** Deletes pods from nodes with NoExecute taints once their tolerations have expired. */
 export function createTaintEvictionController(): Controller {
+  let startedMs: number | undefined;
   return {
     name: 'taint-eviction',
     reads: [nodes, pods],
@@ -34,11 +36,23 @@ export function createTaintEvictionController(): Controller {
           .map(objectKey);
       }),
     ],
-    reconcile: reconcileTaints,
+    reconcile(key, view, nowMs) {
+      startedMs ??= nowMs;
+      return reconcileTaints(key, view, nowMs, startedMs);
+    },
   };
 }
 
-function reconcileTaints(key: string, view: View, nowMs: number): Plan {
+/** The time for a node to boot and report, after all machines were off. */
+const bootMs = 120_000;
+
+/** The time in which no controller ran is not the time of a lost node: its pods wait `bootMs`, or as long as they tolerate. */
+function afterBootMs(taints: readonly Taint[], tolerations: readonly Toleration[], startedMs: number): number {
+  if (!taints.every(({ key }) => lostNodeTaints.has(key))) return 0;
+  return Math.min(evictionTimeMs(taints, tolerations, startedMs, startedMs) ?? 0, startedMs + bootMs);
+}
+
+function reconcileTaints(key: string, view: View, nowMs: number, startedMs: number): Plan {
   const { name, namespace } = splitObjectKey(key);
   const pod = view.get(pods, name, namespace);
   if (!pod?.spec.nodeName || pod.metadata.deletionTimestamp || isPodTerminal(pod)) return nothing;
@@ -47,8 +61,10 @@ function reconcileTaints(key: string, view: View, nowMs: number): Plan {
   if (taints.length === 0) return nothing;
   const arrived =
     getCondition(pod.status?.conditions, 'PodScheduled')?.lastTransitionTime ?? pod.metadata.creationTimestamp;
-  const dueMs = evictionTimeMs(taints, pod.spec.tolerations ?? [], nowMs, parseTime(arrived));
-  if (dueMs === undefined) return nothing;
+  const { tolerations = [] } = pod.spec;
+  const expiresMs = evictionTimeMs(taints, tolerations, nowMs, parseTime(arrived));
+  if (expiresMs === undefined) return nothing;
+  const dueMs = Math.max(expiresMs, afterBootMs(taints, tolerations, startedMs));
   if (dueMs > nowMs) return { actions: [], requeueAfterMs: dueMs - nowMs };
   return { actions: evict(pod, nowMs) };
 }
