@@ -16,7 +16,7 @@
 
 export { applyNetworkPlan, undoNetworkPlan } from './bridge/apply-plan.ts';
 export { chooseRanges, hostRouteDestinations } from './bridge/choose-ranges.ts';
-export { enableForwarding } from './bridge/forwarding.ts';
+export { enableForwarding, restoreForwarding } from './bridge/forwarding.ts';
 export { type NodeNetworkPlan, nodeNetworkPlan } from './bridge/plan.ts';
 export { createConntrack } from './conntrack.ts';
 export { acceptTraffic, forgetTraffic } from './firewall/accept-traffic.ts';

@@ -6,6 +6,10 @@ export interface NftablesOptions {
   readonly table?: string | undefined;
 }
 
+interface ShownTables {
+  readonly nftables: readonly { readonly table?: { readonly name: string; readonly handle: number } }[];
+}
+
 /** Implements `PacketFilter` with the program nft. */
 export function createNftables(deps: ToolDeps, options: NftablesOptions = {}): PacketFilter {
   const { table = 'trireme' } = options;
@@ -15,6 +19,13 @@ export function createNftables(deps: ToolDeps, options: NftablesOptions = {}): P
       const result = await runTool(deps, argv, script);
       if (result.code !== 0) throw toolError('nft-failed', 'change the packet filter', argv, result);
       deps.logger.log('debug', 'packet filter changed', { lines: script.split('\n').length });
+    },
+    async handle(family) {
+      const argv = ['nft', '--json', 'list', 'tables', family];
+      const result = await runTool(deps, argv);
+      if (result.code !== 0) throw toolError('nft-failed', 'read the packet filter', argv, result);
+      const { nftables } = JSON.parse(result.stdout) as ShownTables;
+      return nftables.find((entry) => entry.table?.name === table)?.table?.handle;
     },
     async list(family) {
       const argv = ['nft', '--stateless', '--numeric', 'list', 'table', family, table];

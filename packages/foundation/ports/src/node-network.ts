@@ -10,6 +10,8 @@ export interface PacketFilter {
    * so that two listings differ only if a program changed the table.
    */
   list(family: 'ip' | 'ip6'): Promise<string>;
+  /** The kernel's number for the table, which changes when the table is created again. Undefined if it does not exist. */
+  handle?(family: 'ip' | 'ip6'): Promise<number | undefined>;
 }
 
 /** A tracked UDP flow. `answeredBy` is the address after translation; it equals `destination` for untranslated flows. */

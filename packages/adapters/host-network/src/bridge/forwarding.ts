@@ -1,3 +1,4 @@
+import { readFile } from 'node:fs/promises';
 import { runCommand } from '@trireme/adapter-system';
 import type { IpFamily } from '@trireme/base';
 import { applyNetworkPlan } from './apply-plan.ts';
@@ -8,6 +9,18 @@ export async function enableForwarding(families: readonly IpFamily[]): Promise<v
   // Fails if the module is built into the kernel or this process cannot load modules. The following steps tolerate both.
   await runCommand('modprobe', ['br_netfilter']);
   await applyNetworkPlan(forwardingSteps(families));
+}
+
+/** Enables forwarding again if another program has switched it off, as `sysctl --system` may. Returns the settings that were off. */
+export async function restoreForwarding(families: readonly IpFamily[]): Promise<readonly string[]> {
+  const reset: string[] = [];
+  for (const step of forwardingSteps(families)) {
+    if (step.do !== 'sysctl') continue;
+    const value = await readFile(`/proc/sys/${step.key}`, 'utf8').catch(() => step.value);
+    if (value.trim() !== step.value) reset.push(step.key);
+  }
+  if (reset.length > 0) await enableForwarding(families);
+  return reset;
 }
 
 /** Kernel settings for pods and Services that are off by default. */

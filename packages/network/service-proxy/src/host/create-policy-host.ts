@@ -9,7 +9,7 @@ import type { Namespace, Node, Pod } from '@trireme/schema/types/core/v1';
 import { nodeLinkAnnotation } from '../between-nodes/node-link.ts';
 import { PolicyTable } from '../network-policy/policy-table.ts';
 import { nftFamily } from '../rule-set.ts';
-import { createRuleKeeper } from './rule-keeper.ts';
+import { areInPlace, createRuleKeeper } from './rule-keeper.ts';
 import { createSyncLoop } from './sync-loop.ts';
 
 export interface PolicyHostDeps {
@@ -24,7 +24,7 @@ export interface PolicyHostOptions {
   readonly nodeName: string;
   /** The ranges of this node's pods, one or one of each family. Policies apply to these families. */
   readonly podCidr: string;
-  /** How often the host looks for changes of its rules by other programs. Default 300 000. */
+  /** How often an idle host compares all its rules with those of the kernel. Default 300 000. */
   readonly resyncMs?: number | undefined;
 }
 
@@ -54,7 +54,9 @@ export function createPolicyHost(deps: PolicyHostDeps, options: PolicyHostOption
   const unsubscribers: (() => void)[] = [];
   let isFollowingPods = false;
 
-  const loop = createSyncLoop(deps, { minPauseMs, resyncMs, what: 'enforce network policies' }, async (isResync) => {
+  const isIntact = (): Promise<boolean> => areInPlace(tables.map(({ rules }) => rules));
+  const what = 'enforce network policies';
+  const loop = createSyncLoop(deps, { minPauseMs, resyncMs, isIntact, what }, async (isResync) => {
     if (!isFollowingPods && policies.lister.list().length > 0) await followPods();
     for (const { table, rules } of tables) await rules.keepTable(table, isResync);
   });

@@ -97,6 +97,19 @@ describe('createProxyHost', () => {
     await proxy.stop();
   });
 
+  it('restores a deleted table within 20 seconds, also while it is busy', async () => {
+    const world = createWorld();
+    await world.addService('web');
+    const proxy = await started(world);
+    world.kernel.flush();
+    for (let i = 2; i < 6; i++) {
+      await world.addNode(`n${i}`, `10.244.${i}.0/24`, `10.0.0.${i}`);
+      await world.time.advance(5000);
+    }
+    expect(await world.nft.list('ip')).toBe(world.kernel.scripts[0]);
+    await proxy.stop();
+  });
+
   it('restores the table also after changes of its own', async () => {
     const world = createWorld();
     const proxy = await started(world);

@@ -10,7 +10,7 @@ import { clusterAddresses } from './cluster-addresses.ts';
 import { createRouteHost } from './create-route-host.ts';
 import { createHealthService, type OpenHealthPort } from './health/health-service.ts';
 import { createProxyMetrics } from './proxy-metrics.ts';
-import { createRuleKeeper } from './rule-keeper.ts';
+import { areInPlace, createRuleKeeper } from './rule-keeper.ts';
 import { followServiceTables } from './service-tables.ts';
 import { createSyncLoop } from './sync-loop.ts';
 import type { TunnelPorts } from './tunnel-keeper.ts';
@@ -50,7 +50,7 @@ export interface ProxyHostOptions {
   readonly rules?: ServiceRulesOptions | undefined;
   /** The minimum time between two changes of the kernel's rules. Default 50. */
   readonly minSyncMs?: number | undefined;
-  /** How often the proxy looks for changes of its rules and routes by other programs. Default 300 000. */
+  /** How often an idle proxy compares all its rules with those of the kernel. Default 300 000. */
   readonly resyncMs?: number | undefined;
 }
 
@@ -94,7 +94,13 @@ export function createProxyHost(deps: ProxyHostDeps, options: ProxyHostOptions):
   });
   const loop = createSyncLoop(
     deps,
-    { minPauseMs: minSyncMs, rate, resyncMs, what: 'make Services work' },
+    {
+      minPauseMs: minSyncMs,
+      rate,
+      resyncMs,
+      isIntact: () => areInPlace(tables.map(({ rules }) => rules)),
+      what: 'make Services work',
+    },
     async (isResync) => {
       wanted.update(tables.map(({ family, table }) => ({ table, node: nodeInput(family) })));
       for (const { table, measured, rules } of tables) await measured.sync(() => rules.keepTable(table, isResync));

@@ -54,6 +54,19 @@ it('starts with the direct routes if the tunnel fails, and tries again', async (
   expect(paths()).toEqual(['10.0.0.2', 'trireme-vxlan4']);
 });
 
+it('restores lost routes and a deleted filter within 20 seconds, and changes nothing while they are there', async () => {
+  const { kernel, time, steps, paths } = await started();
+  steps();
+  await time.advance(100_000);
+  expect(steps()).toEqual([]);
+  kernel.routeTable.clear();
+  await time.advance(20_000);
+  expect([steps(), paths()]).toEqual([['add device'], ['10.0.0.2', 'trireme-vxlan4']]);
+  kernel.flush();
+  await time.advance(20_000);
+  expect(steps()).toEqual(['add rules', 'add device']);
+});
+
 it('restores rules that another program changed', async () => {
   const { kernel, time, steps } = await started();
   steps();

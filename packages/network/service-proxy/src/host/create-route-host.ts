@@ -6,6 +6,7 @@ import type { Node } from '@trireme/schema/types/core/v1';
 import { nodeLinkAnnotation } from '../between-nodes/node-link.ts';
 import { nodeRoutes, nodeTunnel } from '../between-nodes/node-routes.ts';
 import { nftFamily } from '../rule-set.ts';
+import { areInPlace } from './rule-keeper.ts';
 import { createSyncLoop } from './sync-loop.ts';
 import { createTunnelKeeper, type TunnelPorts } from './tunnel-keeper.ts';
 import { createWireGuardKeeper, type WireGuardSetup } from './wireguard-keeper.ts';
@@ -25,7 +26,7 @@ export interface RouteHostOptions {
   readonly nodeName: string;
   /** The range of all pods, or one of each family with a comma between them. */
   readonly clusterCidr: string;
-  /** How often the host looks for changes by other programs. */
+  /** How often an idle host compares everything. It looks for lost routes and tables more often. */
   readonly resyncMs: number;
 }
 
@@ -51,6 +52,7 @@ export function createRouteHost(deps: RouteHostDeps, options: RouteHostOptions):
     return { range, family, tunnel: tunnels && createTunnelKeeper(tunnels, logger, family) };
   });
   const attempted = createDeferred<void>();
+  let wanted: readonly NodeRoute[] = [];
   let unsubscribe = (): void => undefined;
 
   const sync = async (isResync: boolean): Promise<void> => {
@@ -61,12 +63,20 @@ export function createRouteHost(deps: RouteHostDeps, options: RouteHostOptions):
     await keepWireGuard?.(all, isResync).catch(collect);
     for (const { range, tunnel } of networks)
       await tunnel?.keep(nodeTunnel(all, nodeName, range), isResync).catch(collect);
-    const routes = networks.flatMap(({ family }) => nodeRoutes({ nodes: all, self: nodeName, family }));
-    await replaceRoutes(deps.routes, logger, routes).catch(collect);
+    wanted = networks.flatMap(({ family }) => nodeRoutes({ nodes: all, self: nodeName, family }));
+    await replaceRoutes(deps.routes, logger, wanted).catch(collect);
     attempted.resolve();
     if (errors.length > 0) throw errors[0];
   };
-  const loop = createSyncLoop(deps, { minPauseMs: 50, resyncMs, what: 'connect to the pods of other nodes' }, sync);
+  // The kernel drops the routes of a link that goes down or is deleted, so they also stand for the tunnels' devices.
+  const isIntact = async (): Promise<boolean> => {
+    const there = wanted.length > 0 ? await deps.routes.list() : [];
+    const present = new Map(there.map((route) => [route.cidr, route]));
+    const hasRoutes = wanted.every((route) => isSameRoute(route, present.get(route.cidr)));
+    return (await areInPlace(networks.map(({ tunnel }) => tunnel))) && hasRoutes;
+  };
+  const what = 'connect to the pods of other nodes';
+  const loop = createSyncLoop(deps, { minPauseMs: 50, resyncMs, isIntact, what }, sync);
 
   return {
     async start() {
@@ -91,6 +101,10 @@ function routeFacts({ metadata, spec, status }: Node): unknown {
   return [metadata.annotations?.[nodeLinkAnnotation], spec?.podCIDR, spec?.podCIDRs, status?.addresses];
 }
 
+function isSameRoute(route: NodeRoute, other: NodeRoute | undefined): boolean {
+  return other?.via === route.via && other.device === route.device;
+}
+
 /** Makes the proxy's routes equal to `wanted`. Throws if some routes could not be made; the others are in place then. */
 async function replaceRoutes(routes: RouteTable, logger: Logger, wanted: readonly NodeRoute[]): Promise<void> {
   const there = new Map((await routes.list()).map((route) => [route.cidr, route]));
@@ -98,7 +112,7 @@ async function replaceRoutes(routes: RouteTable, logger: Logger, wanted: readonl
   for (const route of wanted) {
     const known = there.get(route.cidr);
     there.delete(route.cidr);
-    if (known?.via === route.via && known.device === route.device) continue;
+    if (isSameRoute(route, known)) continue;
     // A failed route to one node must not cut off the other nodes.
     await routes.replace(route).catch((error: unknown) => {
       failed++;

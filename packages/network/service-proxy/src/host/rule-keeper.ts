@@ -20,6 +20,8 @@ export interface RuleKeeper {
    * the table.
    */
   keepTable(wanted: Pick<RuleTable, 'takeChange' | 'whole'>, compare: boolean): Promise<SyncKind>;
+  /** False if another program has deleted or replaced the table. Cheap, because it reads no rules. */
+  isInPlace(): Promise<boolean>;
 }
 
 export interface RuleKeeperDeps {
@@ -37,6 +39,8 @@ export function createRuleKeeper(deps: RuleKeeperDeps): RuleKeeper {
   let lastWanted: RuleSet | undefined;
   /** The kernel's listing of these rules; undefined if it was not read. */
   let listing: string | undefined;
+  /** The table that this keeper has made last. */
+  let made: { readonly family: RuleSet['family']; readonly handle: number | undefined } | undefined;
 
   const isIntact = async ({ family, table }: RuleSet): Promise<boolean> => {
     if (listing === undefined) return false;
@@ -55,6 +59,7 @@ export function createRuleKeeper(deps: RuleKeeperDeps): RuleKeeper {
     } else {
       const after = whole();
       await renew(deps, after);
+      made = { family: after.family, handle: await nft.handle?.(after.family) };
       await forget(deps, change ?? { after });
       listing = await nft.list(after.family);
     }
@@ -70,8 +75,19 @@ export function createRuleKeeper(deps: RuleKeeperDeps): RuleKeeper {
       listing ??= await nft.list(wanted.family);
       return kind;
     },
+    async isInPlace() {
+      if (!made || (await nft.handle?.(made.family)) === made.handle) return true;
+      // A saved copy of the table has the same listing, and the next comparison must still renew it.
+      listing = undefined;
+      logger.log('warn', 'another program deleted the packet filter of this node; restoring it');
+      return false;
+    },
     keepTable: (wanted, compare) => sync(wanted.takeChange(), () => wanted.whole(), compare),
   };
+}
+
+export async function areInPlace(keepers: readonly (Pick<RuleKeeper, 'isInPlace'> | undefined)[]): Promise<boolean> {
+  return !(await Promise.all(keepers.map((keeper) => keeper?.isInPlace()))).includes(false);
 }
 
 async function apply({ nft, refused }: RuleKeeperDeps, script: string): Promise<void> {

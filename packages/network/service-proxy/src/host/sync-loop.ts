@@ -1,6 +1,6 @@
 import { RetryLoop } from '@trireme/async';
 import { createDeferred, messageOf } from '@trireme/base';
-import type { Logger, Time } from '@trireme/ports';
+import type { Logger, Time, Timer } from '@trireme/ports';
 
 export interface SyncLoop {
   /** Requests a run soon. Requests before it begins are combined. */
@@ -18,9 +18,16 @@ export interface SyncLoopOptions {
   readonly rate?: { readonly burst: number; readonly everyMs: number };
   /** Without a request, the next run begins after this time. */
   readonly resyncMs: number;
+  /**
+   * A cheap look for changes by other programs, every `checkMs` and however busy the loop is. False starts a resync. It is not
+   * called during a run.
+   */
+  readonly isIntact?: () => Promise<boolean>;
   /** The purpose of a run, for the log: 'publish the cluster DNS'. */
   readonly what: string;
 }
+
+const checkMs = 15_000;
 
 /**
  * A `RetryLoop` with the rate limit, backoff and log message that the network hosts share. `isResync` is true for a run
@@ -35,9 +42,26 @@ export function createSyncLoop(
   const done = createDeferred<void>();
   /** The time at which a whole burst is allowed again. */
   let refilledMs = 0;
+  let isRunning = false;
+  let isDamaged = false;
+  let isStopped = false;
+  let timer: Timer | undefined;
+  const check = async (): Promise<void> => {
+    if (!isRunning && (await options.isIntact?.().catch(() => true)) === false) {
+      isDamaged = true;
+      loop.wake();
+    }
+    if (!isStopped) timer = time.after(checkMs, check);
+  };
   const loop = new RetryLoop(time, {
-    async run(_signal, isResync) {
-      await run(isResync);
+    async run(_signal, isPeriodic) {
+      if (options.isIntact) timer ??= time.after(checkMs, check);
+      const repairs = isDamaged;
+      isRunning = true;
+      await run(isPeriodic || repairs).finally(() => {
+        isRunning = false;
+      });
+      if (repairs) isDamaged = false;
       refilledMs = Math.max(refilledMs, time.monotonic()) + everyMs;
       done.resolve();
       return { afterMs: options.resyncMs };
@@ -48,5 +72,13 @@ export function createSyncLoop(
     onFailure: (error, retryMs) =>
       logger.log('warn', `could not ${options.what}, trying again`, { error: messageOf(error), retryMs }),
   });
-  return { request: () => loop.wake(), whenDone: () => done.promise, stop: () => loop.stop().then(done.resolve) };
+  return {
+    request: () => loop.wake(),
+    whenDone: () => done.promise,
+    stop() {
+      isStopped = true;
+      timer?.cancel();
+      return loop.stop().then(done.resolve);
+    },
+  };
 }

@@ -15,6 +15,8 @@ export interface TunnelPorts {
 export interface TunnelKeeper {
   /** Creates, changes or removes the tunnel. With `compare` it also repairs rules that other programs changed. */
   keep(wanted: GuardedTunnel | undefined, compare: boolean): Promise<void>;
+  /** See `RuleKeeper`. */
+  isInPlace(): Promise<boolean>;
 }
 
 /** Keeps the tunnel of one family. Its rules come before the device and go after it, so the tunnel is never open to all. */
@@ -24,6 +26,7 @@ export function createTunnelKeeper({ devices, nft }: TunnelPorts, logger: Logger
   // An earlier process may have left a tunnel.
   let mayExist = true;
   return {
+    isInPlace: async () => (await rules?.isInPlace()) ?? true,
     async keep(wanted, compare) {
       if (wanted) {
         mayExist = true;

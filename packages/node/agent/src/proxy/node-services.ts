@@ -8,6 +8,7 @@ import {
   createRoutes,
   createTunnels,
   createWireGuard,
+  restoreForwarding,
   tuneConntrack,
 } from '@trireme/adapter-host-network';
 import { ipFamilyOf, splitRanges } from '@trireme/base';
@@ -36,7 +37,7 @@ const openHealthPort: OpenHealthPort = async (host, port, answer) => {
   };
 };
 
-/** A firewall that starts or reloads removes the rules for pods. They return after this time at the latest. */
+/** A firewall that starts or reloads removes the rules for pods, and may switch forwarding off. Both return after this time at the latest. */
 const firewallRepeatMs = 30_000;
 
 /** The node's service proxy, its routes to the pods of other nodes, and its network policies. Rules and routes stay after `stop`. */
@@ -80,6 +81,11 @@ export function createNodeServices(context: NodeContext): NodePart {
     context,
     { minPauseMs: firewallRepeatMs, resyncMs: firewallRepeatMs, what },
     async () => {
+      const reset = await restoreForwarding(ranges.map(ipFamilyOf));
+      if (reset.length > 0)
+        logger.log('warn', 'another program reset kernel settings that pods need; restored them', {
+          reset: reset.join(),
+        });
       for (const range of ranges) await acceptTraffic({ name: `${clusterName}/${nodeName}`, ranges: [range] });
     },
   );

@@ -27,6 +27,8 @@ export interface FakeKernel {
   readonly routeTable: Map<string, NodeRoute>;
   /** Changes the table like another program. */
   meddle(): void;
+  /** As `nft flush ruleset`. */
+  flush(): void;
   refuse: ((what: string) => boolean) | undefined;
 }
 
@@ -46,7 +48,12 @@ function createFakeKernel(): FakeKernel {
     meddle() {
       tables.ip += ' meddled';
     },
+    flush() {
+      tables.ip = '';
+      tables.ip6 = '';
+    },
     nft: {
+      handle: async (family) => (tables[family] === '' ? undefined : 1),
       async apply(script) {
         await ask(script);
         scripts.push(script);
