@@ -41,8 +41,8 @@ export interface Machine {
   powerOff(): Promise<void>;
   /** Stops the services in order, then powers off. Needs systemd. */
   shutDown(): Promise<void>;
-  /** Boots. With systemd, the enabled units start. */
-  powerOn(): Promise<void>;
+  /** Boots. With systemd, the enabled units start, after `prepare` has changed the machine. */
+  powerOn(prepare?: () => Promise<unknown>): Promise<void>;
   /** Powers off and replaces the disk by a new one: no data, no installed program, no units. */
   wipeDisk(): Promise<void>;
   /** Takes effect at once, and stays after a boot. */
@@ -154,7 +154,7 @@ export function createMachine({ name, directory, systemd, plug, ...place }: Mach
       if (code !== 0) throw new Error(`${line} on ${name} ended with ${code}: ${stderr}`);
       return stdout;
     },
-    async powerOn() {
+    async powerOn(prepare) {
       if (on) return;
       if (namesIn(system).length === 0) formatDisk(disk, systemd);
       if (place.diskImage && !existsSync(image)) await formatImage(image, systemd);
@@ -167,6 +167,7 @@ export function createMachine({ name, directory, systemd, plug, ...place }: Mach
       await plug(on.pid);
       for (const line of ['link set lo up', 'link set eth0 up']) await machine.type(`ip ${line}`);
       await machine.setAddress(address);
+      await prepare?.();
       if (systemd) await untilUp(spawnInside(['node', join(import.meta.dirname, 'systemd/manager.ts')], 'pipe'), name);
     },
     async powerOff() {

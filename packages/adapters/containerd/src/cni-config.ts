@@ -3,6 +3,8 @@ import { podBridge } from '@trireme/ports';
 
 export const cniConfigName = '10-trireme.conflist';
 
+export const portmapPlugin = { type: 'portmap', capabilities: { portMappings: true }, snat: true } as const;
+
 export interface CniConfigOptions {
   /** The name of the network. It must be unique for each node, because CNI uses it as the key for cached results. */
   readonly network: string;
@@ -38,7 +40,7 @@ export function cniConfig(options: CniConfigOptions): string {
           ranges: splitRanges(options.podCidr).map((subnet) => [{ subnet }]),
         },
       },
-      { type: 'portmap', capabilities: { portMappings: true }, snat: true },
+      portmapPlugin,
     ],
   };
   return `${JSON.stringify(list, undefined, 2)}\n`;

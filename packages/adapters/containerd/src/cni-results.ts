@@ -1,9 +1,15 @@
 import { readdir, readFile, rm } from 'node:fs/promises';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
+import { pathsIn } from '@trireme/adapter-system';
 import type { NodePaths } from './node-paths.ts';
 
 // CNI caches the result of each network of each sandbox in a file. All nodes of the host share these directories.
 const resultDirectories = ['/var/lib/cni/results', '/var/lib/cni/cache/results'];
+
+/** The files with the results of this node's sandboxes. */
+export function cniResultFiles({ cniNetwork }: Pick<NodePaths, 'cniNetwork'>): readonly string[] {
+  return resultDirectories.flatMap(pathsIn).filter((file) => isOf(cniNetwork, basename(file)));
+}
 
 /** Removes the results of a node that is gone. */
 export function removeCniResults({ cniNetwork }: NodePaths, sandboxes: readonly string[]): Promise<void> {

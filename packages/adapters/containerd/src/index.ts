@@ -12,6 +12,7 @@
 export { type ConfigAddition, readConfigAdditions } from './config-additions.ts';
 export { closedPullEnvironment, defaultSandboxImage } from './containerd-config.ts';
 export { detectHost, type HostFacts, unpackedBusyboxPath } from './detect-host.ts';
+export { createHostPortRepair } from './host-ports.ts';
 export { busyboxNames, ensureBusyboxArchive, localBusyboxImage, localImages } from './image/busybox-images.ts';
 export { createImageArchive } from './image/oci-archive.ts';
 export { streamImage } from './image/stream-image.ts';

@@ -8,7 +8,7 @@ export interface ServiceUnit {
   /** Without secrets, because all users can read the unit. */
   readonly environment: Readonly<Record<string, string>>;
   readonly environmentFile: string;
-  /** The time for pods to end when the machine shuts down. Default 0: the service leaves them running. */
+  /** The time for pods to end when the machine shuts down. Default: a minute for an agent. */
   readonly shutdownMs?: number | undefined;
   /** Stands for the inputs of the service outside the unit, so that the text changes when the service needs a restart. */
   readonly revision?: string;
@@ -20,7 +20,7 @@ export interface ServiceUnit {
  */
 const startsAfter = {
   server: 'network-online.target',
-  agent: 'network-online.target remote-fs.target iscsid.service trireme-server.service',
+  agent: 'network-online.target remote-fs.target iscsid.service containerd.service crio.service trireme-server.service',
 } as const;
 
 const descriptions = {
@@ -33,7 +33,7 @@ const descriptions = {
  * the proxy continue, and the next start adopts them.
  */
 export function unitFile(unit: ServiceUnit): string {
-  const { part, command, environment, environmentFile, shutdownMs = 0, revision } = unit;
+  const { part, command, environment, environmentFile, shutdownMs = part === 'agent' ? 60_000 : 0, revision } = unit;
   const variables = Object.entries(environment).map(([name, value]) => `Environment=${quoteWord(`${name}=${value}`)}`);
   return `${revision ? `# Revision ${revision}\n` : ''}[Unit]
 Description=${descriptions[part]}

@@ -24,8 +24,8 @@ export const node = {
     'pod-manifest-path <path>': row('directory', 'a directory with static pods as YAML or JSON files'),
     'shutdown-grace-period <duration>': row(
       'duration',
-      'end all pods within this time when the machine shuts down; without systemd, when the agent ends',
-      { otherwise: 'pods continue' },
+      'end all pods for good within this time when the machine shuts down; without systemd, when the agent ends. 0: stop no pod',
+      { otherwise: 'under systemd, pods stop in order and run again after the boot' },
     ),
     'shutdown-grace-period-critical-pods <duration>': row('duration', 'the last part of that time, for critical pods', {
       default: 0,

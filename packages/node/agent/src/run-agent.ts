@@ -48,6 +48,7 @@ import { holdName, isNameLost } from './identity/hold-name.ts';
 import { identifyNode } from './identity/identify-node.ts';
 import { type NodeIdentity, readNodeIdentity } from './identity/node-identity.ts';
 import { noteRemoval } from './identity/removal.ts';
+import { keepHostPorts } from './keep-host-ports.ts';
 import { checkKernelParameters } from './kernel-parameters.ts';
 import { readMachineResolvConf } from './machine-resolv-conf.ts';
 import { findNodeAddress, nodeAddresses } from './node-address.ts';
@@ -67,7 +68,8 @@ import { rootCgroupOf } from './process-watchdog.ts';
 import { pullEnvironment } from './pull-environment.ts';
 import { labelsOf, maxPodsOf, taintsOf } from './registration.ts';
 import { withClusterRegistries } from './registries/with-cluster-registries.ts';
-import { isMachineStopping, shutdownGrace } from './shutdown-grace.ts';
+import { podsAtEnd, shutdownGrace } from './shutdown-grace.ts';
+import { suspendNode } from './suspend-node.ts';
 import { enterMountNamespace, type KubeletPaths, ownPaths, takePaths } from './take-paths.ts';
 import { createVolumeBackups, type VolumeBackups } from './volume-backups/volume-backups.ts';
 import { withVolumeCommands } from './volume-backups/with-volume-commands.ts';
@@ -80,7 +82,7 @@ export async function runAgent(flags: AgentOptions): Promise<void> {
   const startToken = readOptionalToken(options);
   // Check these options first, so that a mistake ends the command before it changes anything.
   const health = { eviction: evictionPolicy(options), imageDiskLimits: imageDiskLimits(options) };
-  const grace = shutdownGrace(options);
+  shutdownGrace(options);
   checkWireGuardOptions(options);
   const additions = await readAdditions(options);
   const { containerRuntimeEndpoint: endpoint } = options;
@@ -149,6 +151,8 @@ export async function runAgent(flags: AgentOptions): Promise<void> {
     ...flagsFor('proxy', { ...options, egress, httpAccessLog, httpThreads }),
   ];
   if (host) keepProxy(supervisor, root, proxyFlags);
+  const cni = host?.cniBin && setup.hasPodNetwork && { cniNetwork: paths.cniNetwork, cniBin: host.cniBin };
+  if (cni) tasks.start('keep the host ports', (signal) => keepHostPorts({ ...world, ...runtime }, cni, signal));
   // PersistentVolumes name this path, so it is the same with either choice of paths.
   const volumesDirectory = persistentVolumesDirectory({ rootDirectory: paths.kubelet });
   const places = { directory: volumesDirectory, podsDirectory: podsDirectory(seen) };
@@ -183,10 +187,14 @@ export async function runAgent(flags: AgentOptions): Promise<void> {
     giveUp(world, supervisor, error, noteIfRemoved),
   );
   const isAsked = await Promise.race([tasks.untilEnd().then((why) => why.startsWith('SIG')), lost.then(() => false)]);
-  if (isAsked && grace && (await isMachineStopping())) await kubelet.shutDown(grace);
-  else logger.log('info', 'ending; containers keep running');
+  const askedMs = time.monotonic();
+  const end = isAsked ? await podsAtEnd(options) : ({ type: 'leave' } as const);
+  if (end.type === 'end') await kubelet.shutDown(end.grace);
+  if (end.type === 'leave') logger.log('info', 'ending; containers keep running');
   supervisor.release();
   await Promise.all([tasks.stop(), kubelet.stop()]);
+  const node = { ...runtime, name: nodeName, address, rootDirectory: seen.rootDirectory };
+  if (end.type === 'suspend') await suspendNode({ time, logger, client }, node, askedMs + end.limitMs);
   runtime.close();
   process.exit();
 }
@@ -297,7 +305,8 @@ async function startKubelet(
   });
   // The library is large, and few pods have certificates.
   const createPodKey = async (keyType: string) => (await import('@trireme/pki')).createPodKey(keyType);
-  const ports = { ...runtime, createPodKey, time, random, logger, metrics, client, volumeKeeper: backups.keeper };
+  const ofMachine = { ...runtime, createPodKey, readNodeDns: readMachineResolvConf };
+  const ports = { ...ofMachine, time, random, logger, metrics, client, volumeKeeper: backups.keeper };
   const agent = createNodeAgent(ports, {
     nodeName,
     facts: { ...(await readMachineFacts(root)), maxPods, reserved, internalIps: addresses, externalIps },
@@ -321,7 +330,6 @@ async function startKubelet(
     rootCgroup: rootCgroupOf(paths),
     clusterDns: [network.dnsAddress],
     clusterDomain: network.clusterDomain,
-    nodeDns: await readMachineResolvConf(),
     port: server.addresses[0]?.port ?? port,
     podCidrs: splitRanges(podCidr),
   });

@@ -1,19 +1,29 @@
 import { expect, it } from 'vitest';
 import type { AgentOptions } from './agent-options.ts';
-import { isMachineStopping, shutdownGrace } from './shutdown-grace.ts';
+import { podsAtEnd, shutdownGrace } from './shutdown-grace.ts';
 
 const grace = (shutdownGracePeriod?: number, shutdownGracePeriodCriticalPods?: number) =>
   shutdownGrace({ shutdownGracePeriod, shutdownGracePeriodCriticalPods } as AgentOptions);
 
-it('is off by default, and keeps a part of the time for critical pods', () => {
+it('ends no pod by default, and keeps a part of the time for critical pods', () => {
   expect([grace(), grace(0), grace(30, 10)]).toEqual([undefined, undefined, { totalMs: 30, criticalMs: 10 }]);
   expect(() => grace(10, 30)).toThrow('cannot be longer');
 });
 
+const end = { type: 'end', grace: { totalMs: 60_000, criticalMs: 0 } };
+const leave = { type: 'leave' };
+
 it.each([
-  ['without systemd', false, '', true],
-  ['while systemd shuts the machine down', true, 'stopping\n', true],
-  ['while systemd restarts the service', true, 'running\n', false],
-])('knows whether the machine stops %s', async (_, hasSystemd, stdout, expected) => {
-  expect(await isMachineStopping(hasSystemd, async () => ({ stdout, stderr: '', code: 0 }))).toBe(expected);
+  ['without systemd', undefined, undefined, '', leave],
+  ['without systemd, with a period', 60_000, undefined, '', end],
+  ['at a restart of the service', undefined, 'running', '', leave],
+  ['at a restart of the service, with a period', 60_000, 'degraded', '', leave],
+  ['at a shutdown', undefined, 'stopping', '1min 30s', { type: 'suspend', limitMs: 85_000 }],
+  ['at a shutdown, if the unit is unknown', undefined, 'stopping', '', { type: 'suspend', limitMs: 25_000 }],
+  ['at a shutdown without a limit', undefined, 'stopping', 'infinity', { type: 'suspend', limitMs: 1_495_000 }],
+  ['at a shutdown, with a period', 60_000, 'stopping', '', end],
+  ['at a shutdown, with the period 0', 0, 'stopping', '', leave],
+])('decides about the pods %s', async (_, shutdownGracePeriod, state, timeout, wanted) => {
+  const systemctl = async (verb?: string) => (verb === 'show' ? `TimeoutStopUSec=${timeout}` : (state ?? ''));
+  expect(await podsAtEnd({ shutdownGracePeriod } as AgentOptions, state !== undefined && systemctl)).toEqual(wanted);
 });

@@ -4,7 +4,7 @@ import { CodedError } from '@trireme/base';
 import type { ShutdownGrace } from '@trireme/kubelet';
 import type { AgentOptions } from './agent-options.ts';
 
-/** The time for pods when the machine is switched off. Undefined if the options ask for none: then pods continue to run. */
+/** The time for pods to end for good when the machine is switched off. Undefined if the options give none. */
 export function shutdownGrace(options: AgentOptions): ShutdownGrace | undefined {
   const { shutdownGracePeriod: totalMs = 0, shutdownGracePeriodCriticalPods: criticalMs = 0 } = options;
   if (criticalMs > totalMs) {
@@ -16,13 +16,47 @@ export function shutdownGrace(options: AgentOptions): ShutdownGrace | undefined 
   return totalMs > 0 ? { totalMs, criticalMs } : undefined;
 }
 
+/** What an agent does with its pods when a signal ends it. */
+export type PodsAtEnd =
+  | { readonly type: 'leave' }
+  /** As upstream's graceful node shutdown: the pods fail, and their controllers replace them. */
+  | { readonly type: 'end'; readonly grace: ShutdownGrace }
+  /** Their containers stop in order, and the same pods run again after the boot. */
+  | { readonly type: 'suspend'; readonly limitMs: number };
+
+/** Runs systemctl and returns its output. */
+type Systemctl = (...args: readonly string[]) => Promise<string>;
+
+const systemctl: Systemctl = async (...args) =>
+  (await runCommand('systemctl', args, { timeoutMs: 5000 })).stdout.trim();
+
+/** The shortest time limit that a unit of the agent has had. */
+const assumedStopTimeoutMs = 30_000;
+/** systemd forces a shutdown after 30 minutes. */
+const longestStopMs = 1_500_000;
+/** For the agent's own end, before systemd kills it. */
+const reserveMs = 5000;
+
 /**
- * Whether a signal to end this process means that the machine is switched off. systemd also ends services to restart them.
- * Without systemd, every signal means that.
+ * systemd also ends services to restart them, so only its state tells a shutdown. Without systemd, every signal counts as one
+ * if --shutdown-grace-period is given, and none otherwise.
  */
-export async function isMachineStopping(
-  hasSystemd = existsSync('/run/systemd/system'),
-  ask = () => runCommand('systemctl', ['is-system-running']),
-): Promise<boolean> {
-  return !hasSystemd || (await ask()).stdout.trim() === 'stopping';
+export async function podsAtEnd(
+  options: AgentOptions,
+  ask: Systemctl | false = existsSync('/run/systemd/system') && systemctl,
+): Promise<PodsAtEnd> {
+  const grace = shutdownGrace(options);
+  if (!ask) return grace ? { type: 'end', grace } : { type: 'leave' };
+  if (options.shutdownGracePeriod === 0 || (await ask('is-system-running')) !== 'stopping') return { type: 'leave' };
+  if (grace) return { type: 'end', grace };
+  const timeoutMs = stopTimeoutMs(await ask('show', '--property=TimeoutStopUSec', 'trireme-agent.service'));
+  return { type: 'suspend', limitMs: Math.max(timeoutMs / 2, timeoutMs - reserveMs) };
+}
+
+/** Reads 'TimeoutStopUSec=1min 30s'. */
+function stopTimeoutMs(shown: string): number {
+  const value = /^TimeoutStopUSec=(.*)$/m.exec(shown)?.[1] ?? '';
+  const count = (unit: string): number => Number(new RegExp(`([\\d.]+)${unit}\\b`).exec(value)?.[1] ?? 0);
+  const ms = 1000 * (3600 * count('h') + 60 * count('min') + count('s'));
+  return value === 'infinity' ? longestStopMs : Math.min(ms || assumedStopTimeoutMs, longestStopMs);
 }

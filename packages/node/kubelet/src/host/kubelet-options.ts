@@ -48,6 +48,8 @@ export interface NodePorts {
   readonly storage?: StorageDrivers | undefined;
   /** Absent: the node has no device plugins. */
   readonly devicePlugins?: DevicePlugins | undefined;
+  /** Reads the resolv.conf of the node for each new sandbox. Absent: the option `nodeDns` counts. */
+  readonly readNodeDns?: (() => Promise<DnsSettings>) | undefined;
   /** Absent: pods get no certificates. */
   readonly createPodKey?: CreatePodKey | undefined;
   /** Absent: pods start once their ResourceClaims are allocated, without a driver and without devices. */

@@ -217,6 +217,7 @@ export function createPodParts(
       { runtime, time },
       options.localImages ?? {},
     ),
+    readNodeDns: ports.readNodeDns,
     isolation: createPodIsolation({ objects, files, paths: settings, features }),
   };
   const manager = createPodManager(

@@ -4,7 +4,7 @@ import type { EventRecorder } from '@trireme/client';
 import type { CancelSignal, ContainerRuntime, NodeFiles, Time } from '@trireme/ports';
 import { deviceClaimsOf } from '@trireme/rules/devices';
 import type { Pod } from '@trireme/schema/types/core/v1';
-import { dnsWarnings } from '../../sandbox/pod-network-files.ts';
+import { type DnsSettings, dnsWarnings } from '../../sandbox/pod-network-files.ts';
 import { type PodSettings, sandboxConfig } from '../../sandbox/sandbox-config.ts';
 import { allocationOf } from '../../sync/allocation.ts';
 import { withSandbox, withSandboxFailure } from '../../sync/memory.ts';
@@ -19,6 +19,8 @@ export interface SandboxDeps {
   readonly time: Time;
   readonly recorder: EventRecorder;
   readonly settings: PodSettings;
+  /** See `NodePorts`. */
+  readonly readNodeDns?: (() => Promise<DnsSettings>) | undefined;
   readonly isolation: PodIsolation;
   readonly cgroups: CgroupKeeper;
   readonly claims: Pick<PreparedClaims, 'prepare' | 'release' | 'holds'>;
@@ -26,7 +28,7 @@ export interface SandboxDeps {
 
 /** Prepares the ResourceClaims of a pod, and creates its control group, its log directory and its sandbox. */
 export async function createSandbox(
-  { runtime, files, time, recorder, settings, isolation, cgroups, claims }: SandboxDeps,
+  { runtime, files, time, recorder, settings, readNodeDns, isolation, cgroups, claims }: SandboxDeps,
   pod: Pod,
   attempt: number,
   signal: CancelSignal,
@@ -36,8 +38,8 @@ export async function createSandbox(
     const nowMs = time.now();
     return (memory) => withSandboxFailure(memory, nowMs);
   };
-  for (const message of dnsWarnings(pod, settings.clusterDns))
-    recorder.event(pod, 'Warning', 'DNSConfigForming', message);
+  const clusterDns = readNodeDns ? { ...settings.clusterDns, node: await readNodeDns() } : settings.clusterDns;
+  for (const message of dnsWarnings(pod, clusterDns)) recorder.event(pod, 'Warning', 'DNSConfigForming', message);
   try {
     if (deviceClaimsOf(pod).length > 0) await unlessAborted(claims.prepare(pod, signal), signal);
   } catch (error) {
@@ -45,7 +47,7 @@ export async function createSandbox(
   }
   if (signal.aborted) return unchanged;
   try {
-    const config = sandboxConfig(pod, attempt, settings, await isolation.forSandbox(pod));
+    const config = sandboxConfig(pod, attempt, { ...settings, clusterDns }, await isolation.forSandbox(pod));
     const problem = await cgroups.prepare(pod);
     if (problem !== undefined) return failed('FailedCreatePodContainer', problem);
     await files.makeDirectory(config.logDirectory, { mode: 0o755 });
