@@ -3,6 +3,8 @@ import { dirname, join } from 'node:path';
 import { releaseFiles } from '@trireme/adapter-installation';
 import { bundledProgram } from '@trireme/programs';
 
+export const lastReleaseCommit = '40684a1a';
+
 export interface ProgramCopy {
   /** The part of the copy's version after the plus sign. */
   readonly build: string;

@@ -9,6 +9,7 @@
  * await machine.type('./trireme setup --cluster-name my-cluster');
  * await network.close();
  */
-export { copyProgram } from './copy-program.ts';
+export { copyProgram, lastReleaseCommit } from './copy-program.ts';
+export { consoleBlocks, followGuide } from './follow-guide.ts';
 export type { Machine } from './machine.ts';
 export { createNetwork, type Network } from './network.ts';

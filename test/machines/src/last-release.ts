@@ -1,9 +1,9 @@
 import { canRunContainers, eventually, hasCommit, releasedProgram, waitLimit } from '@trireme/programs';
 import { expect } from 'vitest';
+import { lastReleaseCommit as commit } from './copy-program.ts';
 import { createSystemdMachines, type Machine } from './machines.ts';
 import { startWriter } from './start-writer.ts';
 
-const commit = '40684a1a';
 export const lastVersion = /^0\.3\.0\+/;
 
 export function canRunLastRelease(): boolean {

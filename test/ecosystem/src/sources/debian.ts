@@ -36,11 +36,17 @@ export function debianPackages({ suite, packages, dependencies = false }: Debian
   });
 }
 
-/** Options for an apt that keeps all its state in one directory, and uses the mirror that this machine uses. */
-async function aptOptions(state: string, suite: string): Promise<readonly string[]> {
+/** The URL of the mirror that this machine uses. */
+export async function debianMirror(): Promise<string> {
   const targets = ['indextargets', '--format', '$(REPO_URI)', 'Created-By: Packages', 'Component: main'];
   const mirror = /^.*\/debian\/?$/m.exec(await download('a mirror of Debian', 'apt-get', targets))?.[0];
   if (!mirror) throw new Unavailable('needs a mirror of Debian: run apt-get update on a machine with Debian');
+  return mirror;
+}
+
+/** Options for an apt that keeps all its state in one directory. */
+async function aptOptions(state: string, suite: string): Promise<readonly string[]> {
+  const mirror = await debianMirror();
   for (const directory of ['lists', 'archives']) mkdirSync(join(state, directory, 'partial'), { recursive: true });
   const keys = '/usr/share/keyrings/debian-archive-keyring.gpg';
   writeFileSync(join(state, 'sources.list'), `deb [signed-by=${keys}] ${mirror} ${suite} main\n`);

@@ -1,0 +1,38 @@
+import { deepEqual } from 'node:assert/strict';
+import { consoleBlocks } from '@trireme/machines';
+import { accidentStages } from './accident-stages.ts';
+import { offerProgram } from './fill-nas.ts';
+import { type Rig, readGuide, type Stage } from './rig.ts';
+
+/** Each scenario gets new guests. Its stages build on each other, so it ends at the first failure. */
+export const scenarios: ReadonlyMap<string, (rig: Rig) => readonly Stage[]> = new Map([
+  ['database', (rig: Rig) => [bootStage(rig), ...accidentStages(rig)]],
+  ['guide', (rig: Rig) => [bootStage(rig), ...guideStages(rig)]],
+]);
+
+function bootStage({ router, boot, guests }: Rig): Stage {
+  return {
+    name: 'boot three guests',
+    async run() {
+      router.switchOn();
+      await boot(...guests);
+    },
+  };
+}
+
+/** One stage for each section of the guide, with this checkout. */
+function guideStages(rig: Rig): readonly Stage[] {
+  const guide = readGuide();
+  offerProgram(rig.nas, 'trireme-first');
+  const sections = [...guide.matchAll(/^## (.*)$/gm)].map(([, heading = '']) => ({
+    name: heading.toLowerCase(),
+    async run() {
+      await rig.follow(consoleBlocks(guide, heading).flat());
+    },
+  }));
+  const nothingIsLeft = async (): Promise<void> => {
+    const list = 'ls -d /opt/trireme /var/lib/trireme /etc/trireme /etc/systemd/system/trireme*; pgrep -a containerd';
+    for (const guest of rig.guests) deepEqual([guest.name, (await guest.run(list)).stdout], [guest.name, '']);
+  };
+  return [...sections, { name: 'nothing is left', run: nothingIsLeft }];
+}
