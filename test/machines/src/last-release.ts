@@ -12,10 +12,15 @@ export function canRunLastRelease(): boolean {
   return false;
 }
 
+/** The command of the last release. */
+export function lastProgram(): string {
+  const directory = releasedProgram(commit);
+  return `env TRIREME_ROOT=${directory} node ${directory}/dist/trireme.mjs`;
+}
+
 /** Three machines that the last release has set up, with a Secret and a running pod, and a laptop that writes all the time. */
 export async function startLastRelease(clusterName: string) {
-  const directory = releasedProgram(commit);
-  const old = `env TRIREME_ROOT=${directory} node ${directory}/dist/trireme.mjs`;
+  const old = lastProgram();
   const machines = await createSystemdMachines(clusterName, 'm1', 'm2', 'm3', 'laptop');
   const [m1, m2, m3, laptop] = machines as [Machine, Machine, Machine, Machine];
   const [token] = /trireme\.server\.\S+/.exec(await m1.type(`${old} setup --cluster-name ${clusterName}`)) ?? [];

@@ -26,12 +26,15 @@ export { releaseFiles } from './release-files.ts';
 export {
   currentRelease,
   installationPaths,
+  installedReleases,
   installRelease,
   type Release,
+  releaseNamed,
   removeOldReleases,
   startProblem,
   switchRelease,
 } from './releases.ts';
+export { enableDurably, removeResumeUnit, writeResumeUnit } from './resume-unit.ts';
 export { removeService, type ServiceFiles, serviceFiles, writeService } from './service-files.ts';
 export { dataDirFlag, joinFlags, recordFirstCommand, setupLine } from './setup-line.ts';
 export { hasSystemd, lastLogLines, systemctl, unitState } from './systemd.ts';

@@ -3,7 +3,14 @@ import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync 
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { currentRelease, installationPaths, installRelease, removeOldReleases, switchRelease } from './releases.ts';
+import {
+  currentRelease,
+  installationPaths,
+  installedReleases,
+  installRelease,
+  removeOldReleases,
+  switchRelease,
+} from './releases.ts';
 import { commandOfUnit, environmentText, parseEnvironment, unitFile } from './unit-file.ts';
 
 function directoryWith(files: Readonly<Record<string, string>>): string {
@@ -52,6 +59,16 @@ it('installs releases that work without their source, and switches between them'
   removeOldReleases([], root);
   expect([run(), readdirSync(installationPaths(root).releases)]).toEqual(['1\n', [one.name]]);
   expect(() => switchRelease(two.name, root)).toThrow('is missing');
+});
+
+it('installs a program once for each Node.js, and ignores what a power cut has left', () => {
+  const root = directoryWith({ 'opt/trireme/releases/half.unfinished/trireme': '' });
+  const from = checkout('1');
+  const releases = [installRelease(from, root), installRelease({ ...from, nodeVersion: '26.2.0' }, root)];
+  expect(installedReleases(root)).toEqual(releases);
+  expect(releases.map(({ nodeVersion }) => nodeVersion)).toEqual([undefined, '26.2.0']);
+  removeOldReleases([], root);
+  expect(readdirSync(installationPaths(root).releases)).toEqual([]);
 });
 
 it('leaves nothing of a program that does not start', () => {

@@ -13,7 +13,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import { linkTarget, namesIn, readJsonFile, syncDirectory } from '@trireme/adapter-system';
+import { linkTarget, namesIn, pathsIn, readJsonFile, syncDirectory } from '@trireme/adapter-system';
 import { CodedError } from '@trireme/base';
 import { type ReleaseFiles, releaseFiles } from './release-files.ts';
 
@@ -24,6 +24,8 @@ export interface Release {
   readonly directory: string;
   /** The script that starts it. */
   readonly command: string;
+  /** Only if an upgrade has brought its Node.js. The name then ends with it. */
+  readonly nodeVersion?: string;
 }
 
 /** Where the program is installed. `root` is '/' except in tests. */
@@ -48,7 +50,12 @@ export interface ReleaseSource {
   readonly source: string;
   /** The Node.js that runs the release. Default: that of this process. */
   readonly node?: string;
+  /** The version of `node`. With it, the release is installed beside one of the same program on another Node.js. */
+  readonly nodeVersion?: string | undefined;
 }
+
+/** The end of the name of a directory that is being written or removed. */
+const unfinishedMark = '.unfinished';
 
 const launcher = `#!/bin/sh
 # Starts this release. Its processes keep using this directory when the link "current" changes.
@@ -67,11 +74,11 @@ exec sh "$root/launch.sh" "$root/node" "$root/dist/trireme.mjs" "$@"
  * Copies a program into the directory of releases, and checks that the copy starts. A release appears whole or not at all, and one
  * that is there and starts is kept. Services use it after `switchRelease`.
  */
-export function installRelease({ source, node = process.execPath }: ReleaseSource, root = '/'): Release {
+export function installRelease({ source, node = process.execPath, nodeVersion }: ReleaseSource, root = '/'): Release {
   const files = releaseFiles(source);
-  const release = releaseNamed(releaseName(source, files), root);
+  const release = releaseNamed(releaseName(source, files) + (nodeVersion ? `-node${nodeVersion}` : ''), root);
   if (startProblem(release.command) === undefined) return release;
-  const unfinished = `${release.directory}.unfinished`;
+  const unfinished = release.directory + unfinishedMark;
   rmSync(unfinished, { recursive: true, force: true });
   try {
     for (const [path, from] of files) writeReleaseFile(join(unfinished, path), readFileSync(from), 0o644);
@@ -83,11 +90,12 @@ export function installRelease({ source, node = process.execPath }: ReleaseSourc
         'bad-release',
         `install the program in ${release.directory}: the copy does not start: ${problem}`,
       );
-    for (const directory of new Set([...files.keys()].map((path) => dirname(join(unfinished, path)))))
-      syncDirectory(directory);
+    const directories = new Set([...files.keys()].map((path) => dirname(path)));
+    for (const directory of directories) directories.add(dirname(directory));
+    for (const directory of directories) syncDirectory(join(unfinished, directory));
     rmSync(release.directory, { recursive: true, force: true });
     renameSync(unfinished, release.directory);
-    syncDirectory(dirname(release.directory));
+    for (const above of ['..', '../..', '../../..']) syncDirectory(join(release.directory, above));
   } finally {
     rmSync(unfinished, { recursive: true, force: true });
   }
@@ -111,17 +119,30 @@ export function currentRelease(root = '/'): Release | undefined {
   return target === '' ? undefined : releaseNamed(basename(target), root);
 }
 
+/** Only whole releases: a power cut can leave a part of one. */
+export function installedReleases(root = '/'): readonly Release[] {
+  const names = namesIn(installationPaths(root).releases).filter((name) => !name.endsWith(unfinishedMark));
+  return names.map((name) => releaseNamed(name, root));
+}
+
 /** Removes all releases but the current one and those in `kept`. */
 export function removeOldReleases(kept: readonly string[], root = '/'): void {
   const { releases } = installationPaths(root);
   const used = [...kept, currentRelease(root)?.name];
-  for (const name of namesIn(releases))
-    if (!used.includes(name)) rmSync(join(releases, name), { recursive: true, force: true });
+  const removeUnfinished = (): void => {
+    for (const path of pathsIn(releases))
+      if (path.endsWith(unfinishedMark)) rmSync(path, { recursive: true, force: true });
+  };
+  removeUnfinished();
+  for (const { name, directory } of installedReleases(root))
+    if (!used.includes(name)) renameSync(directory, directory + unfinishedMark);
+  removeUnfinished();
 }
 
-function releaseNamed(name: string, root: string): Release {
+export function releaseNamed(name: string, root = '/'): Release {
   const directory = join(installationPaths(root).releases, name);
-  return { name, directory, command: join(directory, 'trireme') };
+  const nodeVersion = /-node(\d+\.\d+\.\d+)$/.exec(name)?.[1];
+  return { name, directory, command: join(directory, 'trireme'), ...(nodeVersion && { nodeVersion }) };
 }
 
 function releaseName(source: string, files: ReleaseFiles): string {
@@ -166,6 +187,8 @@ export function startProblem(command: string, attempts = 1000): string | undefin
 function replaceLink(link: string, target: string): void {
   const unfinished = `${link}.${process.pid}`;
   mkdirSync(dirname(link), { recursive: true });
+  // After a power cut, a process with the same id can find it.
+  rmSync(unfinished, { force: true });
   symlinkSync(target, unfinished);
   renameSync(unfinished, link);
   syncDirectory(dirname(link));

@@ -98,7 +98,7 @@ export function environmentText(environment: Readonly<Record<string, string>>): 
 }
 
 /** systemd replaces `$NAME` by the variable's value, also within quotes, so each `$` is doubled. */
-function quoteArgument(text: string): string {
+export function quoteArgument(text: string): string {
   return quoteWord(text.replaceAll('$', '$$$$'));
 }
 

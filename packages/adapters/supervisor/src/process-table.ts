@@ -39,6 +39,8 @@ export interface SupervisorState extends Life {
   readonly pid: number;
   readonly startMark: string;
   readonly startedAtMs: number;
+  /** The version of its program. It stays in the table after the end. Absent before 0.4. */
+  readonly version?: string;
 }
 
 export interface ProcessTable {

@@ -11,6 +11,7 @@ import {
   type SupervisorState,
   writeProcessTable,
 } from './process-table.ts';
+import { thisVersion } from './program-version.ts';
 import { firstLife, type Life, nextLife, restartDelayMs } from './restart-delay.ts';
 import { boundLogs, type LogLimits } from './rotate-log.ts';
 import { spawnDetached } from './spawn-detached.ts';
@@ -71,7 +72,7 @@ class ProcessSupervisor implements Supervisor {
     invariant(startMark, 'a running process has a start mark');
     this.#deps = deps;
     this.#tableFile = tableFile;
-    this.#self = { pid: process.pid, startMark, startedAtMs: deps.time.now(), ...life };
+    this.#self = { pid: process.pid, startMark, startedAtMs: deps.time.now(), ...life, version: thisVersion() };
     this.#before = (readProcessTable(tableFile)?.processes ?? []).filter(isRunning);
     this.#tasks = new TaskGroup((task, error) =>
       deps.logger.log('error', `cannot ${task}`, { error: messageOf(error) }),

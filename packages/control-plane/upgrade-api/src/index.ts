@@ -7,6 +7,7 @@ export {
   type Change,
   type Goal,
   type Job,
+  type NodeJs,
   nodeUpgradePath,
   type Order,
   type PartPlace,

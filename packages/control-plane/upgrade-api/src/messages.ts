@@ -6,10 +6,12 @@ export const versionPath = '/trireme/v1/version';
 /** For administrators, at a member and at a kubelet: GET returns a `PartState`, and POST starts an `Order`. */
 export const upgradePath = '/trireme/v1/upgrade';
 
-/** Routes below `upgradePath`. Kubelets have only the first. */
+/** Routes below `upgradePath`. Kubelets have only the first two. */
 export const upgradePaths = {
   /** PUT stores the archive of a program. The header `x-trireme-sha256` has its checksum. */
   program: `${upgradePath}/program`,
+  /** PUT stores an executable of Node.js, with the same header. Since 0.4. */
+  nodeJs: `${upgradePath}/nodejs`,
   /** POST of a `Goal` starts a process on the member's machine that upgrades the whole cluster. */
   start: `${upgradePath}/start`,
   /** POST makes another member the leader. */
@@ -18,9 +20,16 @@ export const upgradePaths = {
   finalize: `${upgradePath}/finalize`,
 } as const;
 
-/** A member passes requests for this path, and for `/program` below it, to the node. */
+/** A member passes requests for this path, and for `/program` and `/nodejs` below it, to the node. */
 export function nodeUpgradePath(nodeName: string): string {
   return `${upgradePath}/nodes/${nodeName}`;
+}
+
+export interface NodeJs {
+  /** '26.10.0' */
+  readonly version: string;
+  /** 'linux-x64' */
+  readonly platform: string;
 }
 
 /** What the operator asked for. */
@@ -35,6 +44,10 @@ export interface Goal {
   readonly allowsNoRollback: boolean;
   /** The id of an earlier run that has stopped without ending. */
   readonly replaces?: string | undefined;
+  /** The names of nodes that keep their version, and whose health does not count. */
+  readonly without?: readonly string[] | undefined;
+  /** For each machine of that platform that runs an older Node.js. */
+  readonly nodeJs?: NodeJs | undefined;
 }
 
 /** Work for the machine of one member or node. A repeated order with the same id has no further effect. */
@@ -45,6 +58,8 @@ export interface Order extends Pick<Goal, 'timeoutMs' | 'allowsNoRollback'> {
   readonly version: string;
   /** The version that runs now. */
   readonly running?: string | undefined;
+  /** The version of the Node.js that comes with the program. Absent: the part keeps its own. */
+  readonly nodeJs?: string | undefined;
 }
 
 /** Where a member or node is on its machine. */
@@ -57,6 +72,8 @@ export interface PartPlace {
   readonly keeper?: { readonly clusterName: string; readonly process: string } | undefined;
   /** The directory of the new program. Absent: it is installed already, or was uploaded. */
   readonly source?: string | undefined;
+  /** The executable of the new Node.js. Absent: as for `source`. */
+  readonly nodeJsFile?: string | undefined;
 }
 
 export interface Job extends Pick<Order, 'id' | 'type' | 'version'> {
@@ -80,4 +97,8 @@ export interface PartState {
   readonly changes: readonly Change[];
   /** The versions that the machine has installed. */
   readonly installed: readonly string[];
+  /** The Node.js that runs the part. Absent if it cannot be changed: 0.3 takes none from another machine. */
+  readonly nodeJs?: NodeJs | undefined;
+  /** The versions of Node.js that upgrades have brought to the machine. */
+  readonly installedNodeJs?: readonly string[] | undefined;
 }

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { switchRelease } from '@trireme/adapter-installation';
 import { thisVersion } from '@trireme/adapter-supervisor';
-import { memberRecordFile } from '@trireme/membership/node';
+import { memberProcessTable, memberRecordFile } from '@trireme/membership/node';
 import { expect, it, onTestFinished } from 'vitest';
 import { findEarlierStart } from './machine-parts.ts';
 import { installService } from './one-service.ts';
@@ -27,10 +27,10 @@ function createMachine({ hasData = true } = {}) {
     root,
     write,
     unit: () => readFileSync(join(root, unitPath), 'utf8'),
-    install: () =>
+    install: (flags = {}) =>
       installService(
         { root, isAdministrator: true, systemctl: undefined },
-        { ...request, dataDir: join(root, 'data') },
+        { ...request, ...flags, dataDir: join(root, 'data') },
       ),
     putRelease(version: string): void {
       putProgram('opt/trireme/releases/one', version);
@@ -71,6 +71,23 @@ it('replaces a program that is gone, and any program of a machine that has not j
   for (const { install, unit } of [joined, fresh]) {
     install();
     expect(unit()).not.toContain('/checkout/');
+  }
+});
+
+it.each([
+  ['0.5.0+later', '0.5.0+later'],
+  [undefined, '0.3 or older'],
+])('refuses data that %s has used last, if its program is gone or overwritten', (version, text) => {
+  const [uninstalled, overwritten] = [createMachine(), createMachine()];
+  overwritten.runCheckout(thisVersion());
+  for (const { write, install } of [uninstalled, overwritten]) {
+    const ranWith = (version: string | undefined) =>
+      write(memberProcessTable('data'), JSON.stringify({ supervisor: { version }, processes: [] }));
+    ranWith(version);
+    expect(install).toThrow(`last used by Trireme ${text}`);
+    install({ allowsOtherRelease: true });
+    ranWith(thisVersion());
+    install();
   }
 });
 

@@ -12,6 +12,7 @@ export interface ServiceRequest extends Service {
   readonly dataDir: string;
   /** The user's arguments, for messages. */
   readonly line: string;
+  readonly allowsOtherRelease?: boolean | undefined;
   readonly print: boolean;
   readonly start: boolean;
 }
@@ -23,7 +24,7 @@ export function installService(host: ServiceHost, request: ServiceRequest): stri
   if (request.print) return unit;
   requireAdministrator(host);
   const dataDirs = [dataDir, dataDirectoryOf('server'), dataDirectoryOf('agent')];
-  refuseOtherRelease({ dataDirs, starts: [findEarlierStart(part, dataDir, host.root)] }, request.line, host.root);
+  refuseOtherRelease({ dataDirs, starts: [findEarlierStart(part, dataDir, host.root)] }, request, host.root);
   if (!ownRelease(host.root)) requireLastingPlace(programRoot());
   startService(host, request, { start });
   if (!host.systemctl)

@@ -48,7 +48,7 @@ export async function runSetup(flags: FlagReader, request: SetupRequest): Promis
   const progress = createProgress();
   const plan = planMachine(flags, request);
   const dataDirs = [flags.optionsOf('server', plan.config).dataDir, flags.optionsOf('agent', plan.config).dataDir];
-  refuseOtherRelease({ dataDirs, starts: Object.values(plan.earlier) }, request.line);
+  refuseOtherRelease({ dataDirs, starts: Object.values(plan.earlier) }, request);
   const planned = plan.withServer ? flags.optionsOf('server', plan.config) : undefined;
   await prepareHost(progress, planned, flags.optionsOf('agent', plan.config), request);
   const undo = prepareUndo();

@@ -5,6 +5,8 @@ import type { ServerOptions } from '@trireme/server';
 export interface SetupRequest {
   /** The user's arguments, for messages. */
   readonly line: string;
+  /** Takes over data that another release has used, without an upgrade. */
+  readonly allowsOtherRelease?: boolean | undefined;
   /** The flags of the command line, without the token. */
   readonly given: readonly ConfigEntry[];
   /** `given` includes a file of `--config`, which may be the same for servers and nodes. */

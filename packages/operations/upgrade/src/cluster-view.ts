@@ -17,10 +17,14 @@ export interface Part {
   readonly isLocal: boolean;
   /** Absent if it cannot be asked. */
   readonly state?: PartState | undefined;
+  /** Why it cannot be asked. */
+  readonly stateProblem?: string | undefined;
 }
 
 export interface ClusterView {
   readonly parts: readonly Part[];
+  /** The names of the nodes of other kubelets. They are no parts. */
+  readonly foreignNodes?: readonly string[];
   /** The oldest release that reads the cluster's data. Absent: all do. */
   readonly format?: string | undefined;
   /** True if the members that answer use their newest format. */
@@ -33,6 +37,10 @@ export function labelOf({ role, name }: Part): string {
   return `${role} ${name}`;
 }
 
+export function withoutNodes(view: ClusterView, names: readonly string[] = []): ClusterView {
+  return { ...view, parts: view.parts.filter(({ role, name }) => role !== 'node' || !names.includes(name)) };
+}
+
 /** Parts of releases before 0.3 on other machines. While there are some, an upgrade does only this machine. */
 export function partsOutOfReach({ parts }: ClusterView): readonly Part[] {
   return inUpgradeOrder(parts.filter(({ isLocal, version, problem }) => !isLocal && version === undefined && !problem));
@@ -42,21 +50,58 @@ export function reachesOnlyThisMachine(view: ClusterView): boolean {
   return view.isLocalOnly ?? partsOutOfReach(view).length > 0;
 }
 
-/** Followers, then the leader, then nodes. */
+/** Followers, then the leader, then nodes. A local follower is first, because its worker is this program whatever it runs. */
 function inUpgradeOrder(parts: readonly Part[]): readonly Part[] {
-  const rank = ({ role, isLeader }: Part): number => (role === 'node' ? 2 : isLeader ? 1 : 0);
+  const rank = ({ role, isLeader, isLocal }: Part): number => (role === 'node' ? 3 : isLeader ? 2 : isLocal ? 0 : 1);
   return parts.toSorted((a, b) => rank(a) - rank(b));
 }
 
-/** The parts that must still go to `version`, in order. */
-export function partsToUpgrade(view: ClusterView, version: string, isLocalOnly: boolean): readonly Part[] {
-  return inUpgradeOrder(view.parts.filter((part) => part.version !== version && (part.isLocal || !isLocalOnly)));
+/** A worker of 0.3 misreads a pre-release in the version of its kubelet, and would take the node back. */
+function needsLocalWorker({ role, isLocal, version: running }: Part, version: string): boolean {
+  return role === 'node' && !isLocal && isOlder(running, '0.4.0') && /^[\d.]+-/.test(version);
+}
+
+/** True if a restart to or from `version` has not ended, so that the part runs a program that has passed no check. */
+export function isUnchecked({ state }: Part, version: string): boolean {
+  return state?.job?.state === 'stuck' && state.job.version === version;
+}
+
+/** The version of the Node.js that the part gets. Undefined if it keeps its own. */
+export function newNodeJs({ state }: Part, { nodeJs }: Pick<Goal, 'nodeJs'>): string | undefined {
+  const own = state?.nodeJs;
+  return nodeJs && own?.platform === nodeJs.platform && isOlder(own.version, nodeJs.version)
+    ? nodeJs.version
+    : undefined;
+}
+
+/** The parts that must still restart, in order. Those that lack only the new Node.js wait until all run `version`. */
+export function partsToUpgrade(view: ClusterView, goal: Goal, version: string, isLocalOnly: boolean): readonly Part[] {
+  const reached = view.parts.filter((part) => (part.isLocal || !isLocalOnly) && !needsLocalWorker(part, version));
+  const behind = reached.filter((part) => part.version !== version || isUnchecked(part, version));
+  return inUpgradeOrder(behind.length > 0 ? behind : reached.filter((part) => newNodeJs(part, goal)));
+}
+
+/** The first part that does not run `version`. */
+export function nextPartBehind({ parts }: ClusterView, version: string): Part | undefined {
+  return inUpgradeOrder(parts.filter((part) => part.version !== version))[0];
+}
+
+/** Names the parts that the goal leaves behind. Each sentence begins with '. '. */
+export function leftBehindText({ parts }: ClusterView, { without = [], nodeJs }: Goal): string {
+  const older = parts.filter(({ state }) => nodeJs && state?.nodeJs && isOlder(state.nodeJs.version, nodeJs.version));
+  const others = older.filter(({ state }) => state?.nodeJs?.platform !== nodeJs?.platform);
+  const texts = [
+    without.length > 0 && `Left out: ${without.join(', ')}. When such a node is back, run ./trireme upgrade again`,
+    others.length > 0 &&
+      `These keep an older Node.js, because ${nodeJs?.version} is for ${nodeJs?.platform}: ${others.map(labelOf).join(', ')}. Run this release's ./trireme upgrade on a machine with ${others[0]?.state?.nodeJs?.platform}`,
+  ];
+  return texts.map((text) => (text ? `. ${text}` : '')).join('');
 }
 
 /** The change by which the part came to `version`, or on the way to which its worker got stuck. */
-export function changeTo({ version: running, state }: Part, version: string): Change | undefined {
-  const isStuck = state?.job?.state === 'stuck' && state.job.version === version;
-  return running === version || isStuck ? state?.changes.find(({ to }) => to === version) : undefined;
+export function changeTo(part: Part, version: string): Change | undefined {
+  const hasArrived = part.version === version || isUnchecked(part, version);
+  return hasArrived ? part.state?.changes.find(({ to }) => to === version) : undefined;
 }
 
 /** The parts that can leave `version` again, in order: members that are down, nodes, followers, the leader. */
@@ -72,12 +117,42 @@ export function lastTarget({ parts }: ClusterView): string | undefined {
   return reached.toSorted((a, b) => b.atMs - a.atMs)[0]?.to;
 }
 
-/** Says why no upgrade may begin now. These causes can end by themselves. */
-export function healthProblem({ parts }: ClusterView): string | undefined {
-  const sick = parts.filter(({ problem }) => problem).map((part) => `${labelOf(part)} ${part.problem}`);
-  if (sick.length > 0) return sick.join(', ');
-  const mute = parts.find(({ version, state, role }) => version && !state && role === 'member');
-  return mute && `${labelOf(mute)} takes no orders`;
+/** Says why no upgrade to `version` may begin now. These causes can end by themselves. */
+export function healthProblem(view: ClusterView, version?: string): string | undefined {
+  const sick = view.parts.filter(({ problem }) => problem);
+  const ordersNodes = !reachesOnlyThisMachine(view);
+  const mute = view.parts.filter(
+    (part) => part.version && !part.state && (part.role === 'member' || (ordersNodes && part.version !== version)),
+  );
+  const stopping = sick.length > 0 ? sick : mute;
+  if (stopping.length === 0) return undefined;
+  const nodes = stopping.every(({ role }) => role === 'node') && !stopping.some(({ id }) => id === unlistedNodes);
+  const remedy = nodes ? `. To go on without: ${stopping.map(({ name }) => `--skip-node ${name}`).join(' ')}` : '';
+  return stopping.map(problemText).join(', ') + remedy;
+}
+
+/** The id of the part that stands for all nodes while they cannot be listed. */
+export const unlistedNodes = 'nodes';
+
+export function problemText(part: Part): string {
+  return `${labelOf(part)} ${part.problem ?? `takes no orders${part.stateProblem ? ` (${part.stateProblem})` : ''}`}`;
+}
+
+/** Says why the data must keep its format. The nodes that are left out store nothing in it. */
+export function finalizeObstacle(view: ClusterView): string | undefined {
+  const problem = healthProblem({ ...view, parts: view.parts.filter(({ role }) => role === 'member') });
+  if (problem) return problem;
+  const version = view.parts.map((part) => part.version).find(Boolean);
+  const other = view.parts.find((part) => version === undefined || part.version !== version);
+  if (other) {
+    const skip = other.role === 'node' && other.id !== unlistedNodes ? `, or add --skip-node ${other.name}` : '';
+    const fact =
+      other.id === unlistedNodes ? problemText(other) : `${labelOf(other)} runs ${versionText(other.version)}`;
+    return `${fact}. First run ./trireme upgrade${skip}`;
+  }
+  // Its next boot could take it back.
+  const busy = view.parts.find((part) => part.state?.job?.state === 'running' || isUnchecked(part, version ?? ''));
+  return busy && `${labelOf(busy)} has not passed the checks of its last restart. First run ./trireme upgrade`;
 }
 
 /** Says why the parts in `todo` must not go to `version`. */
@@ -87,7 +162,7 @@ export function upgradeObstacle(
   version: string,
   todo: readonly Part[],
 ): string | undefined {
-  if (view.format !== undefined && isOlder(version, view.format))
+  if (!readsFormat(view, version))
     return `the cluster's data has the format of ${view.format}, which ${version} cannot read`;
   const elsewhere = partsOutOfReach(view).find(({ role }) => role === 'member');
   const member = todo.find(({ role }) => role === 'member');
@@ -100,11 +175,15 @@ export function upgradeObstacle(
   return downtimeObstacle(view, goal, todo);
 }
 
+export function readsFormat({ format }: ClusterView, version: string | undefined): boolean {
+  return format === undefined || !isOlder(version, format);
+}
+
 /** Says why the parts in `todo` cannot leave `version`. */
 export function revertObstacle(view: ClusterView, version: string, todo: readonly Part[]): string | undefined {
   for (const part of todo) {
     const { from, hasWayBack = false } = changeTo(part, version) ?? {};
-    if (view.format !== undefined && isOlder(from, view.format))
+    if (!readsFormat(view, from))
       return `the upgrade is finalized, so ${versionText(from)} cannot read the cluster's data. Restore a backup from before it`;
     if (!hasWayBack) return `the former program of ${labelOf(part)} is gone`;
   }

@@ -6,14 +6,20 @@ import {
   healthProblem,
   labelOf,
   lastTarget,
+  leftBehindText,
+  newNodeJs,
   nextMachineText,
+  nextPartBehind,
   type Part,
   partsOutOfReach,
   partsToRevert,
   partsToUpgrade,
+  problemText,
   reachesOnlyThisMachine,
+  readsFormat,
   revertObstacle,
   upgradeObstacle,
+  withoutNodes,
 } from './cluster-view.ts';
 
 /** The memory of one run. A run that starts anew finds the rest in the cluster. */
@@ -25,10 +31,12 @@ export interface Run {
   /** Why it goes back, unless the operator asked for that. */
   readonly failure?: string;
   readonly prepared: readonly string[];
+  /** The parts that have restarted for a new Node.js. */
+  readonly withNodeJs?: readonly string[];
   readonly hasBackup?: boolean;
   readonly hasSwitched?: boolean;
   /** The leader that was last asked to hand over. */
-  readonly askedLeader?: string;
+  readonly askedLeader?: string | undefined;
   readonly pending?: { readonly partId: string; readonly order: Order } | undefined;
   readonly orders: number;
   /** Orders in a row that did not arrive. */
@@ -66,7 +74,8 @@ const mostLostOrders = 5;
 const firstPatienceMs = 10_000;
 
 /** Decides the next action from a fresh view. `nowMs` is monotonic. */
-export function decide(goal: Goal, run: Run, view: ClusterView, nowMs: number): Decision {
+export function decide(goal: Goal, run: Run, whole: ClusterView, nowMs: number): Decision {
+  const view = withoutNodes(whole, goal.without);
   const moment = { goal, run, view, nowMs };
   if (run.pending) return followOrder(moment, run.pending);
   const busy = view.parts.find(({ state }) => state?.job?.state === 'running');
@@ -78,21 +87,25 @@ export function decide(goal: Goal, run: Run, view: ClusterView, nowMs: number): 
 
 function goForward(moment: Moment, version: string): Decision {
   const { goal, view } = moment;
-  const problem = healthProblem(view);
-  if (problem)
-    return (
-      waitUpTo(moment, moment.run.orders > 0 ? goal.timeoutMs : firstPatienceMs) ?? fail(moment.run, version, problem)
-    );
+  const problem = healthProblem(view, version);
+  // After an interrupted run, machines may still be booting.
+  const patienceMs = moment.run.orders > 0 || goal.replaces ? goal.timeoutMs : firstPatienceMs;
+  if (problem) return waitUpTo(moment, patienceMs) ?? fail(moment.run, version, problem);
   const isLocalOnly = moment.run.isLocalOnly ?? reachesOnlyThisMachine(view);
   const run: Run = { ...moment.run, isLocalOnly, waitingSinceMs: undefined };
-  const todo = partsToUpgrade(view, version, isLocalOnly);
+  const todo = partsToUpgrade(view, goal, version, isLocalOnly);
   const [next] = todo;
-  if (!next) return finish(run, true, doneText(view, version));
+  if (!next) return finish(run, true, doneText(view, goal, version));
   const obstacle = run.orders === 0 && upgradeObstacle(view, goal, version, todo);
   if (obstacle) return fail(run, version, obstacle);
   // The backup has failed. This comes before any order, because an order clears the error.
   if (run.hasBackup && !run.hasSwitched && run.error) return fail(run, version, run.error);
-  const unprepared = todo.find(({ id }) => !run.prepared.includes(id));
+  if (newNodeJs(next, goal) && run.withNodeJs?.includes(next.id))
+    return finish(run, false, keptNodeJsText(version, `${labelOf(next)} has restarted with its former Node.js`));
+  // A part that only repeats its checks has its program, and must keep the recorded way back.
+  const unprepared = todo.find(
+    (part) => !run.prepared.includes(part.id) && (part.version !== version || newNodeJs(part, goal)),
+  );
   if (unprepared) return giveOrder({ ...moment, run }, unprepared, 'prepare', version);
   // Releases before 0.3 cannot save a backup, so their worker copies the data.
   if (!run.hasBackup && next.role === 'member' && next.version !== undefined)
@@ -126,14 +139,19 @@ function goBack(moment: Moment, version: string): Decision {
   const { goal, run, view } = moment;
   const todo = partsToRevert(view, version, run.isLocalOnly ?? false);
   const [next] = todo;
+  // A node that was left out has failed later. Its worker has taken it back.
+  if (run.failure !== undefined && todo.some((part) => !readsFormat(view, changeTo(part, version)?.from)))
+    return finish(run, false, `The upgrade failed: ${run.failure}. The others keep ${version}, which is finalized`);
   const sick = view.parts.find(({ role, problem, id }) => role === 'member' && problem && id !== next?.id);
   // A member that is down can only gain from a restart. A part that cannot be asked may have to go back too.
   const mute = next
     ? undefined
     : view.parts.find((part) => part.version === version && !part.state && !run.isLocalOnly);
   const blocker = next?.role === 'member' && next.problem ? undefined : (sick ?? mute);
-  if (blocker)
-    return waitUpTo(moment, goal.timeoutMs) ?? stop(run, `${labelOf(blocker)} ${blocker.problem ?? 'takes no orders'}`);
+  if (blocker) {
+    const remedy = blocker.role === 'node' ? `, and --skip-node ${blocker.name} leaves it out` : '';
+    return waitUpTo(moment, goal.timeoutMs) ?? stop(run, problemText(blocker) + remedy);
+  }
   if (!next) return finish(run, run.failure === undefined, wentBackText(run, view, version));
   const obstacle = revertObstacle(view, version, [next]);
   if (obstacle) return stop(run, obstacle);
@@ -150,10 +168,13 @@ function handOver(run: Run, { parts }: ClusterView, part: Part): Decision | unde
 
 function giveOrder({ goal, run }: Moment, part: Part, type: Order['type'], version: string): Decision {
   const { timeoutMs, allowsNoRollback } = goal;
-  const order = { id: `${goal.id}-${run.orders}`, type, version, running: part.version, timeoutMs, allowsNoRollback };
+  const nodeJs = type === 'revert' ? undefined : newNodeJs(part, goal);
+  const id = `${goal.id}-${run.orders}`;
+  const order = { id, type, version, running: part.version, nodeJs, timeoutMs, allowsNoRollback };
+  const program = nodeJs ? `${version} on Node.js ${nodeJs}` : version;
   const texts = {
-    prepare: `installing ${version}`,
-    switch: `restarting with ${version}`,
+    prepare: `installing ${program}`,
+    switch: `restarting with ${program}`,
     revert: `going back to ${versionText(changeTo(part, version)?.from)}`,
   };
   return {
@@ -175,7 +196,9 @@ function followOrder(moment: Moment, { partId, order }: NonNullable<Run['pending
   const after: Run = { ...run, pending: undefined, lostOrders: 0, waitingSinceMs: undefined, error: undefined };
   const failed = (problem: string): Decision => {
     const text = `${part ? labelOf(part) : partId}: ${problem}`;
-    return order.type === 'revert' ? stop(after, text) : fail(after, order.version, text);
+    if (order.type === 'revert') return stop(after, text);
+    const isOnlyNodeJs = order.nodeJs !== undefined && order.running === order.version;
+    return isOnlyNodeJs ? finish(after, false, keptNodeJsText(order.version, text)) : fail(after, order.version, text);
   };
   const job = part?.state?.job;
   if (part?.state && job?.id !== order.id) {
@@ -185,12 +208,17 @@ function followOrder(moment: Moment, { partId, order }: NonNullable<Run['pending
   }
   // Releases before 0.3 report no jobs.
   const isOldAgain = order.type === 'revert' && part && !part.state && !part.problem && part.version === undefined;
-  if (job?.state === 'done' || isOldAgain) {
-    const prepared = order.type === 'prepare' ? [...run.prepared, partId] : run.prepared;
-    return { run: { ...after, prepared }, action: wait };
-  }
+  if (job?.state === 'done' || isOldAgain) return { run: afterOrder(after, partId, order), action: wait };
   if (job && job.state !== 'running') return failed(job.problem ?? job.state);
   return waitUpTo(moment, jobLimitMs(goal)) ?? failed(run.error ?? 'it does not report the end of its step');
+}
+
+function afterOrder(run: Run, partId: string, { type, nodeJs }: Order): Run {
+  if (type === 'prepare') return { ...run, prepared: [...run.prepared, partId] };
+  if (type === 'revert') return run;
+  // A part of 0.3 is prepared and restarted a second time, for Node.js.
+  const withNodeJs = [...(run.withNodeJs ?? []), ...(nodeJs ? [partId] : [])];
+  return { ...run, prepared: run.prepared.filter((id) => id !== partId), withNodeJs, askedLeader: undefined };
 }
 
 /** A worker can wait for both versions, and copy data. */
@@ -224,12 +252,16 @@ function finish(run: Run, isSuccess: boolean, text: string): Decision {
   return { run, action: { type: 'finish', isSuccess }, text };
 }
 
-function doneText(view: ClusterView, version: string): string {
-  const [next] = [...partsOutOfReach(view), ...partsToUpgrade(view, version, false)];
+function keptNodeJsText(version: string, problem: string): string {
+  return `The cluster runs ${version}, but not everywhere on the new Node.js: ${problem}. Run the command again, or add --keep-nodejs`;
+}
+
+function doneText(view: ClusterView, goal: Goal, version: string): string {
+  const next = partsOutOfReach(view)[0] ?? nextPartBehind(view, version);
   if (next) return `This machine runs ${version}. ${nextMachineText(next)}`;
   const finalize =
     '. They can still go back. To use the new data formats, which ends that, run ./trireme upgrade --finalize';
-  return `All members and nodes run ${version}${view.isFinalized ? '' : finalize}`;
+  return `All ${goal.without?.length ? 'other ' : ''}members and nodes run ${version}${view.isFinalized ? '' : finalize}${leftBehindText(view, goal)}`;
 }
 
 function wentBackText({ failure }: Run, { parts }: ClusterView, version: string): string {

@@ -6,6 +6,7 @@ import {
   healthProblem,
   labelOf,
   lastTarget,
+  newNodeJs,
   nextMachineText,
   partsOutOfReach,
   partsToRevert,
@@ -13,6 +14,7 @@ import {
   reachesOnlyThisMachine,
   revertObstacle,
   upgradeObstacle,
+  withoutNodes,
 } from './cluster-view.ts';
 
 export interface PlanDescription {
@@ -22,11 +24,12 @@ export interface PlanDescription {
 }
 
 /** The steps that `decide` takes if nothing fails. */
-export function describePlan(goal: Goal, view: ClusterView): PlanDescription {
+export function describePlan(goal: Goal, whole: ClusterView): PlanDescription {
+  const view = withoutNodes(whole, goal.without);
   const { version } = goal;
   if (version === undefined) return describeRollback(goal, view);
   const [elsewhere] = partsOutOfReach(view);
-  const todo = partsToUpgrade(view, version, reachesOnlyThisMachine(view));
+  const todo = partsToUpgrade(view, goal, version, reachesOnlyThisMachine(view));
   const [first] = todo;
   const backup = first?.version === undefined ? 'Copy the data of each member while it is stopped' : 'Save a backup';
   const steps = [
@@ -34,11 +37,14 @@ export function describePlan(goal: Goal, view: ClusterView): PlanDescription {
     ...(first?.role === 'member' ? [backup] : []),
     ...todo.map(
       (part) =>
-        `Restart and check ${labelOf(part)}: ${versionText(part.version)} -> ${version}${part.isLeader ? ', after it has handed over the leadership' : ''}`,
+        `Restart and check ${labelOf(part)}: ${versionText(part.version)} -> ${version}${newNodeJs(part, goal) ? ` on Node.js ${newNodeJs(part, goal)}` : ''}${part.isLeader ? ', after it has handed over the leadership' : ''}`,
     ),
+    ...(goal.nodeJs && todo.some(({ isLocal, state }) => !isLocal && !state?.nodeJs)
+      ? [`Restart those once more whose Node.js is older than ${goal.nodeJs.version}`]
+      : []),
     ...(elsewhere ? [nextMachineText(elsewhere)] : []),
   ];
-  return { steps, obstacle: healthProblem(view) ?? upgradeObstacle(view, goal, version, todo) };
+  return { steps, obstacle: healthProblem(view, version) ?? upgradeObstacle(view, goal, version, todo) };
 }
 
 function describeRollback(goal: Goal, view: ClusterView): PlanDescription {

@@ -8,6 +8,7 @@ import { serviceFlags } from './service-flags.ts';
 interface InstallOptions {
   readonly print?: boolean;
   readonly start: boolean;
+  readonly allowOtherRelease?: boolean;
 }
 
 const part = (): Argument => new Argument('<part>', 'the part that this machine runs').choices(['server', 'agent']);
@@ -20,6 +21,7 @@ export function registerService(program: Command): void {
     .description('run `server` or `agent` with these flags now and after each boot')
     .option('--print', 'only print the unit')
     .option('--no-start', 'do not start the service before the next boot')
+    .option('--allow-other-release', 'take over data of another release, without the checks of upgrade')
     .addArgument(part())
     .argument('[flags...]', 'flags of ./trireme server or ./trireme agent')
     .passThroughOptions()
@@ -34,7 +36,11 @@ Run install again to change the flags. Pods and other processes of the service c
     .action(async (name: ServicePart, flags: readonly string[], options: InstallOptions) => {
       // A --print after `server` or `agent` arrives among their flags. Neither command has an option of that name.
       const rest = flags.filter((flag) => flag !== '--print');
-      const run = { start: options.start, print: options.print || rest.length < flags.length };
+      const run = {
+        start: options.start,
+        allowsOtherRelease: options.allowOtherRelease,
+        print: options.print || rest.length < flags.length,
+      };
       const request = { ...(await serviceFlags(program, name, rest)), ...run, line: typedLine(process.argv) };
       const { installService, thisHost } = await import('@trireme/machine/service');
       process.stdout.write(withCommandName(installService(thisHost(), request)));

@@ -9,6 +9,7 @@ import { examples, file, timeout } from '../options/index.ts';
 
 interface SetupOptions extends TokenSource {
   readonly config?: string;
+  readonly allowOtherRelease?: boolean;
   readonly openPorts: boolean;
   readonly timeout: number;
 }
@@ -29,6 +30,7 @@ export function registerSetup(program: Command): void {
         .default(300_000, '5m')
         .argParser(timeout),
     )
+    .option('--allow-other-release', 'take over data of another release, without the checks of upgrade')
     .option('--no-open-ports', "do not open the cluster's ports in ufw or firewalld")
     .addHelpText(
       'after',
@@ -52,6 +54,7 @@ or after you have edited that file.`,
       given,
       isFromFile: options.config !== undefined,
       token: readToken(options),
+      allowsOtherRelease: options.allowOtherRelease,
       opensPorts: options.openPorts,
       timeoutMs: options.timeout,
     });

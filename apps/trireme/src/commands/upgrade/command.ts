@@ -1,6 +1,14 @@
 import type { UpgradeOptions } from '@trireme/upgrade/node';
 import { type Command, Option } from 'commander';
-import { type ClusterOptions, examples, nonEmpty, timeout, unlessDryRun, withCluster } from '../options/index.ts';
+import {
+  type ClusterOptions,
+  examples,
+  nonEmpty,
+  repeatable,
+  timeout,
+  unlessDryRun,
+  withCluster,
+} from '../options/index.ts';
 
 export function registerUpgrade(program: Command): void {
   withCluster(
@@ -23,6 +31,8 @@ export function registerUpgrade(program: Command): void {
       )
       .option('--allow-downtime', 'accept that the API stops for a moment, with fewer than three members')
       .option('--allow-no-rollback', 'go on although the running program was overwritten, as by git pull')
+      .addOption(repeatable('--skip-node <name>', 'leave out a node that is down; it keeps its version'))
+      .option('--keep-nodejs', 'do not bring a newer Node.js to the machines')
       .addHelpText(
         'after',
         examples('upgrade --dry-run', 'upgrade', 'upgrade --finalize', 'upgrade --context shop --to trireme-0.3.1.tgz'),

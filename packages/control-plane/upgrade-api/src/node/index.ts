@@ -4,6 +4,16 @@
 
 export { type ClusterFormat, finalizeFormat, followFormat, isFinalized, releaseRules } from './cluster-format.ts';
 export { memberUpgradeRoutes } from './member-routes.ts';
-export { readPartState, startJob, startWorker, upgradeFiles, type WorkerTask, writeJobResult } from './part-files.ts';
+export {
+  readPartState,
+  startJob,
+  startWorker,
+  thisNodeJs,
+  unfinishedJob,
+  upgradeFiles,
+  type WorkerTask,
+  writeJob,
+  writeJobResult,
+} from './part-files.ts';
 export { checksumHeader, withUpgradeRoutes } from './part-routes.ts';
 export { addVersionMetric } from './version-metric.ts';

@@ -53,7 +53,7 @@ async function passToNode(
   { dialNode }: UpgradeRouteDeps,
   { method, path, headers, body, signal, note }: MemberRequest,
 ): Promise<HttpResponse> {
-  const [, node, rest = ''] = /^([\w.-]+)(\/program)?$/.exec(path.slice(nodeUpgradePath('').length)) ?? [];
+  const [, node, rest = ''] = /^([\w.-]+)(\/program|\/nodejs)?$/.exec(path.slice(nodeUpgradePath('').length)) ?? [];
   if (node === undefined) return text(404, `no ${method} ${path}`);
   const sha256 = headers[checksumHeader];
   note({ node, sha256 });

@@ -1,11 +1,13 @@
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { installationPaths } from '@trireme/adapter-installation';
+import { installedReleases } from '@trireme/adapter-installation';
 import { isRunning, readVersion, spawnDetached, startMarkOf, thisProgram } from '@trireme/adapter-supervisor';
-import { pathsIn, readJsonFile, writeFileDurably } from '@trireme/adapter-system';
+import { readJsonFile, syncDirectory, writeFileDurably } from '@trireme/adapter-system';
 import { CodedError } from '@trireme/base';
 import type { Time } from '@trireme/ports';
-import type { Change, Goal, Job, Order, PartPlace, PartState } from '../messages.ts';
+import type { Change, Goal, Job, NodeJs, Order, PartPlace, PartState } from '../messages.ts';
+
+export const thisNodeJs: NodeJs = { version: process.versions.node, platform: `${process.platform}-${process.arch}` };
 
 /** The files of upgrades in the directory of a member or node. */
 export function upgradeFiles(partDirectory: string) {
@@ -18,6 +20,9 @@ export function upgradeFiles(partDirectory: string) {
     /** A list of `Change`, each with the commands for both directions. */
     changes: join(directory, 'changes.json'),
     archive: join(directory, 'program.tgz'),
+    nodeJs: join(directory, 'nodejs'),
+    /** A worker holds its lock. */
+    lock: join(directory, 'worker.lock'),
     /** The progress of an upgrade that this machine drives. */
     progress: join(directory, 'progress.json'),
     log: join(partDirectory, 'logs', 'upgrade.log'),
@@ -26,7 +31,8 @@ export function upgradeFiles(partDirectory: string) {
 
 /** The argument of the command `upgrade-worker`. */
 export type WorkerTask =
-  | { readonly type: 'job'; readonly place: PartPlace; readonly order: Order }
+  /** `isAfterBoot`: the machine has booted while this order ran. */
+  | { readonly type: 'job'; readonly place: PartPlace; readonly order: Order; readonly isAfterBoot?: boolean }
   /** `place.source` is the new program. */
   | { readonly type: 'drive'; readonly place: PartPlace; readonly goal: Goal };
 
@@ -41,6 +47,7 @@ type JobResult = Pick<Job, 'id' | 'state' | 'problem'>;
 export function startWorker(time: Time, task: WorkerTask): WorkerProcess {
   const { directory, log: logFile } = upgradeFiles(task.place.directory);
   mkdirSync(directory, { recursive: true, mode: 0o700 });
+  syncDirectory(task.place.directory);
   const { node: command, args } = thisProgram();
   const spec = { name: 'upgrade', command, args: [...args, 'upgrade-worker', JSON.stringify(task)], logFile };
   const pid = spawnDetached(spec, time, () => undefined);
@@ -56,8 +63,23 @@ export function startJob(time: Time, place: PartPlace, order: Order): void {
   if (last?.id === order.id) return;
   if (last?.state === 'running')
     throw new CodedError('busy', `${order.type} ${order.version}: another step of an upgrade runs here`);
-  const worker = startWorker(time, { type: 'job', place, order });
-  writeFileDurably(upgradeFiles(place.directory).job, JSON.stringify({ ...order, ...worker }), 0o600);
+  writeJob(place.directory, order, startWorker(time, { type: 'job', place, order }));
+}
+
+/** Records which process carries out the order. Default: this one. */
+export function writeJob(
+  partDirectory: string,
+  order: Order,
+  worker: WorkerProcess = { pid: process.pid, startMark: startMarkOf(process.pid) ?? '' },
+): void {
+  writeFileDurably(upgradeFiles(partDirectory).job, JSON.stringify({ ...order, ...worker }), 0o600);
+}
+
+/** The id of the last order, if it has no result. */
+export function unfinishedJob(partDirectory: string): string | undefined {
+  const { job, result } = upgradeFiles(partDirectory);
+  const id = readJsonFile<Order>(job)?.id;
+  return readJsonFile<JobResult>(result)?.id === id ? undefined : id;
 }
 
 export function writeJobResult(partDirectory: string, result: JobResult): void {
@@ -66,12 +88,12 @@ export function writeJobResult(partDirectory: string, result: JobResult): void {
 
 export function readPartState(partDirectory: string): PartState {
   const changes = readJsonFile<readonly Change[]>(upgradeFiles(partDirectory).changes) ?? [];
+  const releases = installedReleases();
   return {
     job: readJob(partDirectory),
     changes: changes.map(({ from, to, atMs, hasWayBack }) => ({ from, to, atMs, hasWayBack })),
-    installed: pathsIn(installationPaths().releases).flatMap(
-      (release) => readVersion(join(release, 'dist/trireme.mjs')) ?? [],
-    ),
+    installed: releases.flatMap(({ directory }) => readVersion(join(directory, 'dist/trireme.mjs')) ?? []),
+    installedNodeJs: releases.flatMap(({ nodeVersion }) => nodeVersion ?? []),
   };
 }
 

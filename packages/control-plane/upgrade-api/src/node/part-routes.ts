@@ -1,13 +1,13 @@
 import { createHash } from 'node:crypto';
 import { mkdirSync, mkdtempSync, renameSync, rmSync } from 'node:fs';
 import { open } from 'node:fs/promises';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { hasCode, messageOf } from '@trireme/base';
 import { BadRequest } from '@trireme/membership';
 import { json, type MemberRequest, readJson, text } from '@trireme/membership/host';
 import type { HttpHandler, HttpRequest, HttpResponse, Logger, Time } from '@trireme/ports';
 import { type Order, type PartPlace, upgradePath, upgradePaths } from '../messages.ts';
-import { readPartState, startJob, upgradeFiles } from './part-files.ts';
+import { readPartState, startJob, thisNodeJs, upgradeFiles } from './part-files.ts';
 
 export const checksumHeader = 'x-trireme-sha256';
 /** Several times the size of a program. */
@@ -21,11 +21,14 @@ export async function answerPartRequest(
 ): Promise<HttpResponse> {
   switch (`${request.method} ${request.path}`) {
     case `GET ${upgradePath}`:
-      return json(readPartState(place.directory));
+      return json({ ...readPartState(place.directory), nodeJs: thisNodeJs });
     case `PUT ${upgradePaths.program}`:
+    case `PUT ${upgradePaths.nodeJs}`: {
+      const { archive, nodeJs } = upgradeFiles(place.directory);
       request.note({ sha256: request.headers[checksumHeader] });
-      await receiveArchive(place.directory, request);
+      await receiveFile(request.path === upgradePaths.program ? archive : nodeJs, request);
       return json({});
+    }
     case `POST ${upgradePath}`: {
       const order = await readJson<Order>(request);
       const { id, type, version, timeoutMs } = order;
@@ -65,11 +68,10 @@ export function withUpgradeRoutes(
   };
 }
 
-/** The archive appears only if it is whole. */
-async function receiveArchive(partDirectory: string, { headers, body = new Uint8Array() }: HttpRequest): Promise<void> {
-  const { directory, archive } = upgradeFiles(partDirectory);
-  mkdirSync(directory, { recursive: true, mode: 0o700 });
-  const own = mkdtempSync(`${archive}.`);
+/** The file appears only if it is whole. */
+async function receiveFile(target: string, { headers, body = new Uint8Array() }: HttpRequest): Promise<void> {
+  mkdirSync(dirname(target), { recursive: true, mode: 0o700 });
+  const own = mkdtempSync(`${target}.`);
   const unfinished = join(own, 'part');
   const file = await open(unfinished, 'wx', 0o600);
   try {
@@ -86,7 +88,8 @@ async function receiveArchive(partDirectory: string, { headers, body = new Uint8
       throw new BadRequest(
         `receive the program: its SHA-256 is ${found}, which differs from ${checksumHeader}. Send it again`,
       );
-    renameSync(unfinished, archive);
+    await file.sync();
+    renameSync(unfinished, target);
   } finally {
     await file.close();
     rmSync(own, { recursive: true });

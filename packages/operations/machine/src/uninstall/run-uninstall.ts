@@ -3,7 +3,14 @@ import { dirname, join } from 'node:path';
 import { createInterface } from 'node:readline/promises';
 import { containerdOf, removeNode, shimsOf, standardPaths } from '@trireme/adapter-containerd';
 import { closePorts } from '@trireme/adapter-host-network';
-import { defaultConfigFile, hasSystemd, removeService, serviceFiles, systemctl } from '@trireme/adapter-installation';
+import {
+  defaultConfigFile,
+  hasSystemd,
+  removeResumeUnit,
+  removeService,
+  serviceFiles,
+  systemctl,
+} from '@trireme/adapter-installation';
 import {
   isMountPoint,
   isSameFile,
@@ -120,6 +127,7 @@ async function takeDown(
     await stopPart(time, 'server', server.dataDir);
     await attempt(endChildren(time, 'server', server.dataDir));
     for (const part of parts) removeService(serviceFiles(part));
+    for (const part of parts) removeResumeUnit(part);
     if (hasSystemd()) systemctl('daemon-reload');
     for (const { paths } of nodes) await attempt(removeNode(paths));
     for (const node of real) await attempt(removeNodeNetwork(node));

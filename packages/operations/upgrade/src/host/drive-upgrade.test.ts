@@ -1,6 +1,6 @@
 import { sleep } from '@trireme/ports';
 import { createSeededRandom, createVirtualTime } from '@trireme/testkit';
-import type { Change, Goal, Job, Order, Role } from '@trireme/upgrade-api';
+import type { Change, Goal, Job, NodeJs, Order, Role } from '@trireme/upgrade-api';
 import { describe, expect, it } from 'vitest';
 import type { Part } from '../cluster-view.ts';
 import { type DriverPorts, driveUpgrade, type Outcome } from './drive-upgrade.ts';
@@ -9,11 +9,15 @@ import { restartWithChecks } from './restart-with-checks.ts';
 const [old, next] = ['0.3.0+old', '0.4.0+new'];
 const goal: Goal = { id: 'run', version: next, timeoutMs: 60_000, allowsDowntime: false, allowsNoRollback: false };
 
+const oldNodeJs: NodeJs = { version: '20.1.0', platform: 'linux-x64' };
+const nodeJs: NodeJs = { ...oldNodeJs, version: '26.2.0' };
+
 interface Machine {
   readonly name: string;
   readonly role: Role;
   version: string | undefined;
   isUp: boolean;
+  nodeJs: NodeJs;
   job?: Job;
   changes: Change[];
 }
@@ -28,6 +32,7 @@ type Fault =
   | 'lost-answer'
   | 'lock'
   | 'driver'
+  | 'node.js'
   | 'worker';
 
 /** Members and nodes with the real driver and the real worker. `isFaulty` is asked wherever something can fail. */
@@ -39,7 +44,14 @@ function createCluster(
   const create = (role: Role, count: number) =>
     Array.from(
       { length: count },
-      (_, at): Machine => ({ name: `${role[0]}${at + 1}`, role, version: from ?? undefined, isUp: true, changes: [] }),
+      (_, at): Machine => ({
+        name: `${role[0]}${at + 1}`,
+        role,
+        version: from ?? undefined,
+        isUp: true,
+        nodeJs: oldNodeJs,
+        changes: [],
+      }),
     );
   const machines = [...create('member', members), ...create('node', 2)];
   const world = {
@@ -51,12 +63,13 @@ function createCluster(
   };
   const work = async (
     machine: Machine,
-    { type, version, timeoutMs }: Order,
+    { type, version, timeoutMs, nodeJs: brought }: Order,
   ): Promise<Pick<Job, 'state' | 'problem'>> => {
     await sleep(time, 700);
     if (type === 'prepare') {
       if (isFaulty('prepare', machine.name)) return { state: 'failed', problem: 'the disk is full' };
-      machine.changes = [{ from: machine.version, to: version, atMs: time.now(), hasWayBack: true }];
+      if (machine.version !== version)
+        machine.changes = [{ from: machine.version, to: version, atMs: time.now(), hasWayBack: true }];
       return { state: 'done' };
     }
     let fault: Fault | undefined;
@@ -78,11 +91,15 @@ function createCluster(
     const [forth, back] = [candidate(version), candidate(machine.changes[0]?.from)];
     if (type === 'switch' && isFaulty('worker')) return { state: 'stuck', problem: 'its worker died' };
     const ports = { time, check: async () => fault, crashes: () => (fault === 'crash' ? 3 : 0), lastLogLine: () => '' };
+    if (brought) {
+      if (isFaulty('node.js', machine.name)) return { state: 'failed', problem: 'it ended 3 times' };
+      machine.nodeJs = { ...machine.nodeJs, version: brought };
+    }
     return type === 'switch'
       ? restartWithChecks(ports, forth, back, timeoutMs)
       : restartWithChecks(ports, back, forth, timeoutMs);
   };
-  const partOf = ({ name, role, version, isUp, job, changes }: Machine): Part => ({
+  const partOf = ({ name, role, version, isUp, job, changes, nodeJs }: Machine): Part => ({
     ...{ id: name, name, role, address: name, isLocal: world.local.includes(name) },
     ...{
       isLeader: isUp && world.leader === name,
@@ -90,7 +107,10 @@ function createCluster(
       problem: isUp ? undefined : 'does not answer',
     },
     version: isUp ? version : undefined,
-    state: world.local.includes(name) || (isUp && version) ? { job, changes, installed: [] } : undefined,
+    state:
+      world.local.includes(name) || (isUp && version)
+        ? { job, changes, installed: [], nodeJs: world.local.includes(name) || version !== old ? nodeJs : undefined }
+        : undefined,
   });
   const ports: DriverPorts = {
     time,
@@ -99,6 +119,7 @@ function createCluster(
       return { parts: machines.map(partOf), format: world.format, isFinalized: world.format !== undefined };
     },
     holdLock: async () => !isFaulty('lock'),
+    lockProblem: () => 'the policy needs-team denies it',
     async backUp() {
       if (isFaulty('backup')) throw new Error('the backup failed');
       world.events.push('backup');
@@ -174,6 +195,57 @@ describe('an upgrade', () => {
     expect(world.events).toEqual([]);
   });
 
+  it('names the refusal of its lock', async () => {
+    expect((await createCluster((fault) => fault === 'lock').run())?.text).toContain('needs-team');
+  });
+
+  it('leaves out a dead node, and takes it when it is back', async () => {
+    const { run, machines, versions } = createCluster(never);
+    const dead = Object.assign(machines[4] ?? expect.fail(), { isUp: false });
+    expect((await run())?.text).toMatch(/node n2 does not answer.*--skip-node n2/);
+    expect(await run({ without: ['n2'] })).toEqual({ isSuccess: true, text: expect.stringContaining('Left out: n2') });
+    expect(versions()).toEqual([next, old]);
+    dead.isUp = true;
+    expect(await run()).toMatchObject({ isSuccess: true });
+    expect(versions()).toEqual([next]);
+  });
+
+  it('keeps a finalized cluster when a node that was left out fails', async () => {
+    const { run, world, versions } = createCluster((fault, name) => fault === 'crash' && name === 'n2');
+    await run({ without: ['n2'] });
+    world.format = '0.4.0';
+    expect((await run())?.text).toMatch(/^The upgrade failed: node n2.*The others keep/);
+    expect(versions()).toEqual([next, old]);
+  });
+
+  it('brings Node.js with the program, and to other machines of 0.3 in a second step', async () => {
+    const { run, world, machines } = createCluster(never);
+    Object.assign(machines[4] ?? {}, { nodeJs: { ...oldNodeJs, platform: 'linux-arm64' } });
+    expect((await run({ nodeJs }))?.text).toMatch(/keep an older Node.js.*node n2.*linux-arm64$/);
+    expect(machines.map((each) => each.nodeJs.version)).toEqual([...Array(4).fill('26.2.0'), '20.1.0']);
+    const restarts = world.events.filter((event) => event.endsWith(next)).map((event) => event.slice(0, 2));
+    expect(restarts).toEqual(['m2', 'm3', 'm1', 'n1', 'n2', 'm3', 'm2']);
+    expect(world.mostDown).toBe(1);
+  });
+
+  it('keeps the new version if only Node.js fails, and never brings an older one', async () => {
+    const { run, world, versions } = createCluster((fault, name) => fault === 'node.js' && name === 'm3');
+    expect(await run({ nodeJs })).toEqual({ isSuccess: false, text: expect.stringMatching(/m3.*--keep-nodejs/) });
+    expect(versions()).toEqual([next]);
+    world.events.length = 0;
+    expect(await run({ nodeJs: { ...nodeJs, version: '18.0.0' } })).toMatchObject({ isSuccess: true });
+    expect(world.events).toEqual([]);
+  });
+
+  it('sends the operator to the nodes of 0.3 for a pre-release, which their workers cannot check', async () => {
+    const { run, world, versions } = createCluster(never);
+    const version = '0.4.0-rc.1+new';
+    expect((await run({ version }))?.text).toMatch(/on the machine of node n2/);
+    world.local = ['n2'];
+    await run({ version });
+    expect(versions()).toEqual([version]);
+  });
+
   it('restarts no other member while one is down', async () => {
     const cluster = createCluster((fault, name) => {
       if (fault === 'check' && name === 'm3') Object.assign(cluster.machines[1] ?? {}, { isUp: false });
@@ -214,6 +286,7 @@ describe('an upgrade', () => {
       'lost-answer': 0.2,
       lock: 0.2,
       driver: 0.01,
+      'node.js': 0,
       worker: 0.03,
     };
     const ends = new Set<string | undefined>();

@@ -11,6 +11,8 @@ export interface DriverPorts {
   observe(): Promise<ClusterView>;
   /** Confirms that no other upgrade runs. False if the cluster cannot say so now. Rejects if another has taken over. */
   holdLock(): Promise<boolean>;
+  /** Why `holdLock` was last false. */
+  lockProblem?(): string | undefined;
   backUp(): Promise<void>;
   handOver(leader: Part): Promise<void>;
   /** Resolves when the part's machine has begun the order. It ends the order by itself. */
@@ -38,7 +40,7 @@ export async function driveUpgrade(ports: DriverPorts, goal: Goal): Promise<Outc
       if (time.monotonic() - lockedAtMs > goal.timeoutMs)
         return {
           isSuccess: false,
-          text: 'The upgrade has stopped, because the cluster takes no writes. See ./trireme status',
+          text: `The upgrade has stopped, because it cannot write its lock: ${ports.lockProblem?.() ?? 'the cluster takes no writes'}. See ./trireme status, and run the command again`,
         };
       await sleep(time, pollMs);
       continue;

@@ -1,6 +1,7 @@
 import { messageOf } from '@trireme/base';
 import { sleep, type Time } from '@trireme/ports';
-import { type Job, versionText } from '@trireme/upgrade-api';
+import { versionText } from '@trireme/upgrade-api';
+import type { JobResult } from './carry-out.ts';
 
 /** One version of a member or node, on its machine. */
 export interface Candidate {
@@ -29,7 +30,7 @@ export async function restartWithChecks(
   wanted: Candidate,
   fallback: Candidate | undefined,
   timeoutMs: number,
-): Promise<Pick<Job, 'state' | 'problem'>> {
+): Promise<JobResult> {
   const problem = await tryCandidate(ports, wanted, timeoutMs);
   if (problem === undefined) return { state: 'done' };
   if (!fallback) return { state: 'stuck', problem };

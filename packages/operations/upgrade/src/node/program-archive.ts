@@ -49,7 +49,7 @@ export async function refuseExecutable(path: string): Promise<void> {
       );
 }
 
-/** Packs a program for machines of any CPU type. It has no Node.js: each machine keeps its own. */
+/** Packs a program for machines of any CPU type. Node.js is sent separately, to the machines that need it. */
 export async function packProgram(source: string, archive: string): Promise<void> {
   const links = mkdtempSync(join(tmpdir(), 'trireme-program-'));
   try {
@@ -71,11 +71,11 @@ export async function unpackProgram(archive: string, directory: string): Promise
   return findProgram(directory, archive);
 }
 
-export async function uploadProgram(transport: HttpTransport, path: string, archive: string): Promise<void> {
+export async function uploadFile(transport: HttpTransport, path: string, file: string): Promise<void> {
   const hash = createHash('sha256');
-  for await (const piece of createReadStream(archive)) hash.update(piece);
-  const headers = { 'content-type': 'application/gzip', [checksumHeader]: hash.digest('hex') };
-  const body = createReadStream(archive, { highWaterMark: 1 << 20 });
+  for await (const piece of createReadStream(file)) hash.update(piece);
+  const headers = { 'content-type': 'application/octet-stream', [checksumHeader]: hash.digest('hex') };
+  const body = createReadStream(file, { highWaterMark: 1 << 20 });
   const answer = await transport.request({ method: 'PUT', path, headers, body, signal: AbortSignal.timeout(uploadMs) });
   const text = fromUtf8((await readBody(answer.body, 65_536)) ?? new Uint8Array()).trim();
   if (answer.status !== 200)

@@ -9,36 +9,39 @@ import { CodedError, messageOf } from '@trireme/base';
 import { requestJson } from '@trireme/client';
 import { type HttpTransport, sleep, type Time } from '@trireme/ports';
 import type { Target } from '@trireme/target';
-import { type Goal, type PartPlace, upgradePaths, versionPath, versionText } from '@trireme/upgrade-api';
+import { type Goal, isOlder, type PartPlace, upgradePaths, versionPath } from '@trireme/upgrade-api';
 import { startWorker, upgradeFiles } from '@trireme/upgrade-api/node';
-import { healthProblem, labelOf } from '../cluster-view.ts';
+import { type ClusterView, leftBehindText, newNodeJs, unlistedNodes, withoutNodes } from '../cluster-view.ts';
 import { describePlan } from '../describe-plan.ts';
 import type { Outcome } from '../host/drive-upgrade.ts';
 import { timed } from './api-requests.ts';
 import { type ObservedCluster, observeCluster, observeFromNode } from './driver/observe-cluster.ts';
 import { readRecord, staleMs, type UpgradeRecord } from './driver/upgrade-record.ts';
-import { findProgram, packProgram, refuseExecutable, unpackProgram, uploadProgram } from './program-archive.ts';
+import { type FinalizeOptions, finalize } from './finalize.ts';
+import { findRefusedCaller, findRefusedWrite } from './find-refusal.ts';
+import { nodeJsOfProgram } from './node-js.ts';
+import { findProgram, packProgram, refuseExecutable, unpackProgram, uploadFile } from './program-archive.ts';
 
 const pollMs = 1000;
 /** A cluster of one member is down for both tries of its worker. */
 const longestOutageMs = 600_000;
 
-export interface UpgradeOptions {
+export interface UpgradeOptions extends FinalizeOptions {
   /** A tarball or a directory. Absent: this program. */
   readonly to?: string | undefined;
-  readonly dryRun?: boolean;
   readonly rollback?: boolean;
   readonly finalize?: boolean;
-  /** In milliseconds. */
-  readonly timeout: number;
   readonly allowDowntime?: boolean;
   readonly allowNoRollback?: boolean;
+  readonly keepNodejs?: boolean;
 }
 
 /** A directory or an archive. */
 interface NewProgram {
   readonly version: string;
   readonly path: string;
+  /** Absent if each machine keeps its Node.js. */
+  readonly nodeJsFile?: string | undefined;
 }
 
 type Say = (text: string) => void;
@@ -47,39 +50,69 @@ type Say = (text: string) => void;
 export async function runUpgrade(target: Target, options: UpgradeOptions, say: Say): Promise<Outcome> {
   const time = createSystemTime();
   const place = driverPlace(target);
-  const observed = place?.role === 'node' ? observeFromNode(place.directory) : observeCluster(target);
+  const observed = place?.role === 'node' ? observeFromNode(place.directory) : observeCluster(target, options.skipNode);
   try {
+    const view = await observed.observe();
+    const api = observed.api();
+    const isSilent = view.parts.every(({ role, problem }) => role !== 'member' || problem);
+    const refusal = (api && isSilent && (await findRefusedCaller(api))) || unknownNodeText(view, options.skipNode);
+    if (refusal) return unchanged(refusal);
     if (options.finalize) return await finalize(time, observed, options);
-    const program = options.rollback ? undefined : await findNewProgram(options.to ?? programRoot());
+    const found = options.rollback ? undefined : await findNewProgram(options.to ?? programRoot());
+    const brought = found && !options.keepNodejs ? nodeJsOfProgram(found.path) : undefined;
+    const program = found && { ...found, nodeJsFile: brought?.file };
     const goal: Goal = {
       id: randomUUID(),
       version: program?.version,
       timeoutMs: options.timeout,
       allowsDowntime: options.allowDowntime ?? false,
       allowsNoRollback: options.allowNoRollback ?? false,
+      without: options.skipNode,
+      nodeJs: brought?.nodeJs,
     };
-    const view = await observed.observe();
-    if (options.dryRun) {
-      const { steps, obstacle } = describePlan(goal, view);
-      for (const [index, step] of steps.entries()) say(`${index + 1}. ${step}`);
-      return {
-        isSuccess: !obstacle,
-        text: obstacle
-          ? `This cannot begin now: ${obstacle}`
-          : steps.length > 0
-            ? 'Nothing was changed'
-            : 'There is nothing to do',
-      };
-    }
+    // A local rollback must begin even if the API is broken. Releases before 0.3 may ignore a dry run.
+    const triesWrites = api && (program || !place) && view.parts.some((part) => part.role === 'member' && part.version);
+    const obstacleTo = async (next: Goal) =>
+      (place ? undefined : oldDriverObstacle(view, next)) ?? (triesWrites ? findRefusedWrite(api, next) : undefined);
+    if (options.dryRun) return printPlan(goal, view, await obstacleTo(goal), say);
     const earlier = await followEarlier(time, observed, goal, say);
     if (earlier.outcome) return earlier.outcome;
     const next = { ...goal, replaces: earlier.stoppedId };
+    const obstacle = await obstacleTo(next);
+    if (obstacle) return unchanged(obstacle);
     return await (place
       ? driveHere(time, place, next, program, say)
-      : driveAtMember(time, observed, next, program, say));
+      : driveFromAfar(time, observed, next, program, say));
   } finally {
     await observed.close();
   }
+}
+
+function unchanged(why: string): Outcome {
+  return { isSuccess: false, text: `Nothing was changed: ${why}` };
+}
+
+function unknownNodeText({ parts, foreignNodes = [] }: ClusterView, names: readonly string[] = []): string | undefined {
+  if (parts.some(({ id }) => id === unlistedNodes)) return undefined;
+  const known = [...foreignNodes, ...parts.flatMap(({ role, name }) => (role === 'node' ? [name] : []))];
+  const unknown = names.find((name) => !known.includes(name));
+  return unknown && `--skip-node: the cluster has no node ${unknown}. See ./trireme status`;
+}
+
+/** From another machine, a member drives the upgrade with the release that it runs. */
+function oldDriverObstacle({ parts, foreignNodes = [] }: ClusterView, { without = [] }: Goal): string | undefined {
+  const isOld = parts.some(({ role, version }) => role === 'member' && version && isOlder(version, '0.4.0'));
+  const names = [...new Set([...without, ...foreignNodes])];
+  return isOld && names.length > 0
+    ? `members of 0.3 cannot leave out the nodes ${names.join(', ')}. Run this command on a server`
+    : undefined;
+}
+
+function printPlan(goal: Goal, view: ClusterView, refusal: string | undefined, say: Say): Outcome {
+  const { steps, obstacle = refusal } = describePlan(goal, view);
+  for (const [index, step] of steps.entries()) say(`${index + 1}. ${step}`);
+  if (obstacle) return { isSuccess: false, text: `This cannot begin now: ${obstacle}` };
+  return { isSuccess: true, text: steps.length > 0 ? 'Nothing was changed' : 'There is nothing to do' };
 }
 
 /** Undefined for a cluster of a kubeconfig, where a member has to start the driver. */
@@ -127,7 +160,11 @@ async function driveHere(
   const source = program && isDirectory(program.path) ? program.path : undefined;
   mkdirSync(files.directory, { recursive: true, mode: 0o700 });
   if (program && !source) copyFileSync(program.path, files.archive);
-  const driver = startWorker(time, { type: 'drive', place: { ...place, source }, goal });
+  const driver = startWorker(time, {
+    type: 'drive',
+    place: { ...place, source, nodeJsFile: program?.nodeJsFile },
+    goal,
+  });
   for (let shown = 0; ; await sleep(time, 200)) {
     // Checked before the file is read: a driver writes its outcome and then ends.
     const isAlive = isRunning(driver);
@@ -142,6 +179,27 @@ async function driveHere(
         text: `The driver of the upgrade has died. See ${files.log}. To continue, run the command again`,
       };
   }
+}
+
+/** Node.js is sent only once a machine is known to need it. With members of 0.3 that takes a second run. */
+async function driveFromAfar(
+  time: Time,
+  observed: ObservedCluster,
+  goal: Goal,
+  program: NewProgram | undefined,
+  say: Say,
+): Promise<Outcome> {
+  const sendsNodeJs = async (): Promise<boolean> => {
+    const { parts } = withoutNodes(await observed.observe(), goal.without);
+    const takesIt = parts.every(({ role, state }) => role !== 'member' || state?.nodeJs);
+    return takesIt && parts.some((part) => newNodeJs(part, goal));
+  };
+  if (goal.nodeJs && (await sendsNodeJs())) return driveAtMember(time, observed, goal, program, say);
+  const outcome = await driveAtMember(time, observed, { ...goal, nodeJs: undefined }, program, say);
+  if (!outcome.isSuccess || !goal.nodeJs) return outcome;
+  if (await sendsNodeJs()) return driveAtMember(time, observed, { ...goal, id: randomUUID() }, program, say);
+  const kept = leftBehindText(await observed.observe(), { ...goal, without: [] });
+  return { ...outcome, text: outcome.text + kept };
 }
 
 async function driveAtMember(
@@ -164,8 +222,12 @@ async function driveAtMember(
     await withScratch(async (scratch) => {
       const archive = isDirectory(program.path) ? join(scratch, 'program.tgz') : program.path;
       if (archive !== program.path) await packProgram(program.path, archive);
-      await uploadProgram(api, upgradePaths.program, archive);
+      await uploadFile(api, upgradePaths.program, archive);
     });
+  }
+  if (goal.nodeJs && program?.nodeJsFile) {
+    say(`Sending Node.js ${goal.nodeJs.version} to the cluster`);
+    await uploadFile(api, upgradePaths.nodeJs, program.nodeJsFile);
   }
   await requestJson(api, timed('POST', upgradePaths.start, goal));
   const outcome = await followRecord(time, () => readFromCluster(observed, goal.id), say);
@@ -196,37 +258,6 @@ async function withScratch<T>(work: (directory: string) => Promise<T>): Promise<
   } finally {
     rmSync(directory, { recursive: true, force: true });
   }
-}
-
-/** Gives the cluster the newest data format of its members, and waits until each has marked its disk. */
-async function finalize(
-  time: Time,
-  observed: ObservedCluster,
-  { dryRun, timeout }: { readonly dryRun?: boolean; readonly timeout: number },
-): Promise<Outcome> {
-  const refuse = (why: string): Outcome => ({ isSuccess: false, text: `Nothing was changed: ${why}` });
-  const view = await observed.observe();
-  const api = observed.api();
-  if (!api) return refuse('this machine has only a node. Run the command on a server');
-  if (view.isFinalized) return { isSuccess: true, text: 'The cluster has the newest format already' };
-  const problem = healthProblem({ ...view, parts: view.parts.filter(({ role }) => role === 'member') });
-  if (problem) return refuse(problem);
-  const version = view.parts.map((part) => part.version).find(Boolean);
-  const other = view.parts.find((part) => version === undefined || part.version !== version);
-  if (other) return refuse(`${labelOf(other)} runs ${versionText(other.version)}. First run ./trireme upgrade`);
-  const { record } = await readRecord(api);
-  if (record && !record.outcome) return refuse('an upgrade has not ended. First run ./trireme upgrade');
-  if (dryRun) return { isSuccess: true, text: `Nothing was changed. The cluster can take the format of ${version}` };
-  await requestJson(api, timed('POST', upgradePaths.finalize, {}));
-  for (const deadlineMs = time.monotonic() + timeout; time.monotonic() < deadlineMs; await sleep(time, 500)) {
-    const { isFinalized, parts } = await observed.observe();
-    if (isFinalized && !parts.some((part) => part.role === 'member' && part.problem))
-      return { isSuccess: true, text: `The cluster has the format of ${version}. Older releases refuse its data` };
-  }
-  return {
-    isSuccess: false,
-    text: 'The cluster has the new format, but not every member has confirmed it. See ./trireme status',
-  };
 }
 
 /** Prints the lines of a driver on another machine. Undefined if it stops without an outcome. */

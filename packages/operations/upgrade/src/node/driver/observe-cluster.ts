@@ -1,3 +1,4 @@
+import { isRunning } from '@trireme/adapter-supervisor';
 import { readNodeIdentity } from '@trireme/agent';
 import { messageOf } from '@trireme/base';
 import { requestJson } from '@trireme/client';
@@ -7,6 +8,8 @@ import { isNodeReady } from '@trireme/rules/nodes';
 import type { Node } from '@trireme/schema/types/core/v1';
 import { connect, createMemberSurvey, type SurveyedMember, type Target } from '@trireme/target';
 import {
+  isForeignNode,
+  type NodeJs,
   nodeUpgradePath,
   type PartPlace,
   type PartState,
@@ -16,8 +19,10 @@ import {
   versionPath,
 } from '@trireme/upgrade-api';
 import { readPartState } from '@trireme/upgrade-api/node';
-import type { ClusterView, Part } from '../../cluster-view.ts';
+import { type ClusterView, type Part, unlistedNodes } from '../../cluster-view.ts';
 import { connectAsNode, timed } from '../api-requests.ts';
+import { processOf } from '../job/running-process.ts';
+import { nodeJsAt } from '../node-js.ts';
 
 /** A cluster as an upgrade sees and reaches it. */
 export interface ObservedCluster {
@@ -33,11 +38,13 @@ export interface ObservedCluster {
 
 const answerMs = 5000;
 
-export function observeCluster(target: Target): ObservedCluster {
+/** The nodes in `skipped` are not asked, since each would cost the time for an answer. */
+export function observeCluster(target: Target, skipped: readonly string[] = []): ObservedCluster {
   const survey = createMemberSurvey(target, answerMs);
   const first = connect(target);
   let members: readonly SurveyedMember[] = [];
-  let nodes: readonly Part[] = [];
+  let nodes = noNodes;
+  const localState = createLocalStateReader();
   const api = (): HttpTransport => {
     const ready = members.filter(({ report }) => report?.ready);
     const chosen = ready.find(({ report }) => report?.version) ?? ready[0];
@@ -64,12 +71,13 @@ export function observeCluster(target: Target): ObservedCluster {
   };
   const withState = async (part: Part): Promise<Part> => {
     const place = placeOf(part);
-    if (place) return { ...part, isLocal: true, state: readPartState(place.directory) };
+    if (place) return { ...part, isLocal: true, state: localState(place) };
+    if (part.version === undefined || (part.role === 'node' && skipped.includes(part.name))) return part;
     const { transport, path } = routeTo(part);
-    return {
-      ...part,
-      state: part.version === undefined ? undefined : await probe<PartState>(transport, path, answerMs),
-    };
+    return requestJson<PartState>(transport, { path, signal: AbortSignal.timeout(answerMs) }).then(
+      (state) => ({ ...part, state }),
+      (error) => ({ ...part, stateProblem: messageOf(error) }),
+    );
   };
   return {
     api,
@@ -80,7 +88,8 @@ export function observeCluster(target: Target): ObservedCluster {
       nodes = await listNodes(api(), nodes);
       const reports = members.flatMap(({ report }) => report ?? []);
       return {
-        parts: await Promise.all([...members.map(partOfMember), ...nodes].map(withState)),
+        parts: await Promise.all([...members.map(partOfMember), ...nodes.parts].map(withState)),
+        foreignNodes: nodes.foreign,
         format: reports.map(({ format }) => format).find(Boolean),
         isFinalized: reports.length > 0 && reports.every(({ isFinalized }) => isFinalized),
       };
@@ -98,7 +107,8 @@ export function observeFromNode(directory: string): ObservedCluster {
   // Unlike a kubelet, the proxy may list nodes.
   const asProxy = connectAsNode(directory, 'proxyClient');
   const members = endpoints.map((url) => ({ url, transport: connectAsNode(directory, 'kubeletClient', [url]) }));
-  let nodes: readonly Part[] = [];
+  let nodes = noNodes;
+  const localState = createLocalStateReader();
   const partAt = async ({ url, transport }: (typeof members)[number]): Promise<Part> => {
     const { hostname: name } = new URL(url);
     const known = { id: url, role: 'member', name, address: name, isLocal: false } as const;
@@ -118,9 +128,10 @@ export function observeFromNode(directory: string): ObservedCluster {
     async observe() {
       nodes = await listNodes(asProxy, nodes);
       const own = (part: Part): Part =>
-        part.name === nodeName ? { ...part, isLocal: true, state: readPartState(directory) } : part;
+        part.name === nodeName ? { ...part, isLocal: true, state: localState(place) } : part;
       return {
-        parts: [...(await Promise.all(members.map(partAt))), ...nodes.map(own)],
+        parts: [...(await Promise.all(members.map(partAt))), ...nodes.parts.map(own)],
+        foreignNodes: nodes.foreign,
         isFinalized: false,
         isLocalOnly: true,
       };
@@ -128,6 +139,17 @@ export function observeFromNode(directory: string): ObservedCluster {
     async close() {
       for (const transport of [asProxy, ...members.map((each) => each.transport)]) await transport.close?.();
     },
+  };
+}
+
+/** Reads the state of a part on this machine, whatever its release. The parts of `up` get the Node.js of the command. */
+function createLocalStateReader(): (place: PartPlace) => PartState {
+  const known = new Map<string, NodeJs | undefined>();
+  return (place) => {
+    const running = (place.keeper ? undefined : processOf(place)) ?? {};
+    const key = `${running.pid} ${running.startMark}`;
+    if (!known.has(key) && isRunning(running)) known.set(key, nodeJsAt(`/proc/${running.pid}/exe`));
+    return { ...readPartState(place.directory), nodeJs: known.get(key) };
   };
 }
 
@@ -154,26 +176,41 @@ function partOfMember({ id, name, url, isLearner, report }: SurveyedMember): Par
   };
 }
 
+interface ListedNodes {
+  readonly parts: readonly Part[];
+  readonly foreign: readonly string[];
+}
+
+const noNodes: ListedNodes = { parts: [], foreign: [] };
+
 /** If the list fails, the nodes are unhealthy, so that no step begins and none is forgotten. */
-async function listNodes(transport: HttpTransport, before: readonly Part[]): Promise<readonly Part[]> {
+async function listNodes(transport: HttpTransport, before: ListedNodes): Promise<ListedNodes> {
   try {
     const { items } = await requestJson<{ readonly items: readonly Node[] }>(transport, timed('GET', '/api/v1/nodes'));
-    return items.map((node) => ({
-      id: `node ${node.metadata.name}`,
-      role: 'node',
-      name: node.metadata.name ?? '',
-      address: node.status?.addresses?.find(({ type }) => type === 'InternalIP')?.address ?? '',
-      version: versionOfKubelet(node.status?.nodeInfo?.kubeletVersion),
-      problem: isNodeReady(node) ? undefined : 'is not Ready',
-      isLocal: false,
-    }));
+    return {
+      parts: items.filter((node) => !isForeignNode(node)).map(partOfNode),
+      foreign: items.filter(isForeignNode).map(({ metadata }) => metadata.name ?? ''),
+    };
   } catch (error) {
-    const unknown: Part = { id: 'nodes', role: 'node', name: 'list', address: '', isLocal: false };
-    return (before.length > 0 ? before : [unknown]).map((part) => ({
-      ...part,
-      problem: `cannot be read (${messageOf(error)})`,
-    }));
+    const unknown: Part = { id: unlistedNodes, role: 'node', name: 'list', address: '', isLocal: false };
+    const problem = `cannot be read (${messageOf(error)})`;
+    return {
+      ...before,
+      parts: (before.parts.length > 0 ? before.parts : [unknown]).map((part) => ({ ...part, problem })),
+    };
   }
+}
+
+function partOfNode(node: Node): Part {
+  return {
+    id: `node ${node.metadata.name}`,
+    role: 'node',
+    name: node.metadata.name ?? '',
+    address: node.status?.addresses?.find(({ type }) => type === 'InternalIP')?.address ?? '',
+    version: versionOfKubelet(node.status?.nodeInfo?.kubeletVersion),
+    problem: isNodeReady(node) ? undefined : 'is not Ready',
+    isLocal: false,
+  };
 }
 
 function placeOfPart(target: Target, role: Role, part: Target['nodes'][number] | undefined): PartPlace | undefined {

@@ -1,7 +1,7 @@
 import { copyFileSync, mkdirSync, renameSync, rmSync } from 'node:fs';
 import { hostname } from 'node:os';
-import { join } from 'node:path';
-import { writeFileAtomically } from '@trireme/adapter-system';
+import { basename, join } from 'node:path';
+import { moveDurably, pathsIn, writeFileAtomically } from '@trireme/adapter-system';
 import { Semaphore, TaskGroup } from '@trireme/async';
 import { backUpCluster } from '@trireme/backup';
 import { CodedError, messageOf } from '@trireme/base';
@@ -14,7 +14,7 @@ import type { Part } from '../../cluster-view.ts';
 import { driveUpgrade } from '../../host/drive-upgrade.ts';
 import { timed } from '../api-requests.ts';
 import { takeOverKeeper } from '../job/keeper-launcher.ts';
-import { packProgram, uploadProgram } from '../program-archive.ts';
+import { packProgram, uploadFile } from '../program-archive.ts';
 import { type ObservedCluster, observeCluster, observeFromNode } from './observe-cluster.ts';
 import { beatMs, type UpgradeRecord, writeRecord } from './upgrade-record.ts';
 
@@ -23,7 +23,7 @@ export async function runDriver(time: Time, clusters: KeptClusters, place: PartP
   const files = upgradeFiles(place.directory);
   const kept = place.keeper && clusters.read(place.keeper.clusterName);
   const cluster = kept ?? (place.role === 'node' ? undefined : serverTarget(place.directory));
-  const observed = cluster ? observeCluster(cluster) : observeFromNode(place.directory);
+  const observed = cluster ? observeCluster(cluster, goal.without) : observeFromNode(place.directory);
   const reporter = createReporter(files.progress, goal, observed);
   const tasks = new TaskGroup((name, error) => console.error(`cannot ${name}: ${messageOf(error)}`));
   tasks.start('report the progress', async (signal) => {
@@ -33,21 +33,28 @@ export async function runDriver(time: Time, clusters: KeptClusters, place: PartP
     }
   });
   const archive = join(files.directory, `${goal.id}.tgz`);
+  const receivedNodeJs = join(files.directory, `${goal.id}.node`);
+  const nodeJsFile = place.nodeJsFile ?? receivedNodeJs;
   const drive = async () => {
+    // A power cut has left the files of that run.
+    for (const file of pathsIn(files.directory))
+      if (goal.replaces && basename(file).startsWith(`${goal.replaces}.`)) rmSync(file, { force: true });
     if (goal.version !== undefined && place.source === undefined) renameSync(files.archive, archive);
+    if (goal.nodeJs && !place.nodeJsFile) renameSync(files.nodeJs, receivedNodeJs);
     const ports = {
       time,
       observe: observed.observe,
       holdLock: reporter.holdLock,
+      lockProblem: reporter.lockProblem,
       say: reporter.say,
       backUp: () => backUp(cluster, files.directory, reporter.say),
       handOver: () => requestJson<void>(observed.api() ?? noAdministrator(), timed('POST', upgradePaths.handOver, {})),
-      give: createOrderGiver(time, observed, kept?.keeper, { source: place.source, archive }),
+      give: createOrderGiver(time, observed, kept?.keeper, { source: place.source, archive, nodeJsFile }),
     };
     return driveUpgrade(ports, goal);
   };
   const outcome = await drive().catch((error) => ({ isSuccess: false, text: messageOf(error) }));
-  rmSync(archive, { force: true });
+  for (const file of [archive, receivedNodeJs]) rmSync(file, { force: true });
   await tasks.stop();
   await reporter.finish(time, outcome);
 }
@@ -61,16 +68,22 @@ async function backUp(cluster: Target | undefined, directory: string, say: (text
   const unfinished = `${file}.new`;
   rmSync(unfinished, { force: true });
   await backUpCluster(cluster ?? noAdministrator(), unfinished);
-  renameSync(unfinished, file);
+  moveDurably(unfinished, file);
   say(`The backup is ${file} on ${hostname()}`);
 }
 
-/** Without a `source`, the archive exists already. */
+interface ProgramFiles {
+  /** Without a `source`, the archive exists already. */
+  readonly source: string | undefined;
+  readonly archive: string;
+  readonly nodeJsFile: string;
+}
+
 function createOrderGiver(
   time: Time,
   observed: ObservedCluster,
   keeper: Keeper | undefined,
-  { source, archive }: { readonly source: string | undefined; readonly archive: string },
+  { source, archive, nodeJsFile }: ProgramFiles,
 ) {
   let isPacked = source === undefined;
   let hasKeeper = false;
@@ -84,14 +97,16 @@ function createOrderGiver(
         await takeOverKeeper(keeper);
         hasKeeper = true;
       }
-      return startJob(time, { ...place, source }, order);
+      return startJob(time, { ...place, source, nodeJsFile }, order);
     }
     const { transport, path } = observed.routeTo(part);
     if (order.type === 'prepare' && !part.state?.installed.includes(order.version)) {
       if (!isPacked && source !== undefined) await packProgram(source, archive);
       isPacked = true;
-      await uploadProgram(transport, `${path}/program`, archive);
+      await uploadFile(transport, `${path}/program`, archive);
     }
+    if (order.type === 'prepare' && order.nodeJs && !part.state?.installedNodeJs?.includes(order.nodeJs))
+      await uploadFile(transport, `${path}/nodejs`, nodeJsFile);
     await requestJson(transport, timed('POST', path, order));
   };
 }
@@ -100,6 +115,7 @@ function createOrderGiver(
 function createReporter(file: string, { id, version, replaces }: Goal, observed: ObservedCluster) {
   let record: UpgradeRecord = { id, version, machine: hostname(), beat: 0, lines: [] };
   let other: UpgradeRecord | undefined;
+  let lockProblem: string | undefined;
   const mutex = new Semaphore(1);
   const change = (fields: Partial<UpgradeRecord>): void => {
     record = { ...record, ...fields };
@@ -115,7 +131,8 @@ function createReporter(file: string, { id, version, replaces }: Goal, observed:
     const api = observed.api();
     try {
       other ??= api && (await writeRecord(api, record, replaces));
-    } catch {
+    } catch (error) {
+      lockProblem = messageOf(error);
       return false;
     }
     if (other)
@@ -125,6 +142,7 @@ function createReporter(file: string, { id, version, replaces }: Goal, observed:
   const holdLock = (): Promise<boolean> => mutex.run(publish);
   return {
     holdLock,
+    lockProblem: () => lockProblem,
     say(text: string): void {
       console.error(new Date().toISOString(), text);
       change({ lines: [...record.lines, text] });

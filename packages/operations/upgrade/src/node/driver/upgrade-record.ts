@@ -45,6 +45,7 @@ export async function writeRecord(
   transport: HttpTransport,
   record: UpgradeRecord,
   replaces: string | undefined,
+  query = '',
 ): Promise<UpgradeRecord | undefined> {
   const { record: found, resourceVersion } = await readRecord(transport);
   if (found && !found.outcome && found.id !== record.id && found.id !== replaces) return found;
@@ -55,7 +56,7 @@ export async function writeRecord(
     data: { record: JSON.stringify(record) },
   };
   await (resourceVersion
-    ? requestJson(transport, timed('PUT', `${collection}/${name}`, object))
-    : requestJson(transport, timed('POST', collection, object)));
+    ? requestJson(transport, timed('PUT', `${collection}/${name}${query}`, object))
+    : requestJson(transport, timed('POST', collection + query, object)));
   return undefined;
 }

@@ -26,6 +26,11 @@ export function createKeeperLauncher(time: Time, keeper: Keeper, root: string, n
         forth: { command: [release.command] },
       };
     },
+    nodeJsFile: () => process.execPath,
+    programs: () =>
+      (readProcessTable(keeper.processTable)?.processes ?? []).flatMap(
+        (each) => keeper.pinned(each.name)?.command ?? [],
+      ),
     async stop() {
       keeper.pin(name, placeholder);
       await end();

@@ -6,6 +6,10 @@ export interface Launcher<Launch> {
   readonly root: string;
   /** How to start the part as it runs now, the entry of that program, and how to start it with `release`. Throws if it cannot. */
   describe(release: Release): Promise<{ readonly back: Launch; readonly entry: string; readonly forth: Launch }>;
+  /** The Node.js for a release that comes without one. */
+  nodeJsFile(): string;
+  /** The programs that the machine's parts start, whose releases must stay. */
+  programs(): readonly string[];
   /** Resolves when the process has ended, and is not started again. */
   stop(): Promise<void>;
   start(launch: Launch): Promise<void>;

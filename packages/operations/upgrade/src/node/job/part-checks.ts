@@ -15,7 +15,9 @@ import { type PartPlace, versionOfKubelet, versionText } from '@trireme/upgrade-
 import { connectAsNode, timed } from '../api-requests.ts';
 import { tableOf } from './running-process.ts';
 
-const configMaps = '/api/v1/namespaces/kube-system/configmaps';
+export const configMaps = '/api/v1/namespaces/kube-system/configmaps';
+/** The object with which a member's writes are checked. */
+export const probe = { apiVersion: 'v1', kind: 'ConfigMap', metadata: { generateName: 'trireme-upgrade-check-' } };
 
 /** Returns the first check that a member or node fails, as the rest of a sentence. It must have started at `sinceMs` or later. */
 export async function checkPart(
@@ -46,7 +48,6 @@ async function checkMember(transport: HttpTransport, version: string | undefined
   if (report.version !== version) return `did not start: ${versionText(report.version)} answers`;
   if (!report.ready) return 'is not ready';
   if (report.leaderId === '0') return 'knows no leader';
-  const probe = { apiVersion: 'v1', kind: 'ConfigMap', metadata: { generateName: 'trireme-upgrade-check-' } };
   const { metadata } = await requestJson<ApiObject>(transport, timed('POST', configMaps, probe));
   const path = `${configMaps}/${metadata.name}`;
   await requestJson(transport, timed('GET', path)).finally(() => requestJson(transport, timed('DELETE', path)));

@@ -1,17 +1,17 @@
-import { cpSync, existsSync, readFileSync, rmSync, statSync } from 'node:fs';
-import { basename, join } from 'node:path';
-import { installationPaths, installRelease, type Release, removeOldReleases } from '@trireme/adapter-installation';
+import { cpSync, existsSync, readFileSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
 import { endProcess, isRunning, readVersion } from '@trireme/adapter-supervisor';
-import { namesIn, pathsIn, readJsonFile, runCommand, writeFileDurably } from '@trireme/adapter-system';
+import { readJsonFile, runCommand, writeFileDurably } from '@trireme/adapter-system';
 import { formatBytes } from '@trireme/adapter-terminal';
 import { nodeFileName, readNodeIdentity } from '@trireme/agent';
 import { CodedError } from '@trireme/base';
 import type { Time } from '@trireme/ports';
 import { freeDiskBytes, type KeptClusters } from '@trireme/target';
-import { type Change, type Job, type Order, type PartPlace, versionText } from '@trireme/upgrade-api';
+import { type Change, type Order, type PartPlace, versionText } from '@trireme/upgrade-api';
 import { upgradeFiles } from '@trireme/upgrade-api/node';
+import type { JobResult as Result } from '../../host/carry-out.ts';
 import { type Candidate, restartWithChecks } from '../../host/restart-with-checks.ts';
-import { unpackProgram } from '../program-archive.ts';
+import { installProgram, pruneReleases } from './install-program.ts';
 import { createKeeperLauncher } from './keeper-launcher.ts';
 import type { Launcher } from './launcher.ts';
 import { checkPart } from './part-checks.ts';
@@ -21,13 +21,13 @@ import { createServiceLauncher, requireServices } from './service-launcher.ts';
 interface StoredChange<Launch> extends Change {
   readonly forth: Launch;
   readonly back: Launch;
+  /** Only if `forth` has brought Node.js to a part that ran `to` already: how to start it as before. */
+  readonly formerNodeJs?: Launch;
   /** The entry of the former program's bundle. */
   readonly formerEntry: string;
   /** The certificates of a node of 0.1. A newer agent renews them with a CA that members of 0.1 do not know. */
   readonly identity?: string | undefined;
 }
-
-type Result = Pick<Job, 'state' | 'problem'>;
 
 /** For the unpacked archive, the release and its Node.js, with room to spare. */
 const programBytes = 2 ** 30;
@@ -63,7 +63,7 @@ async function prepare<Launch>(
   const copiedBytes = from === undefined && place.role === 'member' ? await dataBytes(place.directory) : 0;
   requireSpace(place.directory, programBytes + copiedBytes);
   requireSpace(join(launcher.root, 'opt'), programBytes);
-  const { back, forth, entry } = await launcher.describe(await install(launcher.root, place, to));
+  const { back, forth, entry } = await launcher.describe(await installProgram(launcher, place, order));
   const hasWayBack = existsSync(entry) && readVersion(entry) === from;
   if (!hasWayBack && !order.allowsNoRollback)
     throw new CodedError(
@@ -82,35 +82,12 @@ async function prepare<Launch>(
     formerEntry: entry,
     identity,
   };
-  const changes = [change, ...readChanges(place).filter((each) => each.to !== to)].slice(0, keptChanges);
-  writeFileDurably(upgradeFiles(place.directory).changes, JSON.stringify(changes), 0o600);
+  const earlier = readChanges<Launch>(place);
+  // A new Node.js must not hide the way back to the former version.
+  const arrival = earlier.find((each) => from === to && each.to === to && each.from !== to);
+  const next = arrival ? { ...arrival, forth, formerNodeJs: back } : change;
+  writeChanges(place, [next, ...earlier.filter((each) => each.to !== to)].slice(0, keptChanges));
   return { state: 'done' };
-}
-
-/** `installRelease` checks that the copy starts on this machine. */
-async function install(root: string, place: PartPlace, version: string): Promise<Release> {
-  const { archive, directory } = upgradeFiles(place.directory);
-  const unpacked = join(directory, 'unpacked');
-  const versionIn = (release: string) => readVersion(join(release, 'dist/trireme.mjs'));
-  try {
-    const installed = pathsIn(installationPaths(root).releases).find((each) => versionIn(each) === version);
-    const source = installed ?? place.source ?? (await unpackProgram(archive, unpacked)).directory;
-    if (versionIn(source) !== version)
-      throw new CodedError('bad-release', `install ${version}: ${source} has ${versionText(versionIn(source))}`);
-    const release = installRelease({ source }, root);
-    // The store's native code is loaded only when a member starts.
-    const prebuilds = ['native', 'node_modules/classic-level'].flatMap((path) =>
-      namesIn(join(release.directory, path, 'prebuilds')),
-    );
-    if (prebuilds.length > 0) return release;
-    rmSync(release.directory, { recursive: true });
-    throw new CodedError(
-      'bad-release',
-      `install ${version}: this copy has no code for ${process.platform} ${process.arch}. Give the npm package with --to`,
-    );
-  } finally {
-    for (const path of [unpacked, archive]) rmSync(path, { recursive: true, force: true });
-  }
 }
 
 async function restart<Launch>(
@@ -136,9 +113,10 @@ async function restart<Launch>(
       await launcher.start(launch);
     },
   });
+  const endControllers = () => endChildren(time, place, ['controllers']);
   const forth = candidate(change.to, change.forth, async () => {
     if (order.type === 'switch' && change.from === undefined && place.role === 'member') copyData(place.directory);
-    await endChildren(time, place, ['controllers']);
+    await endControllers();
   });
   const back = candidate(change.from, change.back, async () => {
     if (change.identity !== undefined) writeFileDurably(join(place.directory, nodeFileName), change.identity, 0o600);
@@ -153,10 +131,20 @@ async function restart<Launch>(
       return lines.findLast((line) => /^trireme: |error/i.test(line)) ?? lines.at(-1) ?? '';
     },
   };
-  if (order.type === 'revert') return restartWithChecks(ports, back, forth, order.timeoutMs);
-  const result = await restartWithChecks(ports, forth, hasWayBack ? back : undefined, order.timeoutMs);
-  if (result.state === 'done') pruneReleases(launcher.root, changes);
+  const former = change.formerNodeJs && candidate(change.to, change.formerNodeJs, endControllers);
+  const result = await (order.type === 'revert'
+    ? restartWithChecks(ports, back, former ?? forth, order.timeoutMs)
+    : restartWithChecks(ports, forth, former ?? (hasWayBack ? back : undefined), order.timeoutMs));
+  if (result.state !== 'done') return result;
+  if (order.type === 'switch')
+    pruneReleases(launcher.root, [...changes.map(({ formerEntry }) => formerEntry), ...launcher.programs()]);
+  // The version does not show that a change of only Node.js is undone.
+  else if (change.from === change.to) writeChanges(place, changes.toSpliced(changes.indexOf(change), 1));
   return result;
+}
+
+function writeChanges({ directory }: PartPlace, changes: readonly StoredChange<unknown>[]): void {
+  writeFileDurably(upgradeFiles(directory).changes, JSON.stringify(changes), 0o600);
 }
 
 function readChanges<Launch>({ directory }: PartPlace): readonly StoredChange<Launch>[] {
@@ -189,17 +177,4 @@ function requireSpace(directory: string, neededBytes: number): void {
       'no-space',
       `${directory} has ${formatBytes(freeBytes)} free, and the upgrade needs ${formatBytes(neededBytes)}`,
     );
-}
-
-/** Keeps the newest releases, and those that this part can go back to. */
-function pruneReleases(root: string, changes: readonly StoredChange<unknown>[]): void {
-  const newestFirst = pathsIn(installationPaths(root).releases).toSorted(
-    (a, b) => statSync(b).mtimeMs - statSync(a).mtimeMs,
-  );
-  const isKept = (release: string, at: number) =>
-    at < keptChanges || changes.some(({ formerEntry }) => formerEntry.startsWith(`${release}/`));
-  removeOldReleases(
-    newestFirst.filter(isKept).map((release) => basename(release)),
-    root,
-  );
 }

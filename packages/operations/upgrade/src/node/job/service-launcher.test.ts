@@ -1,6 +1,6 @@
 import { commandOfUnit } from '@trireme/adapter-installation';
 import { expect, it } from 'vitest';
-import { unitOfProcess, withCurrentRelease } from './service-launcher.ts';
+import { unitOfProcess, withRelease } from './service-launcher.ts';
 
 const process = {
   command: ['/usr/bin/node', '/my checkout/dist/trireme.mjs'],
@@ -22,7 +22,7 @@ it.each([
 ])('makes a service of the flags %j, and moves it to the installed release', (flags, kept) => {
   const unit = unitOfProcess('server', { ...process, flags }, '/etc/trireme/server.env');
   expect(commandOfUnit(unit)).toEqual([...process.command, 'server', ...kept]);
-  const moved = withCurrentRelease(unit, 'server');
+  const moved = withRelease(unit, 'server');
   expect(commandOfUnit(moved)).toEqual(['/opt/trireme/current/trireme', 'server', ...kept]);
   expect(moved).not.toContain('checkout');
 });

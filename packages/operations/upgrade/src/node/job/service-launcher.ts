@@ -1,12 +1,15 @@
-import { existsSync, mkdirSync, readFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, statSync } from 'node:fs';
 import { basename, dirname, resolve } from 'node:path';
 import {
   commandOfUnit,
+  currentRelease,
+  enableDurably,
   environmentText,
   hasSystemd,
   inheritedEnvironment,
   installationPaths,
   lastLogLines,
+  releaseNamed,
   type ServicePart,
   serviceFiles,
   switchRelease,
@@ -15,17 +18,20 @@ import {
   unitState,
 } from '@trireme/adapter-installation';
 import { endProcess, isRunning } from '@trireme/adapter-supervisor';
-import { writeFileDurably } from '@trireme/adapter-system';
+import { linkTarget, writeFileDurably } from '@trireme/adapter-system';
 import { CodedError } from '@trireme/base';
 import type { Time } from '@trireme/ports';
 import type { PartPlace } from '@trireme/upgrade-api';
+import { followsLink, planLinks, type UnitStart } from '../../plan-links.ts';
 import type { Launcher } from './launcher.ts';
 import { processOf, type RunningProcess, readRunningProcess, subcommands } from './running-process.ts';
 
 export interface ServiceLaunch {
-  /** The installed release that the link "current" must name. */
+  /** The installed release that the part must start. */
   readonly release?: string;
-  /** Absent: the unit starts that link, and stays as it is. */
+  /** That release is on trial. */
+  readonly isForward?: boolean;
+  /** Absent: the unit starts an installed release already. */
   readonly unit?: string;
   /** The variables of a process that was started by hand. */
   readonly environment?: string;
@@ -49,7 +55,7 @@ export function createServiceLauncher(time: Time, place: PartPlace): Launcher<Se
         return {
           entry,
           back: { unit, environment },
-          forth: { release, environment, unit: withCurrentRelease(unit, part) },
+          forth: { release, environment, unit: withRelease(unit, part) },
         };
       }
       const unit = readFileSync(files.unit, 'utf8');
@@ -58,28 +64,32 @@ export function createServiceLauncher(time: Time, place: PartPlace): Launcher<Se
           'foreign-unit',
           `take over the ${part}: it must be the main process of ${files.unitName}, with KillMode=process. Correct the unit, and start the ${part} with it`,
         );
+      const forth = { release, isForward: true };
       // The link may already name the new release, if the machine's other part has it.
-      if (commandOfUnit(unit)[0] === installationPaths().serviceCommand)
-        return { entry, back: { release: basename(dirname(dirname(entry))) }, forth: { release } };
-      return { entry, back: { unit }, forth: { release, unit: withCurrentRelease(unit, part) } };
+      if (startOf(part)) return { entry, back: { release: basename(dirname(dirname(entry))) }, forth };
+      return { entry, back: { unit }, forth: { ...forth, unit: withRelease(unit, part) } };
     },
+    nodeJsFile() {
+      // An update of the system may have replaced the file.
+      const file = linkTarget(`/proc/${processOf(place)?.pid}/exe`).replace(/ \(deleted\)$/, '');
+      return existsSync(file) ? file : process.execPath;
+    },
+    programs: () => (['server', 'agent'] as const).flatMap((each) => commandOfUnit(unitOf(each) ?? '').slice(0, 1)),
     async stop() {
       if (existsSync(files.unit)) systemctl('stop', files.unitName);
       const known = processOf(place);
       if (known && isRunning(known)) await endProcess(time, known.pid, known.startMark, graceMs);
     },
-    async start({ release, unit, environment }) {
-      const isNew = !existsSync(files.unit);
-      if (release !== undefined) switchRelease(release);
-      if (isNew && environment !== undefined) {
+    async start({ release, isForward = false, unit, environment }) {
+      if (environment !== undefined && !existsSync(files.unit)) {
         mkdirSync(dirname(files.environment), { recursive: true, mode: 0o700 });
         writeFileDurably(files.environment, environment, 0o600);
       }
-      if (unit !== undefined) {
-        writeFileDurably(files.unit, unit, 0o600);
-        systemctl('daemon-reload');
-      }
-      if (isNew) systemctl('enable', files.unitName);
+      if (release === undefined) writeUnit(part, unit);
+      else startRelease(part, release, isForward, unit);
+      if (environment !== undefined) enableDurably(files.unit, files.enabled);
+      // Also if no unit has changed now: an earlier worker may have died before this call.
+      systemctl('daemon-reload');
       systemctl('start', files.unitName);
     },
     crashes: () => unitState(files.unitName).restarts,
@@ -87,14 +97,44 @@ export function createServiceLauncher(time: Time, place: PartPlace): Launcher<Se
   };
 }
 
+function unitOf(part: ServicePart): string | undefined {
+  const { unit } = serviceFiles(part);
+  return existsSync(unit) ? readFileSync(unit, 'utf8') : undefined;
+}
+
+/** Keeps the mode of an existing unit. A new one has the flags of a process, which may be secret. */
+function writeUnit(part: ServicePart, text: string | undefined): void {
+  const { unit } = serviceFiles(part);
+  const mode = statSync(unit, { throwIfNoEntry: false })?.mode ?? 0o600;
+  if (text !== undefined && text !== unitOf(part)) writeFileDurably(unit, text, mode & 0o777);
+}
+
+function startOf(part: ServicePart): UnitStart | undefined {
+  const [command = ''] = commandOfUnit(unitOf(part) ?? '');
+  if (command === installationPaths().serviceCommand) return followsLink;
+  const { name, command: ofRelease } = releaseNamed(basename(dirname(command)));
+  return command === ofRelease ? name : undefined;
+}
+
+/** `unit`: a new text for the part's own unit. */
+function startRelease(part: ServicePart, release: string, isForward: boolean, unit: string | undefined): void {
+  const links = { current: currentRelease()?.name, server: startOf('server'), agent: startOf('agent') };
+  for (const step of planLinks(links, part, release, isForward)) {
+    if (step.type === 'link') switchRelease(step.release);
+    else {
+      const text = (step.part === part ? unit : undefined) ?? unitOf(step.part) ?? '';
+      writeUnit(step.part, withRelease(text, step.part, step.start));
+    }
+  }
+}
+
 /** Keeps the flags, and all that the operator has added to the unit. */
-export function withCurrentRelease(unit: string, part: ServicePart): string {
+export function withRelease(unit: string, part: ServicePart, release: UnitStart = followsLink): string {
+  const command = release === followsLink ? installationPaths().serviceCommand : releaseNamed(release).command;
   const start = new RegExp(`^ExecStart=.*?\\s${part}(?=\\s|$)`, 'm');
   if (!start.test(unit))
     throw new CodedError('foreign-unit', `change the unit of the ${part}: its ExecStart lacks the word "${part}"`);
-  return unit
-    .replace(start, `ExecStart=${installationPaths().serviceCommand} ${part}`)
-    .replace(/^Environment="?TRIREME_ROOT=.*\n/m, '');
+  return unit.replace(start, `ExecStart=${command} ${part}`).replace(/^Environment="?TRIREME_ROOT=.*\n/m, '');
 }
 
 export function unitOfProcess(
