@@ -116,7 +116,6 @@ describe.runIf(canRun)(title, () => {
     const files = {
       's3.env': s3Credentials,
       'new-s3.env': s3Credentials,
-      'new-passphrase.txt': 'mine\n',
       shop,
       database,
     };
@@ -185,7 +184,7 @@ describe.runIf(canRun)(title, () => {
     expect(await m1.type('trireme status')).not.toContain('+faulty');
 
     await replaceDisk(m3);
-    await follow('A server has lost its disk', { FLAGS: repository });
+    await follow('A server has lost its disk');
     await untilVoters(3);
     expect(await inDatabase('ls /data')).toBe('rows\n');
 
@@ -196,8 +195,7 @@ describe.runIf(canRun)(title, () => {
 
     // Two machines. The first scheduled backup would take five minutes.
     await m1.type('trireme setup --backup-interval 5s --backup-keep 1000');
-    const copy = / (\w{8}) .* cluster, from m1$/m;
-    const [, copyId = ''] = copy.exec(await untilPrinted('trireme backup list', copy)) ?? [];
+    await untilPrinted('trireme backup list', /cluster, from m1$/m);
     const stopBackups = () => m1.type('trireme setup --backup-interval 6h');
     await stopBackups();
     await kubectl('delete configmap full');
@@ -208,11 +206,11 @@ describe.runIf(canRun)(title, () => {
 
     await replaceDisk(m2);
     await untilPrinted('trireme status', /The cluster has no majority and accepts no changes/);
-    await follow('The majority of servers is lost', { FLAGS: repository });
-    await kubectl('delete configmap full');
+    await follow('The majority of servers is lost');
+    expect(await follow('The repository is missing')).toContain('The rehearsal passed');
 
     await Promise.all([m1, m2].map(replaceDisk));
-    await follow('All servers are lost', { URL: url, ID: copyId, FLAGS: repository });
+    await follow('All servers are lost', { URL: url });
     await kubectl('get configmap full');
     await stopBackups();
     await untilVoters(2);
@@ -220,7 +218,7 @@ describe.runIf(canRun)(title, () => {
     // The thief's machine still answers here: of two members, one alone could remove nobody.
     const stolen = { ID: /^([0-9a-f]{8,}) /, NEW_URL: url.replace(/old$/, 'new') };
     expect(await follow('A server was stolen, or credentials leaked', stolen)).toContain('step ');
-    expect(await m1.type('trireme backup passphrase')).toBe('mine\n');
+    expect(await m1.type('trireme backup passphrase')).toBe(readFileSync(join(nas, 'new-passphrase.txt'), 'utf8'));
 
     expect(unread.map(({ heading }) => heading)).toEqual([]);
   });

@@ -7,6 +7,6 @@
  * const [newest] = (await restic.snapshots('shop')).toReversed();
  */
 
-export { createRestic } from './create-restic.ts';
+export { createRestic, type Restic } from './create-restic.ts';
 export { checkRepositoryUrl, parseCredentials, type Repository, requireCredentials } from './repository.ts';
 export type { Snapshot } from './snapshots.ts';

@@ -16,18 +16,22 @@ export interface Position {
   readonly revision: number;
 }
 
+export function tagsOfBackup(member: string, { era, revision }: Position, takenAtMs: number): Copy['tags'] {
+  return { member: member.replaceAll(',', '_'), era: `${era}`, revision: `${revision}`, taken: `${takenAtMs}` };
+}
+
 /** Undefined for copies of volumes, and for those of 0.3. */
 function positionOf({ tags }: Copy): Position | undefined {
   const [era, revision] = [Number(tags.era), Number(tags.revision)];
   return tags.member !== undefined && era >= 0 && revision >= 0 ? { era, revision } : undefined;
 }
 
-function comparePositions(a: Position, b: Position): number {
+export function comparePositions(a: Position, b: Position): number {
   return a.era - b.era || a.revision - b.revision;
 }
 
 /** The copies that state their position, the best last. */
-export function byPosition(copies: readonly Copy[]): readonly (Position & { readonly copy: Copy })[] {
+export function byPosition<C extends Copy>(copies: readonly C[]): readonly (Position & { readonly copy: C })[] {
   return copies
     .flatMap((copy) => {
       const position = copy.isIncomplete ? undefined : positionOf(copy);

@@ -48,6 +48,7 @@ export {
   statusPath,
   tokensPath,
 } from './messages.ts';
+export type { BackupSetup, ClusterRepository, Passphrase } from './secrets/backup-setup.ts';
 export {
   type ClusterSecrets,
   caBundle,
@@ -56,7 +57,7 @@ export {
   trustIdOf,
   upgradeSecrets,
 } from './secrets/cluster-secrets.ts';
-export { type Ca, caMark } from './secrets/pem.ts';
+export { type Ca, caMark, sha256Hex } from './secrets/pem.ts';
 export type { ClusterSettings, MemberRecord, NextStart } from './start/member-record.ts';
 export { type DirectoryFacts, lostDataRemedy, planStart } from './start/plan-start.ts';
 export {

@@ -21,6 +21,10 @@ export interface VolumeBackupWork {
     readonly url: string;
     readonly password: string;
     readonly credentials: Readonly<Record<string, string>>;
+    /** restic's id. Another repository at the URL is refused. */
+    readonly id?: string | undefined;
+    /** Why nothing may be written, with the remedy. */
+    readonly readOnly?: string | undefined;
   };
   /** Names the cluster in the repository. */
   readonly host: string;

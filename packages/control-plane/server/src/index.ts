@@ -3,6 +3,7 @@
  * audit log and configuration files.
  */
 
+export type { Passphrase } from '@trireme/membership';
 export { followSettings } from './access/follow-settings.ts';
 export { memberAccess } from './access/member-access.ts';
 export { readAuthentication } from './access/read-authentication.ts';
@@ -14,9 +15,10 @@ export { type BackupFile, backupFilesIn } from './backup/backup-files.ts';
 export { checkBackupOptions, defaultBackupDirectory } from './backup/backup-options.ts';
 export type { CopyList } from './backup/list-copies.ts';
 export type { MemberSettings, SettingsFile } from './backup/member-settings.ts';
-export { generatedPassphrase, type Passphrase, readPassphraseFile } from './backup/passphrase.ts';
-export { readRepository } from './backup/repository.ts';
-export { type BackupJob, backupJobCommand } from './backup/save-in-child.ts';
+export { derivedKeys, readPassphraseFile } from './backup/passphrase.ts';
+export { readCredentials, readRepository } from './backup/repository.ts';
+export { type RepositoryState, repositoryPaths } from './backup/repository-api.ts';
+export { type BackupJob, backupJobCommand, type RehearsalJob } from './backup/run-in-child.ts';
 export { checkVirtualAddress } from './check-virtual-address.ts';
 export { readSchedulerSetup } from './controllers/read-scheduler-setup.ts';
 export { inspectDirectory, setAside } from './member/data-directory.ts';

@@ -20,7 +20,6 @@ import { randomSuffix, type World } from '@trireme/ports';
 import { flagsFor, sectionOptions } from '@trireme/settings';
 import { followFormat } from '@trireme/upgrade-api/node';
 import { checkBackupOptions } from './backup/backup-options.ts';
-import { keepBackups, scheduleOf } from './backup/keep-backups.ts';
 import { checkVirtualAddress } from './check-virtual-address.ts';
 import { loadCloud } from './controllers/load-cloud.ts';
 import { readSchedulerSetup } from './controllers/read-scheduler-setup.ts';
@@ -82,9 +81,7 @@ export async function runServer(given: ServerOptions): Promise<void> {
   tasks.start('share the virtual address', (signal) =>
     shareVirtualAddress(world, identity, member.client, addresses, signal),
   );
-  tasks.start('keep backups', (signal) =>
-    keepBackups(scheduleOf(world, options, identity, member, api.localUrl), signal),
-  );
+  tasks.start('keep backups', api.backups.keeper.run);
   const { encryption } = member.api;
   if (encryptionFile && encryption)
     tasks.start('follow the encryption configuration', (signal) =>

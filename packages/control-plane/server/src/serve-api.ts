@@ -25,6 +25,7 @@ import { newestFormat } from '@trireme/upgrade-api';
 import { memberUpgradeRoutes, releaseRules } from '@trireme/upgrade-api/node';
 import { readProxyCa } from './access/read-request-header.ts';
 import { backupRoutes } from './backup/backup-api.ts';
+import { createServerBackups, type ServerBackups } from './backup/server-backups.ts';
 import { readHealthMetrics } from './health/health-metrics.ts';
 import type { Identity } from './identify.ts';
 import { isWildcard, type MemberAddresses } from './member-addresses.ts';
@@ -34,6 +35,7 @@ import type { DiskMember } from './start-disk-member.ts';
 export interface ServedApi {
   /** Where processes of this machine reach this very member. */
   readonly localUrl: string;
+  readonly backups: ServerBackups;
   /** Lets open requests finish. */
   close(): Promise<void>;
 }
@@ -67,6 +69,7 @@ export async function serveApi(
     const members = await livingMembers(store.kv);
     return [...new Set([advertise, ...members.map(({ ip, port }) => ({ host: ip, port }))].map(httpsUrl))];
   };
+  const backups = createServerBackups(world, options, identity, member, () => localUrl);
   const handler = serveMembership(
     {
       time,
@@ -84,26 +87,23 @@ export async function serveApi(
       endpoints,
     },
     [
-      ...serverRoutes(
-        world,
-        options,
-        identity,
-        member,
-        httpsUrl({ ...advertise, port: listen[0]?.port ?? advertise.port }),
-      ),
+      ...serverRoutes(world, options, member, httpsUrl({ ...advertise, port: listen[0]?.port ?? advertise.port })),
+      ...backupRoutes(options, identity, client, backups),
       logRoute(options, ending.signal),
     ],
     kubernetesApi,
     ending.signal,
   );
   const own = await createHttpsServer({ handler, tls, logger, listen });
+  const [first = advertise] = own.addresses;
+  const localUrl: string = httpsUrl(isWildcard(first.host) ? { ...first, host: '127.0.0.1' } : first);
   logger.log('info', 'serving', { addresses: own.addresses.map((each) => `${each.host}:${each.port}`).join(' ') });
   while (!member.api.ready()) await new Promise<void>((resolve) => time.after(pollMs, resolve));
   const sharedListen = shared.map((address) => ({ ...address, reusePort: true }));
   const together = await createHttpsServer({ handler, tls, logger, listen: sharedListen });
-  const [first = advertise] = own.addresses;
   return {
-    localUrl: httpsUrl(isWildcard(first.host) ? { ...first, host: '127.0.0.1' } : first),
+    localUrl,
+    backups,
     async close() {
       ending.abort();
       await Promise.all([together.close(), own.close()]);
@@ -115,7 +115,6 @@ export async function serveApi(
 function serverRoutes(
   { time }: World,
   options: ServerOptions,
-  identity: Identity,
   member: DiskMember,
   url: string,
 ): readonly MemberRoute[] {
@@ -125,7 +124,6 @@ function serverRoutes(
     ...memberUpgradeRoutes({ time, store, version: thisVersion(), place, dialNode }),
     { method: 'GET', path: statusPath, answer: async () => json(reportOf(member)) },
     ...(member.peers ? [findMembersRoute(member.peers)] : []),
-    ...backupRoutes(options, identity, member.client),
   ];
 }
 

@@ -140,12 +140,18 @@ export const backup = {
       otherwise: "backups/ in the server's data directory",
       backup: 'file',
     }),
-    'backup-passphrase-file <file>': row('file', 'a file with their passphrase', { otherwise: 'a generated one' }),
+    'backup-passphrase-file <file>': row('file', 'a file with their passphrase', {
+      otherwise: 'as in the cluster, and a generated one for a new one',
+      scope: 'recorded',
+    }),
     'backup-repository <url>': row(
       'repository',
       'a restic repository for copies of backups and claims, like s3:https://HOST/BUCKET or sftp:USER@HOST:/PATH',
+      { otherwise: 'as in the cluster', scope: 'recorded' },
     ),
-    'backup-credentials-file <file>': row('file', 'a file with lines like AWS_ACCESS_KEY_ID=... for the repository'),
+    'backup-credentials-file <file>': row('file', 'a file with lines like AWS_ACCESS_KEY_ID=... for the repository', {
+      scope: 'recorded',
+    }),
     'point-in-time-retention <duration>': row(
       'duration',
       'how far back a snapshot of the store can go past the last compaction, like 24h',

@@ -11,6 +11,7 @@ import {
   type Passphrase,
 } from '@trireme/server';
 import { askCluster, type Target, withTransport } from '@trireme/target';
+import type { KnownPassphrases } from './archive/open-backup.ts';
 import { type BackupFacts, saveBackup } from './save-backup.ts';
 
 const askMs = 15_000;
@@ -22,7 +23,7 @@ export async function backUpCluster(cluster: Target, file: string, given?: Passp
 }
 
 /** The passphrase of the cluster's scheduled backups. The request is audited. */
-export function passphraseOfCluster(cluster: Target): Promise<Passphrase> {
+export function passphraseOfCluster(cluster: Target): Promise<KnownPassphrases> {
   return askCluster(cluster, { what: 'read the passphrase of backups', method: 'POST', path: backupPaths.passphrase });
 }
 

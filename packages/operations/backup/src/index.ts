@@ -15,7 +15,8 @@ export {
 } from './claims/claim-backups.ts';
 export { backUpCluster, listBackups, passphraseOfCluster, scratchDirectory } from './cluster-backups.ts';
 export { forceNewCluster, type RecoverOptions, recoverFromLastMember, recoverStore } from './recover.ts';
-export { withDownload } from './repository-backups.ts';
+export { rehearse } from './rehearse.ts';
+export { type Download, withDownload } from './repository-backups.ts';
 export { restoreBackup } from './restore-backup.ts';
 export { restoreFromSnapshot } from './restore-from-snapshot.ts';
 export { type BackupFacts, requestSnapshot, runBackupJob, verifyBackup } from './save-backup.ts';

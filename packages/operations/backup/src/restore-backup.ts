@@ -1,10 +1,11 @@
 import { existsSync } from 'node:fs';
 import { dataDirFlag, defaultConfigFile, readConfig } from '@trireme/adapter-installation';
+import { keysOf, otherWriter } from '@trireme/backup-schedule';
 import { CodedError, messageOf } from '@trireme/base';
-import type { ClusterSettings } from '@trireme/membership';
-import { checkVirtualAddress, generatedPassphrase, type Passphrase } from '@trireme/server';
+import type { BackupSetup, ClusterSecrets, ClusterSettings } from '@trireme/membership';
+import { type BackupContents, checkVirtualAddress, derivedKeys } from '@trireme/server';
 import type { Target } from '@trireme/target';
-import { withBackup } from './archive/open-backup.ts';
+import { type KnownPassphrases, withBackup } from './archive/open-backup.ts';
 import { scratchDirectory } from './cluster-backups.ts';
 import { inspectAll, restore } from './engine/engine.ts';
 import { dataIn } from './engine/plan-recovery.ts';
@@ -17,8 +18,10 @@ import { type BackupFacts, factsOf } from './save-backup.ts';
 type ClusterNetwork = ClusterSettings['network'];
 
 export interface BackupRestoreOptions {
-  /** Absent: the generated one, if the target still has the cluster's keys. */
-  readonly passphrase: Passphrase | undefined;
+  /** Absent: those of the cluster, if the target still has its keys. */
+  readonly passphrase: KnownPassphrases | undefined;
+  /** Replaces the repository and keys in the backup, so that the cluster does not go back to a key that was rotated. */
+  readonly newestSetup?: BackupSetup | undefined;
   /** Replaces the data that the target has, and keeps it beside. */
   readonly force: boolean;
   /** Gets the settings of a server. */
@@ -38,7 +41,7 @@ export async function restoreBackup(
   if (destination.type === 'server') await ports.revisionIn(dataIn(destination.directory).state);
   requireReplaceable(destination, directories, options.force);
   const present = presentSecrets(directories);
-  const passphrase = options.passphrase ?? (present && generatedPassphrase(present));
+  const passphrase = options.passphrase ?? (present && passphrasesIn(present));
   if (!passphrase)
     throw new CodedError(
       'no-passphrase',
@@ -55,15 +58,39 @@ export async function restoreBackup(
     const files: string[] = [];
     const putBack = () =>
       void files.push(...restoreSettings(contents, readConfig(options.configFile), ports.clock.now()));
-    const request = { destination, snapshot, given: { secrets: contents.secrets }, backup };
+    const isInPlace = present?.sealingKey === contents.secrets.sealingKey;
+    const secrets = isInPlace ? contents.secrets : secretsElsewhere(contents, options.newestSetup);
+    const request = { destination, snapshot, given: { secrets }, backup };
+    const isPaused = !isInPlace && (secrets.backup?.repository ?? contents.flags['backup-repository']) !== undefined;
     const done = await whileStopped(target, 'backup restore', () =>
       restore({ ...ports, restoreSettings: putBack }, request),
     );
     const next = target.keeper
       ? clusterText(target, done)
-      : [...files, ...notes, serverText(target, done), ...startLines(target, options.configFile, network)].join('\n');
+      : [
+          ...files,
+          ...notes,
+          serverText(target, done),
+          ...startLines(target, options.configFile, network),
+          ...(isPaused ? [resumeLine] : []),
+        ].join('\n');
     return { ...done, next, facts: factsOf(file, opened) };
   });
+}
+
+const resumeLine =
+  'The cluster only reads its repository, because it may be a test beside the saved one. If it replaces that one, run after the start: ./trireme backup repository resume';
+
+function passphrasesIn(secrets: ClusterSecrets): KnownPassphrases {
+  const { backup = {} } = secrets;
+  return { ...keysOf(backup, derivedKeys(secrets)).passphrase, former: backup.formerPassphrases };
+}
+
+/** A backup of 0.3 has its repository only among the flags, and does not name the store that writes to it. */
+function secretsElsewhere({ secrets, flags }: BackupContents, newest: BackupSetup | undefined): ClusterSecrets {
+  const isUnclaimed = flags['backup-repository'] !== undefined && !secrets.backup?.writer;
+  const backup = newest ?? (isUnclaimed ? { ...secrets.backup, writer: otherWriter } : undefined);
+  return backup ? { ...secrets, backup, generation: secrets.generation + 1 } : secrets;
 }
 
 function startLines({ directory }: Target, configFile: string, { virtualAddress }: ClusterNetwork): readonly string[] {

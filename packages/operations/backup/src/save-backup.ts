@@ -66,12 +66,12 @@ async function post(transport: HttpTransport, path: string): Promise<HttpRespons
   throw new CodedError('refused', `copy from the server: it answered ${response.status}: ${reason}${hint}`);
 }
 
-/** Saves a scheduled backup, in the process that its server has started for it. */
-export async function runBackupJob({ dataDir, clusterName, server, file, passphrase }: BackupJob): Promise<void> {
+/** Saves a scheduled backup, in the process that its server has started for it. Returns its revision. */
+export async function runBackupJob({ dataDir, clusterName, server, file, passphrase }: BackupJob): Promise<number> {
   const { server: _, ...tls } = readKubeconfig(memberKubeconfig(dataDir), clusterName);
   const transport = createHttpsTransport({ endpoints: [server], tls });
   try {
-    await saveBackup(transport, { file, passphrase, scratchDirectory: dataDir });
+    return (await saveBackup(transport, { file, passphrase, scratchDirectory: dataDir })).revision ?? 0;
   } finally {
     await transport.close?.();
   }

@@ -25,8 +25,14 @@ export async function prepareHost(
   const host = needs.node ? await checkContainerHost(needs.hasRuntime) : undefined;
   if (host?.capable && !host.ready)
     await progress.stage('install system packages', (note) => installPackages(host.missingPackages, note));
-  if (server?.backupRepository && (await runCommand('restic', ['version'])).code !== 0)
-    await progress.stage('install restic', (note) => installPackages(['restic'], note));
+  // The cluster may have a repository, or get one later, without a flag on this machine.
+  if ((await runCommand('restic', ['version'])).code !== 0)
+    await progress.stage('install restic', (note) =>
+      installPackages(['restic'], note).catch((error: unknown) => {
+        if (server?.backupRepository) throw error;
+        progress.line('  restic is not available. Install it before the cluster gets a repository for backups.');
+      }),
+    );
   if (needs.wireguard && (await runCommand('wg', ['--version'])).code !== 0)
     await progress.stage('install wireguard-tools', (note) => installPackages(['wireguard-tools'], note));
   const warnings = await progress.stage('check this machine', async () => {

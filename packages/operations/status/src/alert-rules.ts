@@ -115,6 +115,12 @@ const alertRules: readonly AlertRule[] = [
     `${instance} has no recent backup. See trireme logs server.`,
   ),
   warning(
+    'BackupAtRisk',
+    '30m',
+    `trireme_backup_problem{step=~"owner|flags|rehearse|rotate"} > 0 or time() - trireme_backup_next_rehearsal_timestamp_seconds > ${limits.rehearsalDelayMs / 1000}`,
+    `The backups of ${instance} may not be restorable. See trireme status.`,
+  ),
+  warning(
     'BackupFailing',
     '15m',
     'increase(trireme_backup_failures_total[10m]) > 0',

@@ -54,6 +54,12 @@ export interface BackupHealth {
   /** Since the start of the member. */
   readonly failedSaves: number;
   readonly failedCopies: number;
+  /** Absent without a repository, and for members of 0.3. */
+  readonly repository?:
+    | { readonly sinceMs: number; readonly rehearsedMs: number; readonly rehearsalDueMs: number }
+    | undefined;
+  /** What is wrong now. The steps are save, open, copy, owner, flags, rehearse and rotate. */
+  readonly problems?: readonly { readonly step: string; readonly cause: string }[] | undefined;
 }
 
 const certificateMetrics = ['trireme_ca_expiry_timestamp_seconds', 'trireme_certificate_expiry_timestamp_seconds'];
@@ -107,11 +113,17 @@ function backupOf({ all, value }: Scrape): BackupHealth | undefined {
   if (intervalMs === undefined) return undefined;
   const failures = (step: string): number =>
     all('trireme_backup_failures_total').find(({ labels }) => labels.step === step)?.value ?? 0;
+  const timeOf = (name: string): number | undefined => value(`trireme_backup_${name}_timestamp_seconds`, 1000);
+  const [sinceMs, rehearsedMs = 0, rehearsalDueMs = 0] = ['repository_since', 'last_rehearsal', 'next_rehearsal'].map(
+    timeOf,
+  );
   return {
     intervalMs,
-    lastMs: value('trireme_backup_last_success_timestamp_seconds', 1000) ?? 0,
-    lastCopyMs: value('trireme_backup_last_copy_timestamp_seconds', 1000),
+    lastMs: timeOf('last_success') ?? 0,
+    lastCopyMs: timeOf('last_copy'),
     failedSaves: failures('save'),
     failedCopies: failures('copy'),
+    repository: sinceMs === undefined ? undefined : { sinceMs, rehearsedMs, rehearsalDueMs },
+    problems: all('trireme_backup_problem').map(({ labels: { step = '', cause = '' } }) => ({ step, cause })),
   };
 }

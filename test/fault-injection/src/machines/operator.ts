@@ -8,7 +8,7 @@ export interface Operator {
   /** Runs `trireme WORDS` and returns its output. Throws if it fails. */
   trireme(machine: Machine, words: string): Promise<string>;
   create(machine: Machine): Promise<void>;
-  /** Sets up a machine with an empty disk, with a token from `member`. */
+  /** Sets up a machine with an empty disk, with the line that `member` prints and nothing more. */
   join(machine: Machine, member: Machine): Promise<void>;
   /** Saves a backup and its passphrase away from the machines. */
   saveBackup(machine: Machine): Promise<void>;
@@ -49,17 +49,20 @@ export function createOperator({ clusterName, directory, logDirectory, repositor
   const trireme = (machine: Machine, words: string) => run(machine, 'trireme', words);
   const fromCopy = (machine: Machine, words: string, input?: string) =>
     run(machine, `env TRIREME_ROOT=${program()} node ${program()}/dist/trireme.mjs`, words, input);
-  const setUp = async (machine: Machine, flags: string, token?: string): Promise<void> => {
-    writeFileSync(machine.path(credentialsFile), s3Credentials, { flush: true });
-    const copies = repository ? ` --backup-repository ${repository} --backup-credentials-file ${credentialsFile}` : '';
-    await fromCopy(machine, `setup ${flags} --ingress off${copies}`, token);
-  };
   return {
     trireme,
-    create: (machine) => setUp(machine, `--cluster-name ${clusterName}`),
+    async create(machine) {
+      writeFileSync(machine.path(credentialsFile), s3Credentials, { flush: true });
+      const copies = repository
+        ? ` --backup-repository ${repository} --backup-credentials-file ${credentialsFile}`
+        : '';
+      await fromCopy(machine, `setup --cluster-name ${clusterName} --ingress off${copies}`);
+    },
     async join(machine, member) {
-      const token = await eventually('a token', () => trireme(member, 'token create --role server'));
-      await setUp(machine, `--join ${member.address}:6443 --token-file -`, token);
+      const printed = await eventually('a token', () => trireme(member, 'token'));
+      const [, token, flags] = /^echo (\S+) \| .*trireme (?:setup|server) (.*)$/m.exec(printed) ?? [];
+      if (!flags) throw new Error(`trireme token printed no line for a server: ${printed}`);
+      await fromCopy(machine, `setup ${flags}`, token);
     },
     async saveBackup(machine) {
       rmSync(backup, { force: true });
@@ -67,8 +70,10 @@ export function createOperator({ clusterName, directory, logDirectory, repositor
       writeFileSync(passphrase, await trireme(machine, 'backup passphrase'));
     },
     async restoreBackup(machine) {
-      await fromCopy(machine, `backup restore ${backup} --passphrase-file ${passphrase}`);
-      await fromCopy(machine, 'setup --ingress off');
+      const printed = await fromCopy(machine, `backup restore ${backup} --passphrase-file ${passphrase}`);
+      await fromCopy(machine, 'setup');
+      const [resume] = /backup repository resume$/m.exec(printed) ?? [];
+      if (resume) await trireme(machine, resume);
     },
     async upgrade(machine) {
       const source = program();

@@ -6,6 +6,8 @@ export interface BackupCommandOptions
     Pick<BackupOptions, 'backupRepository' | 'backupCredentialsFile'> {
   readonly passphraseFile?: string;
   readonly config?: string;
+  readonly all?: boolean;
+  readonly create?: boolean;
   readonly force?: boolean;
   readonly output?: 'table' | 'json';
   readonly snapshot?: string;

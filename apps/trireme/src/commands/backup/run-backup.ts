@@ -7,10 +7,12 @@ import {
   type BackupFacts,
   backUpCluster,
   type ClaimName,
+  type Download,
   findClaimCopy,
   listBackups,
   listCopies,
   passphraseOfCluster,
+  rehearse,
   restoreBackup,
   restoreClaim,
   runBackupJob,
@@ -21,7 +23,14 @@ import {
 } from '@trireme/backup';
 import { CodedError, hasCode, messageOf } from '@trireme/base';
 import { copiesOfClaim } from '@trireme/rules/volumes';
-import { type BackupFile, type Passphrase, readPassphraseFile, readRepository } from '@trireme/server';
+import {
+  type BackupFile,
+  type BackupJob,
+  type Passphrase,
+  type RehearsalJob,
+  readPassphraseFile,
+  readRepository,
+} from '@trireme/server';
 import { withTransport } from '@trireme/target';
 import { askForCopy, sizeText, stateText, timeText, volumeText } from './ask-for-copy.ts';
 import type { BackupCommandOptions as Options } from './command-options.ts';
@@ -38,8 +47,8 @@ export async function save(file: string, options: Options): Promise<void> {
 
 export async function verify(name: string, options: Options): Promise<void> {
   const passphrase = await requirePassphrase(options);
-  const facts = await withFile(name, options, passphrase, (file) =>
-    verifyBackup({ file, passphrase, scratchDirectory: scratchDirectory() }),
+  const facts = await withFile(name, options, passphrase, (found) =>
+    verifyBackup({ file: name, passphrase, ...found, scratchDirectory: scratchDirectory() }),
   );
   const files = facts.files.length > 0 ? [`Files of the settings: ${facts.files.join(', ')}`] : [];
   print(`${name} is whole. It holds ${describe(facts)}.`, ...files, ...keyServiceNotes(facts));
@@ -51,7 +60,9 @@ export async function restore(name: string, options: Options): Promise<void> {
   const target = options.target({ accepts: 'empty-directory' });
   const request = { configFile, passphrase, force: options.force ?? false };
   const { facts, next, caution } = await createProgress().stage('verify and restore', () =>
-    withFile(name, options, passphrase, (file) => restoreBackup(target, file, request)),
+    withFile(name, options, passphrase, (found) =>
+      restoreBackup(target, found?.file ?? name, { ...request, ...found }),
+    ),
   );
   print(`Restored ${describe(facts)}.`, ...keyServiceNotes(facts), next);
   if (caution) console.error(caution);
@@ -121,7 +132,8 @@ function printList(
 }
 
 export async function printPassphrase(options: Options): Promise<void> {
-  console.log((await passphraseOfCluster(options.target())).text);
+  const { text, former = [] } = await passphraseOfCluster(options.target());
+  console.log([text, ...(options.all ? former.toReversed() : [])].join('\n'));
   console.error(
     'Keep it away from the machines and the backups, as in a password manager. Without it, no backup opens.',
   );
@@ -151,23 +163,33 @@ export async function restoreOneClaim(claim: ClaimName, options: Options): Promi
 }
 
 export async function runJob(): Promise<void> {
-  await runBackupJob(JSON.parse(await readText(process.stdin)));
+  const job: BackupJob | RehearsalJob = JSON.parse(await readText(process.stdin));
+  if (!('repository' in job)) return console.log(JSON.stringify(await runBackupJob(job)));
+  // restic would outlive this process.
+  const ending = new AbortController();
+  process.once('SIGTERM', () => ending.abort());
+  console.log(JSON.stringify(await rehearse(job, ending.signal)));
 }
 
-function withFile<T>(
+/** `use` gets no download if `name` is a file. */
+async function withFile<T>(
   name: string,
   options: Options,
   passphrase: Passphrase | undefined,
-  use: (file: string) => Promise<T>,
+  use: (download?: Download) => Promise<T>,
 ): Promise<T> {
   const repository = readRepository(options);
-  if (!repository) return use(name);
+  if (!repository) return use();
   if (!passphrase)
     throw new CodedError('no-passphrase', `open ${repository.url}: give its passphrase with --passphrase-file FILE`);
-  return withDownload({ ...repository, password: passphrase.text }, name, use);
+  return withDownload(repository, passphrase, name, async (download) => {
+    const result = await use(download);
+    for (const note of download.notes) console.error(note);
+    return result;
+  });
 }
 
-function givenPassphrase({ passphraseFile }: Options): Passphrase | undefined {
+export function givenPassphrase({ passphraseFile }: Options): Passphrase | undefined {
   return passphraseFile === undefined ? undefined : readPassphraseFile(passphraseFile);
 }
 
@@ -195,6 +217,6 @@ function keyServiceNotes({ keyServices }: BackupFacts): readonly string[] {
   );
 }
 
-function print(...lines: readonly string[]): void {
+export function print(...lines: readonly string[]): void {
   console.log(withCommandName(lines.join('\n')));
 }

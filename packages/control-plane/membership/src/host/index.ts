@@ -38,4 +38,4 @@ export { publishSettings, settingsKey } from './publish-settings.ts';
 export { driveRotation } from './secrets/drive-rotation.ts';
 export { dropOldEncryptionKey } from './secrets/encryption-key.ts';
 export { type ChangeableSecrets, type HeldSecrets, holdSecrets } from './secrets/held-secrets.ts';
-export { followSharedSecrets, type SharedSecrets } from './secrets/shared-secrets.ts';
+export { changeSecrets, followSharedSecrets, type SharedSecrets } from './secrets/shared-secrets.ts';

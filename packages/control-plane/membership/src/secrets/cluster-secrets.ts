@@ -1,4 +1,5 @@
 import { toBase64 } from '@trireme/base';
+import type { BackupSetup } from './backup-setup.ts';
 import { type Ca, deriveSecret, type KeyPair, sha256Hex } from './pem.ts';
 
 /** Keys for Secrets in the store: 32 bytes in base64. */
@@ -44,6 +45,7 @@ export interface ClusterSecrets {
   readonly encryptionKey: EncryptionKeys;
   /** Encrypts the keys of this file when they pass through the store: 32 bytes in base64. */
   readonly sealingKey: string;
+  readonly backup?: BackupSetup | undefined;
   /** The secret parts of the join tokens of a cluster from the first release, which kept them here. */
   readonly serverSecret?: string;
   readonly agentSecret?: string;

@@ -11,16 +11,17 @@ import type { HttpResponse } from '@trireme/ports';
 import type { Identity } from '../identify.ts';
 import type { ServerOptions } from '../server-options.ts';
 import { type BackupFile, backupFilesIn } from './backup-files.ts';
-import { type BackupSettings, backupSettingsOf } from './backup-settings.ts';
 import { createCopyLister } from './list-copies.ts';
 import { type MemberSettings, readMemberSettings } from './member-settings.ts';
 import { listNodeVolumes } from './node-volumes.ts';
+import { repositoryRoutes } from './repository-api.ts';
+import type { ServerBackups } from './server-backups.ts';
 
 /** Requests that reveal a secret are POSTs, because audit policies often leave out reads. */
 export const backupPaths = {
   /** POST: `BackupContents`. */
   contents: `${backupPath}/contents`,
-  /** POST: `Passphrase`. */
+  /** POST: `Passphrase`, and the `former` ones. */
   passphrase: `${backupPath}/passphrase`,
   /** GET: `BackupList`. */
   files: `${backupPath}/files`,
@@ -39,8 +40,12 @@ export interface BackupList {
 }
 
 /** Those for administrators need no majority, so the last member can still be saved. */
-export function backupRoutes(options: ServerOptions, identity: Identity, client: ApiClient): readonly MemberRoute[] {
-  const settings = backupSettingsOf(options, identity);
+export function backupRoutes(
+  options: ServerOptions,
+  identity: Identity,
+  client: ApiClient,
+  settings: ServerBackups,
+): readonly MemberRoute[] {
   const { clusterName, network, name: memberName } = identity.record;
   const contents = (): BackupContents => ({
     clusterName,
@@ -52,8 +57,9 @@ export function backupRoutes(options: ServerOptions, identity: Identity, client:
   const files = (): BackupList => ({ files: backupFilesIn(settings.directory) });
   const listCopies = createCopyLister(settings, client);
   return [
+    ...repositoryRoutes(settings.keeper),
     { method: 'POST', path: backupPaths.contents, answer: async () => json(contents()) },
-    { method: 'POST', path: backupPaths.passphrase, answer: async () => json(settings.passphrase()) },
+    { method: 'POST', path: backupPaths.passphrase, answer: async () => json(settings.keeper.passphrase()) },
     { method: 'GET', path: backupPaths.files, answer: async () => json(files()) },
     { method: 'GET', path: backupPaths.copies, answer: async () => json(await listCopies()) },
     {
@@ -67,18 +73,18 @@ export function backupRoutes(options: ServerOptions, identity: Identity, client:
 
 /** Tells a node what to back up. A node without volumes does not learn the credentials. */
 async function answerNode(
-  settings: BackupSettings,
+  settings: ServerBackups,
   client: ApiClient,
   { peer: { certificate } }: MemberRequest,
 ): Promise<HttpResponse> {
   const nodeName = /^system:node:(.+)$/.exec(certificate?.commonName ?? '')?.[1];
   if (!nodeName || !certificate?.organizations.includes('system:nodes'))
     return text(403, 'only nodes may ask for their volumes');
-  const repository = settings.repository();
+  const repository = await settings.keeper.access();
   const volumes = await listNodeVolumes(client, nodeName);
   const volumeNames = volumes.map(({ name }) => name);
   if (!repository) return json({ volumeNames } satisfies VolumeBackupAnswer);
-  const { host, intervalMs } = settings;
+  const { host, volumeIntervalMs: intervalMs } = settings;
   return json({
     volumeNames,
     intervalMs,

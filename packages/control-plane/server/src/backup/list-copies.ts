@@ -1,8 +1,8 @@
 import { createRestic, type Snapshot } from '@trireme/adapter-restic';
 import type { ApiClient } from '@trireme/client';
 import type { ListedCopy } from '@trireme/rules/volumes';
-import type { BackupSettings } from './backup-settings.ts';
 import { canFillVolumes } from './node-volumes.ts';
+import type { ServerBackups } from './server-backups.ts';
 
 /** This cluster's snapshots in its repository. Those of members have the tag `member`, those of volumes `claim` and `volume`. */
 export interface CopyList {
@@ -22,12 +22,12 @@ export interface CopyList {
 const extrasMs = 8000;
 
 /** Remembers the sizes that it has measured, so each list has more of them. */
-export function createCopyLister(settings: BackupSettings, client: ApiClient): () => Promise<CopyList> {
+export function createCopyLister(settings: ServerBackups, client: ApiClient): () => Promise<CopyList> {
   const sizes = new Map<string, number>();
   return async () => {
-    const repository = settings.repository();
+    const repository = await settings.keeper.access();
     if (!repository) return { snapshots: [] };
-    const { cacheDirectory, host, intervalMs } = settings;
+    const { cacheDirectory, host, volumeIntervalMs: intervalMs } = settings;
     const all = await createRestic(repository, { cacheDirectory }).snapshots(host, { withIncomplete: true });
     const whole = all.filter(({ isIncomplete }) => !isIncomplete);
     const signal = AbortSignal.timeout(extrasMs);

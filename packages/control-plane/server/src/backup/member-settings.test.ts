@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { readMemberSettings } from './member-settings.ts';
-import { generatedPassphrase, readPassphraseFile, repositoryPassword } from './passphrase.ts';
+import { derivedKeys, readPassphraseFile } from './passphrase.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'trireme-settings-'));
 afterAll(() => rmSync(directory, { recursive: true }));
@@ -73,7 +73,7 @@ describe('passphrases', () => {
 
   it('of a cluster never change, because operators have written them down', () => {
     const secrets = { sealingKey: Buffer.alloc(32, 1).toString('base64') };
-    expect([generatedPassphrase(secrets).text, repositoryPassword(secrets)]).toMatchInlineSnapshot(`
+    expect([derivedKeys(secrets).passphrase.text, derivedKeys(secrets).password]).toMatchInlineSnapshot(`
       [
         "w17ep-kmxq4-mhja6-er5sp-jw18e-12375",
         "9c1b4d2595d98d3f933d4c44cbc57cbee8d264b98b660533b65f87468defe6e5",

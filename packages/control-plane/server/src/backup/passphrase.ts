@@ -1,34 +1,20 @@
 import { hkdfSync } from 'node:crypto';
 import { readUserText } from '@trireme/adapter-terminal';
+import { type BackupKeys, passphraseBytes, passphraseFrom } from '@trireme/backup-schedule';
 import { CodedError, messageOf } from '@trireme/base';
-import type { ClusterSecrets } from '@trireme/membership';
+import type { ClusterSecrets, Passphrase } from '@trireme/membership';
 
-export interface Passphrase {
-  readonly text: string;
-  /** A generated passphrase cannot be guessed, so it needs no costly key derivation. */
-  readonly isGenerated: boolean;
-}
-
-/** 32 characters, without those that look like others. */
-const alphabet = '0123456789abcdefghjkmnpqrstvwxyz';
-
-/**
- * The cluster's own passphrase: 150 bits, derived from the one key that no rotation replaces. So all members have the same, and it
- * stays the same through rotations and restores.
- */
-export function generatedPassphrase(secrets: Pick<ClusterSecrets, 'sealingKey'>): Passphrase {
-  const characters = [...derive(secrets, 'passphrase of backups', 30)].map((byte) => alphabet[byte % 32]).join('');
-  return { text: characters.replaceAll(/(.{5})(?=.)/g, '$1-'), isGenerated: true };
+/** The keys of a cluster until their first rotation. All members derive the same, and neither reveals the other. */
+export function derivedKeys(secrets: Pick<ClusterSecrets, 'sealingKey'>): BackupKeys {
+  return {
+    passphrase: passphraseFrom(derive(secrets, 'passphrase of backups', passphraseBytes)),
+    password: derive(secrets, 'password of the repository', 32).toString('hex'),
+  };
 }
 
 /** Tells clusters of the same name apart, and reveals no key. */
 export function clusterMark(secrets: Pick<ClusterSecrets, 'sealingKey'>): string {
   return derive(secrets, 'mark in the names of backups', 4).toString('hex');
-}
-
-/** The key of servers and nodes for the repository. It does not reveal the passphrase. */
-export function repositoryPassword(secrets: Pick<ClusterSecrets, 'sealingKey'>): string {
-  return derive(secrets, 'password of the repository', 32).toString('hex');
 }
 
 function derive({ sealingKey }: Pick<ClusterSecrets, 'sealingKey'>, purpose: string, length: number): Buffer {

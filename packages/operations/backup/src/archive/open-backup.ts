@@ -17,9 +17,14 @@ export interface OpenedBackup {
   readonly snapshot: OpenedSnapshot;
 }
 
+/** The former passphrases of a cluster open its older backups. */
+export interface KnownPassphrases extends Passphrase {
+  readonly former?: readonly string[] | undefined;
+}
+
 export interface BackupSource {
   readonly file: string;
-  readonly passphrase: Passphrase;
+  readonly passphrase: KnownPassphrases;
   /** An existing directory with room for the decrypted snapshot. */
   readonly scratchDirectory: string;
 }
@@ -90,7 +95,7 @@ async function decrypt(handle: FileHandle, { file, passphrase }: BackupSource): 
     },
   });
   const decrypter = new Decrypter();
-  decrypter.addPassphrase(passphrase.text);
+  for (const text of [...(passphrase.former ?? []), passphrase.text].toReversed()) decrypter.addPassphrase(text);
   return decrypter.decrypt(encrypted).catch((cause: unknown) => {
     if (!messageOf(cause).startsWith('no identity matched')) throw cause;
     throw new CodedError(

@@ -110,7 +110,10 @@ export async function restoreClaim(
 async function requireCopies(transport: HttpTransport): Promise<CopyList> {
   const list = await listCopies(transport);
   if (list.url !== undefined) return list;
-  throw new CodedError('no-repository', 'the data of claims needs a repository. Give each server --backup-repository');
+  throw new CodedError(
+    'no-repository',
+    'the data of claims needs a repository. Set one: ./trireme backup repository set URL',
+  );
 }
 
 async function readClaim(client: ApiClient, target: ClaimName): Promise<ClaimFacts> {

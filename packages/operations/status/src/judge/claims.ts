@@ -20,7 +20,7 @@ export const checkClaims: Check = (facts, nowMs) => {
   const what = `The data of ${claimsText(claims)}`;
   if (reports.every(({ lastCopyMs }) => lastCopyMs === undefined))
     return advise(
-      `${what} is only on its node's disk: the cluster has no repository. Set one with --backup-repository`,
+      `${what} is only on its node's disk: the cluster has no repository. Set one: ./trireme backup repository set URL`,
     );
   if (intervalMs === 0)
     return advise(

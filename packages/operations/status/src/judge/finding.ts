@@ -23,6 +23,8 @@ export const limits = {
   firstBackupMs: 15 * 60_000,
   /** With a short interval, the copy of a claim is late only this long after it was due. */
   claimCopyMs: 60_000,
+  /** A rehearsal is overdue this long after it was due. */
+  rehearsalDelayMs: dayMs,
 } as const;
 
 const mostCauses = 5;

@@ -47,6 +47,8 @@ function cluster(changes: readonly MemberChange[], rest: Partial<ClusterFacts> =
 const third = (change: MemberChange, unheard = '') => cluster([{}, {}, change], {}, unheard);
 const all = (change: MemberChange, rest = {}) => cluster([change, change, change], rest);
 const backups = (change: Partial<BackupHealth>) => third({ health: { backup: { ...backup, ...change } } });
+const repository = { sinceMs: 0, rehearsedMs: nowMs - 3 * dayMs, rehearsalDueMs: nowMs + 4 * dayMs };
+const copying = (change: Partial<BackupHealth>) => backups({ lastCopyMs: nowMs, repository, ...change });
 const onEtcd = (isUp: boolean): MemberChange => ({
   leader: false,
   health: { fsyncMs: undefined, etcd: [{ endpoint: 'e1', isUp, isLeader: isUp }] },
@@ -140,6 +142,22 @@ it.each<[string, ClusterFacts, string, RegExp?]>([
     all({ health: { startedAtMs: nowMs, backup: { ...backup, lastMs: 0 } } }),
     'healthy',
     /no recent backup yet/,
+  ],
+  ['a rehearsal', copying({}), 'healthy', /passed 3 days ago/],
+  ['a failed rehearsal', copying({ problems: [{ step: 'rehearse', cause: 'damaged' }] }), 'at-risk', /failed.*damaged/],
+  ['an overdue rehearsal', copying({ repository: { ...repository, rehearsalDueMs: 0 } }), 'at-risk', /overdue/],
+  ['an unknown rehearsal', copying({ repository: undefined }), 'partly-measured', /can be restored/],
+  [
+    'a new repository',
+    copying({ lastCopyMs: 0, repository: { sinceMs: nowMs, rehearsedMs: 0, rehearsalDueMs: nowMs } }),
+    'healthy',
+    /first rehearsal/,
+  ],
+  [
+    'a missing repository',
+    copying({ problems: [{ step: 'open', cause: 'find it' }] }),
+    'at-risk',
+    /s3.*cannot find it/,
   ],
   ['no schedule', all({ health: { backup: { ...backup, intervalMs: 0 } } }), 'healthy', /backups are off/],
   ['a member that is behind', third({ version: '0.1 or 0.2' }), 'at-risk', /0.3.0 on s1, s2; 0.1 or 0.2 on s3/],

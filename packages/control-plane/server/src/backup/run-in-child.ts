@@ -1,12 +1,14 @@
 import { execFile } from 'node:child_process';
 import { setPriority } from 'node:os';
+import type { Repository } from '@trireme/adapter-restic';
 import { thisProgram } from '@trireme/adapter-supervisor';
 import { CodedError } from '@trireme/base';
-import type { Passphrase } from './passphrase.ts';
+import type { Passphrase } from '@trireme/membership';
 
-/** The hidden subcommand of `backup` that reads a `BackupJob` from its standard input. */
+/** The hidden subcommand of `backup` that reads a job from its standard input, and prints the result as JSON. */
 export const backupJobCommand = 'job';
 
+/** Its result is the revision of the backup. */
 export interface BackupJob {
   readonly dataDir: string;
   readonly clusterName: string;
@@ -16,19 +18,28 @@ export interface BackupJob {
   readonly passphrase: Passphrase;
 }
 
+/** Its result is a `Rehearsed`. */
+export interface RehearsalJob {
+  readonly repository: Repository;
+  readonly host: string;
+  readonly passphrases: readonly string[];
+  /** An empty directory, which the server removes afterwards. */
+  readonly scratch: string;
+}
+
 const timeoutMs = 3_600_000;
 const niceness = 10;
 
 /** Encryption and verification take seconds of CPU and much memory, which the process that carries Raft must not spend. */
-export function saveInChild(job: BackupJob, signal: AbortSignal): Promise<void> {
+export function runInChild<Result>(job: BackupJob | RehearsalJob, signal: AbortSignal): Promise<Result> {
   const { node, args } = thisProgram();
-  return new Promise((resolve, reject) => {
+  return new Promise<string>((resolve, reject) => {
     const child = execFile(
       node,
       [...args, 'backup', backupJobCommand],
       { signal, timeout: timeoutMs },
-      (error, _, stderr) => {
-        if (!error) return resolve();
+      (error, stdout, stderr) => {
+        if (!error) return resolve(stdout);
         const reason =
           stderr.trim().replace(/^trireme: /, '') || `its process ended with ${error.signal ?? error.code}`;
         reject(new CodedError('backup-failed', reason));
@@ -42,5 +53,5 @@ export function saveInChild(job: BackupJob, signal: AbortSignal): Promise<void> 
         // The server already has a lower priority, or the child has ended.
       }
     });
-  });
+  }).then(JSON.parse);
 }

@@ -1,38 +1,48 @@
 export interface ScheduleFacts {
   readonly nowMs: number;
+  /** 0: this member saves no backups. */
   readonly intervalMs: number;
   /** Of this member's backups, the oldest first. */
   readonly takenAtMs: readonly number[];
   /** The rest of the pause after the start, or after a failure. */
   readonly savePauseMs: number;
-  /** Absent without a repository. */
+  /** The time until the repository is opened again. Absent without one. */
+  readonly openInMs?: number | undefined;
+  /** Absent unless the repository is open, and this cluster may write to it. */
   readonly copy?: CopyFacts | undefined;
+  /** Absent unless this member leads, and the repository is open. */
+  readonly rehearseInMs?: number | undefined;
 }
 
 export interface CopyFacts {
-  /** The time at which the last copied backup was taken. */
+  /** The time of the backup that may be copied: it was saved with a majority, from this store, with the present passphrase. */
+  readonly usableMs: number | undefined;
+  /** The time of the last backup that reached this repository. */
   readonly copiedMs: number | undefined;
-  /** This member leads, and has not opened the repository yet. Others and the nodes wait until it has created it. */
-  readonly mustPrepare: boolean;
   readonly pauseMs: number;
 }
 
 export type ScheduleStep =
-  | { readonly type: 'save' | 'prepare' }
-  | { readonly type: 'copy'; readonly takenAtMs: number }
+  | { readonly type: 'open' | 'copy' | 'save' | 'rehearse' }
   | { readonly type: 'wait'; readonly ms: number };
 
 /** Short enough to notice a clock that was set, or a laptop that slept. */
 const longestWaitMs = 60_000;
+const never = Number.POSITIVE_INFINITY;
 
 /** The next step. A copy that fails is repeated without a new backup, which would push the older ones out. */
-export function planBackups({ nowMs, intervalMs, takenAtMs, savePauseMs, copy }: ScheduleFacts): ScheduleStep {
+export function planBackups(facts: ScheduleFacts): ScheduleStep {
+  const { nowMs, intervalMs, takenAtMs, savePauseMs, copy, openInMs = never, rehearseInMs = never } = facts;
   const newestMs = newestBefore(takenAtMs, nowMs);
-  const saveInMs = Math.max(savePauseMs, newestMs === undefined ? 0 : newestMs + intervalMs - nowMs);
-  const isCopyMissing = copy !== undefined && newestMs !== undefined && newestMs !== copy.copiedMs;
-  const copyInMs = copy && (isCopyMissing || copy.mustPrepare) ? copy.pauseMs : longestWaitMs;
-  if (copyInMs <= 0) return isCopyMissing ? { type: 'copy', takenAtMs: newestMs } : { type: 'prepare' };
-  return saveInMs <= 0 ? { type: 'save' } : { type: 'wait', ms: Math.min(saveInMs, copyInMs, longestWaitMs) };
+  const isUsable = newestMs !== undefined && (!copy || copy.usableMs === newestMs);
+  const saveInMs = intervalMs === 0 ? never : Math.max(savePauseMs, isUsable ? newestMs + intervalMs - nowMs : 0);
+  const copyInMs = copy && isUsable && newestMs !== copy.copiedMs ? copy.pauseMs : never;
+  if (openInMs <= 0) return { type: 'open' };
+  if (copyInMs <= 0) return { type: 'copy' };
+  // Before the save, which a short interval makes due at every turn.
+  if (rehearseInMs <= 0) return { type: 'rehearse' };
+  if (saveInMs <= 0) return { type: 'save' };
+  return { type: 'wait', ms: Math.min(openInMs, copyInMs, rehearseInMs, saveInMs, longestWaitMs) };
 }
 
 /** Backups from the future were taken under a wrong clock, or the clock is wrong now. They say nothing about the present. */

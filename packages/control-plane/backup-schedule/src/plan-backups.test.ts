@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { backupsToPrune, planBackups, type ScheduleFacts, type ScheduleStep } from './plan-backups.ts';
 
 const base = { nowMs: 1000, intervalMs: 100, takenAtMs: [950], savePauseMs: 0 };
-const copy = { copiedMs: 950, mustPrepare: false, pauseMs: 0 };
+const copy = { copiedMs: 950, usableMs: 950, pauseMs: 0 };
 
 describe('planBackups', () => {
   it.each<[string, Partial<ScheduleFacts>, ScheduleStep]>([
@@ -12,19 +12,18 @@ describe('planBackups', () => {
     ['saves when the interval is over', { takenAtMs: [800, 900] }, { type: 'save' }],
     ['does not wait for a backup from the future', { takenAtMs: [800, 9000] }, { type: 'save' }],
     ['looks at the clock every minute', { intervalMs: 3_600_000 }, { type: 'wait', ms: 60_000 }],
-    [
-      'copies the newest',
-      { takenAtMs: [850, 950], copy: { ...copy, copiedMs: 850 } },
-      { type: 'copy', takenAtMs: 950 },
-    ],
+    ['saves none if the schedule is off', { intervalMs: 0, takenAtMs: [] }, { type: 'wait', ms: 60_000 }],
+    ['copies the newest', { takenAtMs: [850, 950], copy: { ...copy, copiedMs: 850 } }, { type: 'copy' }],
     ['copies it once', { copy }, { type: 'wait', ms: 50 }],
     ['repeats a copy, not the backup', { copy: { ...copy, copiedMs: 850, pauseMs: 20 } }, { type: 'wait', ms: 20 }],
-    ['saves while copies fail', { takenAtMs: [900], copy: { ...copy, copiedMs: 1, pauseMs: 20 } }, { type: 'save' }],
     [
-      'prepares the repository at once',
-      { takenAtMs: [], savePauseMs: 30, copy: { ...copy, mustPrepare: true } },
-      { type: 'prepare' },
+      'saves while copies fail',
+      { takenAtMs: [900], copy: { usableMs: 900, copiedMs: 1, pauseMs: 20 } },
+      { type: 'save' },
     ],
+    ['replaces a backup of unknown origin', { copy: { ...copy, usableMs: undefined, copiedMs: 1 } }, { type: 'save' }],
+    ['opens the repository first', { takenAtMs: [], openInMs: 0 }, { type: 'open' }],
+    ['rehearses when that is due', { copy, rehearseInMs: 0 }, { type: 'rehearse' }],
   ])('%s', (_, facts, step) => expect(planBackups({ ...base, ...facts })).toEqual(step));
 });
 
