@@ -2,32 +2,11 @@ import { copyFileSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { canRunContainers, canUseS3, eventually, s3Credentials, s3ServerArgs, waitLimit } from '@trireme/programs';
 import { describe, expect, it } from 'vitest';
+import { database, inDatabase } from './database.ts';
 import { createSystemdMachines, type Machine } from './machines.ts';
 
 const clusterName = 'e2e-backup';
 const title = 'tests of backups on machines';
-
-const database = `apiVersion: apps/v1
-kind: StatefulSet
-metadata: {name: db}
-spec:
-  selector: {matchLabels: {app: db}}
-  template:
-    metadata: {labels: {app: db}}
-    spec:
-      terminationGracePeriodSeconds: 0
-      containers:
-        - name: db
-          image: trireme.local/busybox
-          command: [sleep, '9999']
-          volumeMounts: [{name: data, mountPath: /data}]
-  volumeClaimTemplates:
-    - metadata: {name: data}
-      spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Mi}}}
-`;
-
-const inDatabase = (machine: Machine, words: string): Promise<string> =>
-  eventually(words, () => machine.type(`trireme kubectl exec db-0 -- busybox ${words}`));
 
 async function refusal(machine: Machine, line: string): Promise<string> {
   const { code, stderr } = await machine.run(line);

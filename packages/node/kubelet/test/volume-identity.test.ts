@@ -276,3 +276,16 @@ it('finds a volume by its name, unless an earlier release has left files at its 
   expect(await db.starts()).toBe(true);
   expect(await db.files.realPath(`/var/lib/kubelet/pods/${db.pod('db')?.metadata.uid}/claim-links/v`)).toBe(path);
 });
+
+it('holds pods back from the empty mount point of a local volume that an administrator has made', async () => {
+  const db = await createDatabase(null, '/mnt/disk');
+  await db.files.makeDirectory('/mnt/disk');
+  await db.starts();
+  await db.write('precious', '/mnt/disk');
+  await db.stop();
+  await db.files.rename('/mnt/disk', '/unmounted');
+  await db.files.makeDirectory('/mnt/disk');
+  expect(await db.starts()).toBe(false);
+  await db.files.remove(/Mount its disk.* rm (\S+)$/.exec(db.events().at(-1) ?? '')?.[1] ?? '/nothing');
+  expect(await db.starts()).toBe(true);
+});

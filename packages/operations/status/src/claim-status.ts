@@ -1,4 +1,4 @@
-import { nodeOfVolume } from '@trireme/rules/volumes';
+import { nodeOfVolume, type VolumeReport, volumeReportOf } from '@trireme/rules/volumes';
 import type { PersistentVolume } from '@trireme/schema/types/core/v1';
 import type { Scrape } from './scrape.ts';
 
@@ -9,6 +9,8 @@ export interface ClaimStatus {
   readonly volume: string;
   readonly node: string;
   readonly createdAtMs: number;
+  /** Its node has not found the volume's data, or has fetched an older copy. */
+  readonly loss?: VolumeReport | undefined;
   /** 'unknown': its node did not answer. 'unlisted': the node answered, and does not copy it. */
   readonly report: 'listed' | 'unlisted' | 'unknown';
   /** When the last whole copy began, by the node's clock; 0 if there is none. Absent unless the node lists the claim. */
@@ -49,7 +51,7 @@ export function claimStatusesOf(
     // Until a node asks again, it reports the former volume of a claim that was created again.
     const own = (found?.volume ?? metadata.name) === metadata.name ? found : undefined;
     const report = own ? 'listed' : copies ? 'unlisted' : 'unknown';
-    return [{ name, node, createdAtMs, report, ...own, volume: metadata.name }];
+    return [{ name, node, createdAtMs, loss: volumeReportOf(volume), report, ...own, volume: metadata.name }];
   });
   return claims.toSorted((a, b) => (a.name < b.name ? -1 : 1));
 }

@@ -4,6 +4,7 @@ import {
   bindingAnnotations,
   localPathProvisioner,
   nodeOfVolume,
+  volumeReportAnnotation,
   volumesDirectoryAnnotation,
 } from '@trireme/rules/volumes';
 import type { Node, PersistentVolume, PersistentVolumeClaim, Pod } from '@trireme/schema/types/core/v1';
@@ -63,7 +64,9 @@ export function planClaimRestore(facts: ClaimFacts, wantedNode: string | undefin
 
 /** The same volume in the directory of another node, as an object to create. */
 export function movedVolume({ metadata, spec }: PersistentVolume, node: Node): PersistentVolume {
-  const { name, labels, annotations } = metadata;
+  const { name, labels } = metadata;
+  // The report is about the disk that the volume leaves.
+  const { [volumeReportAnnotation]: _report, ...annotations } = metadata.annotations ?? {};
   const key = 'kubernetes.io/hostname';
   const matchExpressions = [{ key, operator: 'In', values: [node.metadata.name] }] as const;
   const local = { path: `${node.metadata.annotations?.[volumesDirectoryAnnotation]}/${name}` };

@@ -7,6 +7,7 @@ import { checkMajority } from './majority.ts';
 import { checkKeeper, checkMembers, checkNodes, checkProcesses, checkVersions } from './parts.ts';
 import { checkAlarms, checkDiskSpeed, checkFreeSpace, checkRepairs } from './storage.ts';
 import { checkCertificates, checkClocks } from './times.ts';
+import { checkVolumes } from './volumes.ts';
 
 const checks: readonly Check[] = [
   checkMajority,
@@ -21,6 +22,7 @@ const checks: readonly Check[] = [
   checkDiskSpeed,
   checkClocks,
   checkCertificates,
+  checkVolumes,
   checkBackups,
   checkClaims,
   checkVersions,

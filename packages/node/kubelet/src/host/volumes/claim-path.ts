@@ -31,6 +31,7 @@ export function builtInPathOf(paths: PodPaths, { metadata, spec }: PersistentVol
 export async function preparePath(deps: ClaimPathDeps, volume: PersistentVolume, user: VolumeUser): Promise<string> {
   const { files } = deps;
   const { metadata, spec } = volume;
+  await guardOwnPath(deps, volume);
   if (spec.hostPath) {
     const problem = await checkHostPath(files, spec.hostPath);
     if (problem !== undefined) throw new Error(problem);
@@ -62,6 +63,13 @@ async function openBuiltIn(
   const { loss } = await keeper.open(name, user);
   if (loss === undefined) return;
   for (const subject of [user.pod, user.claim]) recorder.event(subject, 'Warning', 'VolumeRestored', loss);
+}
+
+/** Throws if a path that an administrator has chosen has lost its files. */
+export async function guardOwnPath({ paths, keeper }: ClaimPathDeps, volume: PersistentVolume): Promise<void> {
+  const { local, hostPath } = volume.spec;
+  const path = (local ?? hostPath)?.path;
+  if (path !== undefined && builtInPathOf(paths, volume) === undefined) await keeper?.guardOwnPath(volume, path);
 }
 
 /** False if the path of a mounted volume has gone since, or leads to another directory. */

@@ -8,7 +8,7 @@ import { formerClaimLinksDirectory } from '../../pod-paths.ts';
 import type { ObjectReader } from '../object-reader.ts';
 import type { ClaimGrowth } from './claim-growth.ts';
 import type { ClaimLimits } from './claim-limits.ts';
-import { builtInPathOf, type ClaimPathDeps, isStillThere, preparePath } from './claim-path.ts';
+import { builtInPathOf, type ClaimPathDeps, guardOwnPath, isStillThere, preparePath } from './claim-path.ts';
 import { volumeOfClaim } from './csi/driver-volume.ts';
 import type { DriverVolumes } from './csi/driver-volumes.ts';
 import type { LocalVolumes } from './local-volume.ts';
@@ -87,10 +87,14 @@ export function createClaimPlugin(deps: ClaimVolumeDeps, remote: RemoteVolumes, 
     async verify({ pod, directory }) {
       const mounted = onNode.get(directory);
       // The check needs no server, so containers restart while the cluster is away.
-      if (mounted && !(await isStillThere(deps, mounted.bound))) await plugin.mount({ ...mounted.request, pod });
+      if (!mounted) return;
+      await guardOwnPath(deps, mounted.bound);
+      if (!(await isStillThere(deps, mounted.bound))) await plugin.mount({ ...mounted.request, pod });
     },
     async refresh(request) {
       const { pod, volume, directory } = request;
+      const mounted = onNode.get(directory);
+      if (mounted) await guardOwnPath(deps, mounted.bound);
       if (!changing.has(directory)) return;
       const { claim, volume: bound } = await find(request);
       const ofDriver = volumeOfClaim(bound, volume.persistentVolumeClaim?.readOnly ?? false);
@@ -100,6 +104,9 @@ export function createClaimPlugin(deps: ClaimVolumeDeps, remote: RemoteVolumes, 
     },
     async unmount({ directory }) {
       changing.delete(directory);
+      const mounted = onNode.get(directory);
+      // A last look for files. A lost path must not keep the pod from ending.
+      if (mounted) await guardOwnPath(deps, mounted.bound).catch(() => undefined);
       onNode.delete(directory);
       await files.remove(directory);
     },

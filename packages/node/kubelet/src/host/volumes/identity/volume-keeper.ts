@@ -6,6 +6,7 @@ import type { PersistentVolume } from '@trireme/schema/types/core/v1';
 import { anyFormerId, decideVolume, isUnused, type VolumeFacts } from '../../../volumes/decide-volume.ts';
 import { isUndeleted, type VolumeUser } from '../../../volumes/volume-history.ts';
 import { problemReport, restoredEvent, unusedEvent } from '../../../volumes/volume-reports.ts';
+import { guardOwnPath } from './guard-own-path.ts';
 import { createVolumeDisk, type VolumeDisk, type VolumePlaces } from './volume-disk.ts';
 import { createVolumeLedger, type LedgerDeps, type VolumeLedger } from './volume-ledger.ts';
 
@@ -19,10 +20,14 @@ export interface VolumeKeeper {
   followOpened(): Promise<void>;
   /** Records and reports the state of all volumes of the node, also of those without a pod. On a new disk it fetches them. */
   checkAll(): Promise<void>;
+  /** The same for one volume. A failure is logged. */
+  check(name: string): Promise<void>;
   /** Throws unless the directory is the volume. A copy of any other directory would count as the newest. */
   requireIntact(name: string): Promise<void>;
   /** For a person's restore: the directory at `path` is about to be renamed to that of the volume. */
   expectRestored(name: string, path: string): Promise<void>;
+  /** For other volumes that are a path of the node. Throws if the path has lost its files, and else notes that it has some. */
+  guardOwnPath(volume: PersistentVolume, path: string): Promise<void>;
   /** A person's decision that the directory is the volume from now on. `isEmpty` must be true if, and only if, it has no files. */
   accept(name: string, options: { readonly isEmpty: boolean }): Promise<void>;
 }
@@ -82,6 +87,11 @@ export function createVolumeKeeper(deps: KeeperDeps, places: VolumePlaces): Volu
       return true;
     });
 
+  const checkOne = (name: string): Promise<void> =>
+    check(parts, name).catch((error: unknown) => {
+      deps.logger.log('warn', 'checking a volume failed', { volume: name, error: messageOf(error) });
+    });
+
   return {
     async open(name, user) {
       const first = await openOnce(parts, name, user);
@@ -102,11 +112,9 @@ export function createVolumeKeeper(deps: KeeperDeps, places: VolumePlaces): Volu
     },
     async checkAll() {
       for (const name of opened.keys()) if (!(await disk.marker(name))) opened.delete(name);
-      for (const name of await deps.copies.names())
-        await check(parts, name).catch((error: unknown) => {
-          deps.logger.log('warn', 'checking a volume failed', { volume: name, error: messageOf(error) });
-        });
+      for (const name of await deps.copies.names()) await checkOne(name);
     },
+    check: checkOne,
     requireIntact: (name) =>
       mutex.run(name, async () => {
         const decision = decideVolume(await ledger.facts(name, await deps.records.read(name)));
@@ -114,6 +122,7 @@ export function createVolumeKeeper(deps: KeeperDeps, places: VolumePlaces): Volu
         throw new CodedError('no-volume', `${disk.pathOf(name)} does not have the volume's data. See trireme status`);
       }),
     expectRestored: (name, path) => mutex.run(name, async () => void (await ledger.renew(name, path, anyFormerId))),
+    guardOwnPath: (volume, path) => mutex.run(volume.metadata.name, () => guardOwnPath(disk, volume, path)),
     accept: (name, { isEmpty }) => mutex.run(name, () => accept(parts, name, isEmpty)),
   };
 }

@@ -1,0 +1,47 @@
+import type { PersistentVolume } from '@trireme/schema/types/core/v1';
+import { expect, it } from 'vitest';
+import { claimStatusesOf } from '../claim-status.ts';
+import type { ClusterFacts } from '../cluster-status.ts';
+import { judge } from './judge.ts';
+import { checkVolumes } from './volumes.ts';
+
+function factsOf(node: string, report?: string): ClusterFacts {
+  const matchExpressions = [{ key: 'kubernetes.io/hostname', operator: 'In', values: [node] }] as const;
+  const annotations = {
+    'pv.kubernetes.io/provisioned-by': 'trireme.dev/local-path',
+    ...(report && { 'trireme.dev/volume-report': report }),
+  };
+  const volume: PersistentVolume = {
+    apiVersion: 'v1',
+    kind: 'PersistentVolume',
+    metadata: { name: 'pvc-1', annotations },
+    spec: {
+      claimRef: { namespace: 'shop', name: 'db' },
+      nodeAffinity: { required: { nodeSelectorTerms: [{ matchExpressions }] } },
+    },
+    status: { phase: 'Bound' },
+  };
+  const claims = claimStatusesOf([volume], () => undefined);
+  return { claims, nodes: [{ name: 'm1', ready: true }], members: [], processes: [] } as unknown as ClusterFacts;
+}
+
+const reportOf = (reason: string): string =>
+  JSON.stringify({ reason, message: 'The cause.', remedy: 'Run: trireme volume' });
+
+it.each([
+  [
+    'm1',
+    reportOf('Missing'),
+    'shop/db does not have its data, so no pod starts on it. The cause. Run: ./trireme volume',
+  ],
+  ['m1', reportOf('Restored'), 'shop/db has lost data. The cause.'],
+  ['m1', '{', 'cannot be read'],
+  ['m2', undefined, 'shop/db is on m2, which is no node of the cluster'],
+])('warns for a volume on %s with the report %s', (node, report, text) => {
+  const finding = { level: 'warning', topic: 'claim', message: expect.stringContaining(text) };
+  expect(judge(factsOf(node, report), 0).findings).toContainEqual(finding);
+});
+
+it('has no finding for a volume with its data', () => {
+  expect(checkVolumes(factsOf('m1'), 0)).toEqual([]);
+});

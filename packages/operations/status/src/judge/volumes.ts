@@ -1,0 +1,18 @@
+import { restoredReason } from '@trireme/rules/volumes';
+import { type Check, findingsOf } from './finding.ts';
+
+const { warning } = findingsOf('claim');
+
+/** One finding for each claim whose data is lost, because each needs a decision of its own. */
+export const checkVolumes: Check = ({ claims = [], nodes, nodesProblem, runtime }) =>
+  claims.flatMap(({ name, node, loss }) => {
+    if (runtime !== 'simulated' && nodesProblem === undefined && !nodes.some((each) => each.name === node))
+      return warning(
+        `The data of the claim ${name} is on ${node}, which is no node of the cluster. Let that machine join again, or bring back a copy: ./trireme backup restore-claim ${name}`,
+      );
+    if (!loss) return [];
+    const state = loss.reason === restoredReason ? 'has lost data' : 'does not have its data, so no pod starts on it';
+    return warning(
+      `The claim ${name} ${state}. ${loss.message} ${loss.remedy.replaceAll(': trireme ', ': ./trireme ')}`,
+    );
+  });
