@@ -22,6 +22,20 @@ export {
   withChanges,
   writeConfig,
 } from './config-file.ts';
+export {
+  allowFirstStart,
+  checkData,
+  forgetData,
+  hasRecordFile,
+  isNewToken,
+  isPartOfMachine,
+  type PartData,
+  readDataRecord,
+  recordData,
+  recordRefusal,
+  waitForData,
+} from './data-record.ts';
+export type { DataOwner, FoundData } from './judge-data.ts';
 export { releaseFiles } from './release-files.ts';
 export {
   currentRelease,

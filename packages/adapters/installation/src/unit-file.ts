@@ -10,6 +10,8 @@ export interface ServiceUnit {
   readonly environmentFile: string;
   /** The time for pods to end when the machine shuts down. Default: a minute for an agent. */
   readonly shutdownMs?: number | undefined;
+  /** The data directory, and the mount point above it. */
+  readonly data?: { readonly directory: string; readonly mountPoint: string } | undefined;
   /** Stands for the inputs of the service outside the unit, so that the text changes when the service needs a restart. */
   readonly revision?: string;
 }
@@ -33,13 +35,17 @@ const descriptions = {
  * the proxy continue, and the next start adopts them.
  */
 export function unitFile(unit: ServiceUnit): string {
-  const { part, command, environment, environmentFile, shutdownMs = part === 'agent' ? 60_000 : 0, revision } = unit;
+  const { part, command, environment, environmentFile, revision, data } = unit;
+  const { shutdownMs = part === 'agent' ? 60_000 : 0 } = unit;
   const variables = Object.entries(environment).map(([name, value]) => `Environment=${quoteWord(`${name}=${value}`)}`);
+  const needsDisk = data ? `RequiresMountsFor=${quoteWord(data.directory)}\n` : '';
+  // systemd does not try a service again whose mount has failed. So a mount that succeeds later starts the service.
+  const mount = data && data.mountPoint !== '/' ? ` ${mountUnitOf(data.mountPoint)}` : '';
   return `${revision ? `# Revision ${revision}\n` : ''}[Unit]
 Description=${descriptions[part]}
 Wants=network-online.target
 After=${startsAfter[part]}
-# Restarts are not limited, because a member may have to wait for others that start later.
+${needsDisk}# Restarts are not limited, because a member may have to wait for others that start later.
 StartLimitIntervalSec=0
 
 [Service]
@@ -58,8 +64,27 @@ LimitNPROC=infinity
 TasksMax=infinity
 
 [Install]
-WantedBy=multi-user.target
+WantedBy=multi-user.target${mount}
 `;
+}
+
+/** Only `setup` gives a unit a revision. */
+export function isUnitOfSetup(text: string): boolean {
+  return text.startsWith('# Revision ');
+}
+
+/** The units that start the service, in a text of `unitFile`. */
+export function wantedBy(text: string): readonly string[] {
+  return /^WantedBy=(.*)$/m.exec(text)?.[1]?.split(' ') ?? [];
+}
+
+/** As `systemd-escape --path --suffix=mount`. */
+function mountUnitOf(mountPoint: string): string {
+  const escapeBytes = (text: string): string => Buffer.from(text).toString('hex').replaceAll(/../g, '\\x$&');
+  return `${mountPoint
+    .slice(1)
+    .replaceAll(/^\.|[^\w:./]+/g, escapeBytes)
+    .replaceAll('/', '-')}.mount`;
 }
 
 /** The command line in a text of `unitFile`. */

@@ -23,6 +23,7 @@ export { checkVirtualAddress } from './check-virtual-address.ts';
 export { readSchedulerSetup } from './controllers/read-scheduler-setup.ts';
 export { inspectDirectory, setAside } from './member/data-directory.ts';
 export { readEncryptionFile } from './member/encryption-file.ts';
+export { markRecovered, memberData } from './member/member-data.ts';
 export { readAdmissionControl } from './member/read-admission-control.ts';
 export { memberAddresses } from './member-addresses.ts';
 export { advertisedAddress } from './own-address.ts';

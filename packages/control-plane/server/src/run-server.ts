@@ -30,6 +30,7 @@ import { inspectDirectory } from './member/data-directory.ts';
 import { followEncryptionFile } from './member/encryption-file.ts';
 import { keepKubeconfig } from './member/keep-kubeconfig.ts';
 import { keepVirtualAddress } from './member/keep-virtual-address.ts';
+import { type DataGuard, guardData } from './member/member-data.ts';
 import { readAdmissionControl } from './member/read-admission-control.ts';
 import { type Address, type MemberAddresses, memberAddresses, ownUrlOf } from './member-addresses.ts';
 import { findMemberAddress, peerHosts } from './own-address.ts';
@@ -50,6 +51,7 @@ export async function runServer(given: ServerOptions): Promise<void> {
   const { logger } = world;
   const { dataDir, etcdListen, schedulerConfig, encryptionProviderConfig: encryptionFile } = flags;
   hideToken();
+  const guard = await guardData(world, flags);
   // Read the file now, so that a mistake ends this command instead of restarting the scheduler's process for ever.
   if (schedulerConfig) await readSchedulerSetup(schedulerConfig);
   await loadCloud(flags.cloudProvider);
@@ -57,10 +59,13 @@ export async function runServer(given: ServerOptions): Promise<void> {
   const own = await findMemberAddress(world, flags);
   checkVirtualAddress(flags.virtualAddress);
   const placed = own ? { ...flags, advertiseAddress: own.address } : flags;
-  const { identity, member, peerUrl } = await explainFullDisk(dataDir, () => startFromDirectory(world, placed));
+  const { identity, member, peerUrl } = await explainFullDisk(dataDir, () =>
+    startFromDirectory(world, placed, guard).catch(guard.refuse),
+  );
   const { options } = identity.settings;
   const addresses = memberAddresses({ ...options, ...identity.record.network });
   const tasks = createProcessTasks(world);
+  tasks.start('record the data', (signal) => guard.keep(peerUrl, signal));
   const storeFailure = untilStoreFails(member, dataDir);
   const { store, peers } = member;
   if (peers)
@@ -171,6 +176,7 @@ async function shareVirtualAddress(
 async function startFromDirectory(
   world: World,
   flags: ServerOptions,
+  guard: DataGuard,
 ): Promise<{ readonly identity: Identity; readonly member: DiskMember; readonly peerUrl: string }> {
   const { dataDir: dataDirectory, pointInTimeRetention: retentionMs = 0 } = flags;
   const { advertise } = memberAddresses(flags);
@@ -178,6 +184,7 @@ async function startFromDirectory(
   const name = flags.name ?? hostname().toLowerCase();
   const { peerUrl } = store;
   const identity = await identify(world, flags, { name, peerUrl });
+  await guard.refuseCopy(identity.record, identity.held.current(), peerUrl);
   const { options } = identity.settings;
   const server = httpsUrl(clusterAddress({ advertise }, identity));
   await keepKubeconfig(world, identity, memberKubeconfig(dataDirectory), server);
@@ -198,6 +205,7 @@ async function startFromDirectory(
     ...api,
   };
   const member = await startDiskMember(world, identity, directory);
+  guard.record(peerUrl);
   clearNextStart(dataDirectory);
   return { identity, member, peerUrl };
 }

@@ -27,6 +27,7 @@ import { readProxyCa } from './access/read-request-header.ts';
 import { backupRoutes } from './backup/backup-api.ts';
 import { createServerBackups, type ServerBackups } from './backup/server-backups.ts';
 import { readHealthMetrics } from './health/health-metrics.ts';
+import { memberAnswers } from './health/probe-members.ts';
 import type { Identity } from './identify.ts';
 import { isWildcard, type MemberAddresses } from './member-addresses.ts';
 import type { ServerOptions } from './server-options.ts';
@@ -85,6 +86,7 @@ export async function serveApi(
       hosts,
       releases: releaseRules(store.kv, identity.held.current().serverSecret !== undefined),
       endpoints,
+      answers: (other) => memberAnswers(identity, member, other),
     },
     [
       ...serverRoutes(world, options, member, httpsUrl({ ...advertise, port: listen[0]?.port ?? advertise.port })),

@@ -46,6 +46,7 @@ import { connectNode } from './identity/connect-node.ts';
 import { type HeldIdentity, holdIdentity } from './identity/held-identity.ts';
 import { holdName, isNameLost } from './identity/hold-name.ts';
 import { identifyNode } from './identity/identify-node.ts';
+import { refuseCopiedNode, waitForNode } from './identity/node-data.ts';
 import { type NodeIdentity, readNodeIdentity } from './identity/node-identity.ts';
 import { noteRemoval } from './identity/removal.ts';
 import { keepHostPorts } from './keep-host-ports.ts';
@@ -88,6 +89,7 @@ export async function runAgent(flags: AgentOptions): Promise<void> {
   const { containerRuntimeEndpoint: endpoint } = options;
   const world = createSystemWorld(options.logLevel);
   const { time, logger } = world;
+  const recorder = await waitForNode(world, options);
   const nodeName = nodeNameOf(options);
   // Checks the name before the cluster creates a Node with it.
   const pathsIn = (cluster = 'any'): NodePaths => nodePaths({ cluster, node: nodeName, home: options.dataDir });
@@ -101,22 +103,28 @@ export async function runAgent(flags: AgentOptions): Promise<void> {
   const machine = { time, logger, network: machineNetwork };
   const own = await findNodeAddress(machine, options, root);
   const { address } = own;
-  const identity = await identifyNode({ time, logger, connect: connectToMembers }, options, root, nodeName, address);
+  const noteEnd = (error: unknown): void => {
+    // An agent whose address has changed starts again by itself.
+    if (!hasCode(error, 'address-changed')) recorder.refused(error);
+    if (hasCode(error, 'machine-removed')) noteRemoval(root, startToken);
+  };
+  const refuse = (error: unknown): never => {
+    noteEnd(error);
+    throw error;
+  };
+  await refuseCopiedNode(root, address, options.kubeletPort).catch(refuse);
+  const joinDeps = { time, logger, connect: connectToMembers };
+  const identity = await identifyNode(joinDeps, options, root, nodeName, address).catch(refuse);
+  recorder.started(identity);
   const tasks = createProcessTasks(world);
   const held = holdIdentity(root, identity);
   const moved = own.untilChanged(async () => held.current().endpoints.map(hostOf));
   const metrics = agentMetrics(world);
   const transport = connectNode({ time, logger, metrics, tasks }, held, address, options.join);
   const client = createApiClient(createRequestMetrics(metrics, time).measure('kubelet', transport), { time });
-  const noteIfRemoved = (error: unknown): void => {
-    if (hasCode(error, 'machine-removed')) noteRemoval(root, startToken);
-  };
   const name = holdName({ client, time, logger, tasks }, nodeName, () => marksOf(held));
   // With a wrong address, the cluster may never answer.
-  await Promise.race([name.confirmed, moved.then((error) => Promise.reject(error))]).catch((error: unknown) => {
-    noteIfRemoved(error);
-    throw error;
-  });
+  await Promise.race([name.confirmed, moved.then((error) => Promise.reject(error))]).catch(refuse);
   const paths = pathsIn(identity.clusterName);
   const seen = host ? await takePaths(logger, paths, host, options) : ownPaths(paths, options);
   const podCidr =
@@ -183,9 +191,7 @@ export async function runAgent(flags: AgentOptions): Promise<void> {
     { ...place, ...registration, ...kubeletSettings(options) },
   );
   logger.log('info', 'kubelet started', { node: nodeName, address, podCidr });
-  const lost = Promise.race([name.lost, moved, changed]).then((error) =>
-    giveUp(world, supervisor, error, noteIfRemoved),
-  );
+  const lost = Promise.race([name.lost, moved, changed]).then((error) => giveUp(world, supervisor, error, noteEnd));
   const isAsked = await Promise.race([tasks.untilEnd().then((why) => why.startsWith('SIG')), lost.then(() => false)]);
   const askedMs = time.monotonic();
   const end = isAsked ? await podsAtEnd(options) : ({ type: 'leave' } as const);
@@ -210,11 +216,11 @@ async function giveUp(
   { logger }: World,
   supervisor: Supervisor,
   error: Error,
-  noteIfRemoved: (error: Error) => void,
+  noteEnd: (error: Error) => void,
 ): Promise<void> {
   logger.log('error', 'this agent must stop', { error: error.message });
   process.exitCode = 1;
-  noteIfRemoved(error);
+  noteEnd(error);
   // The cluster refuses the proxy too, and its ports must be free for the next node on this machine.
   if (isNameLost(error)) await supervisor.drop('proxy');
 }

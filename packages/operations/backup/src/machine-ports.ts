@@ -23,7 +23,7 @@ import {
   writeNextStart,
   writeSecrets,
 } from '@trireme/membership/node';
-import { inspectDirectory, setAside } from '@trireme/server';
+import { inspectDirectory, markRecovered, setAside } from '@trireme/server';
 import type { Target } from '@trireme/target';
 import type { RestorePorts } from './engine/engine.ts';
 import type { Destination, FileStep, Names } from './engine/restore-request.ts';
@@ -90,7 +90,8 @@ function change(step: FileStep): unknown {
     case 'secrets':
       return writeSecrets(join(step.directory, 'pki'), step.secrets);
     case 'record':
-      return writeMemberRecord(step.directory, step.record);
+      writeMemberRecord(step.directory, step.record);
+      return markRecovered(step.directory);
     case 'store-record':
       return writeStoreRecord(step.directory, { formatVersion: 1, joined: false, ...step.record });
   }

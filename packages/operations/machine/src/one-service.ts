@@ -1,5 +1,11 @@
 import { existsSync } from 'node:fs';
-import { dataDirectoryOf, removeService, type ServicePart, serviceFiles } from '@trireme/adapter-installation';
+import {
+  dataDirectoryOf,
+  forgetData,
+  removeService,
+  type ServicePart,
+  serviceFiles,
+} from '@trireme/adapter-installation';
 import { programRoot } from '@trireme/adapter-supervisor';
 import { CodedError } from '@trireme/base';
 import { ownRelease, refuseOtherRelease } from './keep-release.ts';
@@ -9,7 +15,6 @@ import { requireAdministrator, type Service, type ServiceHost, serviceTexts, sta
 export { type ServiceHost, thisHost } from './start-service.ts';
 
 export interface ServiceRequest extends Service {
-  readonly dataDir: string;
   /** The user's arguments, for messages. */
   readonly line: string;
   readonly allowsOtherRelease?: boolean | undefined;
@@ -39,6 +44,7 @@ export function uninstallService(host: ServiceHost, part: ServicePart): string {
   if (!existsSync(files.unit))
     throw new CodedError('no-service', `remove the service: ${part} has none (${files.unit} does not exist)`);
   host.systemctl?.('stop', files.unitName);
+  forgetData(part, host.root);
   removeService(files);
   host.systemctl?.('daemon-reload');
   const rest = part === 'agent' ? ' Pods on this node continue to run until the next boot.' : '';

@@ -3,12 +3,16 @@ import { networkInterfaces } from 'node:os';
 import { join } from 'node:path';
 import { readKubeconfig } from '@trireme/adapter-credentials';
 import {
+  allowFirstStart,
   type Config,
   defaultConfigFile,
+  forgetData,
   installRelease,
   parseEnvironment,
   readConfig,
+  readDataRecord,
   recordFirstCommand,
+  removeService,
   serviceFiles,
   setupLine,
   startProblem,
@@ -20,7 +24,7 @@ import {
 import { endProcess, programRoot } from '@trireme/adapter-supervisor';
 import { createSystemTime, httpsUrl, writeFileDurably } from '@trireme/adapter-system';
 import { createProgress, type Progress, withCommandName } from '@trireme/adapter-terminal';
-import { type AgentOptions, nodeNameOf, readNodeIdentity } from '@trireme/agent';
+import { type AgentOptions, expiryProblem, nodeNameOf, readNodeIdentity } from '@trireme/agent';
 import { CodedError, hasCode, hourMs, invariant } from '@trireme/base';
 import { requestJson } from '@trireme/client';
 import { type CreateTokenRequest, tokensPath } from '@trireme/membership';
@@ -28,10 +32,12 @@ import { memberKubeconfig, readMemberRecord } from '@trireme/membership/node';
 import type { HttpTransport } from '@trireme/ports';
 import { advertisedAddress, type ServerOptions } from '@trireme/server';
 import { defaults } from '@trireme/settings';
+import { refuseMissingData } from './data-problems.ts';
+import { freeOwnName } from './free-own-name.ts';
 import { ownRelease, refuseOtherRelease } from './keep-release.ts';
 import { type MachinePlan, planMachine } from './plan-machine.ts';
 import { prepareHost } from './prepare-host.ts';
-import { getNode, memberProblem, memberTransport, nodeProblem, using } from './readiness.ts';
+import { memberProblem, memberTransport, nodeProblem, using } from './readiness.ts';
 import type { FlagReader, SetupRequest } from './setup-request.ts';
 import { requireAdministrator, type Service, startService, textOf, thisHost, waitForService } from './start-service.ts';
 
@@ -49,6 +55,7 @@ export async function runSetup(flags: FlagReader, request: SetupRequest): Promis
   const plan = planMachine(flags, request);
   const dataDirs = [flags.optionsOf('server', plan.config).dataDir, flags.optionsOf('agent', plan.config).dataDir];
   refuseOtherRelease({ dataDirs, starts: Object.values(plan.earlier) }, request);
+  await refuseMissingData(flags, plan);
   const planned = plan.withServer ? flags.optionsOf('server', plan.config) : undefined;
   await prepareHost(progress, planned, flags.optionsOf('agent', plan.config), request);
   const undo = prepareUndo();
@@ -99,7 +106,7 @@ function requireSystemd(): void {
 async function setUpServer(setup: Setup): Promise<ServerOptions> {
   const options = setup.flags.optionsOf('server', setup.config);
   await setup.progress.stage('server ready', async (note) => {
-    await takeOver(setup, { part: 'server', token: setup.tokens.server, inputs: options });
+    await takeOver(setup, { part: 'server', dataDir: options.dataDir, token: setup.tokens.server, inputs: options });
     await waitForService('server', setup.timeoutMs, () => memberProblem(options), note);
   });
   mkdirSync(options.manifestsDir ?? defaults.manifestsDir, { recursive: true, mode: 0o700 });
@@ -113,12 +120,19 @@ async function setUpAgent(setup: Setup, server: ServerOptions | undefined): Prom
   const directory = join(agent.dataDir, 'nodes', name);
   const hasPlugin = agent.podNetwork === 'off';
   await progress.stage(`node ${name} ${hasPlugin ? 'started' : 'Ready'}`, async (note) => {
-    const isNew = server && !readNodeIdentity(directory);
-    const { config, token } = isNew
-      ? await inviteNode(setup, server, agent, name)
+    // A node whose CA was replaced while its certificates expired cannot renew them.
+    const needsToken = server && (!readNodeIdentity(directory) || expiryProblem(directory, Date.now()));
+    const { config, token } = needsToken
+      ? await inviteNode(setup, server, agent, readNodeIdentity(directory) ? undefined : name)
       : { ...setup, token: setup.tokens.agent };
     const inputs = flags.optionsOf('agent', config);
-    const startedMs = await takeOver(setup, { part: 'agent', token, inputs, shutdownMs: agent.shutdownGracePeriod });
+    const startedMs = await takeOver(setup, {
+      part: 'agent',
+      dataDir: agent.dataDir,
+      token,
+      inputs,
+      shutdownMs: agent.shutdownGracePeriod,
+    });
     await waitForService('agent', setup.timeoutMs, () => nodeProblem(directory, startedMs, hasPlugin), note);
   });
   if (hasPlugin) progress.line('  The node is Ready when your network plugin runs.');
@@ -129,6 +143,7 @@ async function takeOver({ earlier, release }: Setup, service: Service): Promise<
   const running = earlier[service.part]?.process;
   if (running) await endProcess(createSystemTime(), running.pid, running.startMark, 30_000);
   const files = serviceFiles(service.part);
+  allowFirstStart(service.part);
   return startService(thisHost(), {
     ...service,
     token: service.token ?? textOf(files.token)?.trim(),
@@ -148,28 +163,18 @@ async function inviteNode(
   { config: before }: Setup,
   server: ServerOptions,
   agent: AgentOptions,
-  name: string,
+  /** The name of a node that has no identity. */
+  newName: string | undefined,
 ): Promise<{ readonly config: Config; readonly token: string }> {
   const own = httpsUrl(advertisedAddress(server)).replace('https://', '');
   const value = [...new Set([own, ...agent.join])];
   const config = { ...before, entries: withChanges(before.entries, [{ section: 'agent', key: 'join', value }]) };
   writeConfig(config);
   return askServer(server, async (transport) => {
-    await freeOwnName(transport, name);
+    const addresses = Object.values(networkInterfaces()).flatMap((link) => link?.map(({ address }) => address) ?? []);
+    if (newName !== undefined) await freeOwnName({ time: createSystemTime(), transport }, newName, addresses);
     return { config, token: await createToken(transport, { role: 'agent', ttlMs: hourMs }) };
   });
-}
-
-/** A Node with this machine's name and address is this machine before it lost its disk. */
-async function freeOwnName(transport: HttpTransport, name: string): Promise<void> {
-  const own = Object.values(networkInterfaces()).flatMap((link) => link?.map(({ address }) => address) ?? []);
-  const addresses = (await getNode(transport, name))?.status?.addresses ?? [];
-  if (addresses.some(({ type, address }) => type === 'InternalIP' && own.includes(address)))
-    await requestJson(transport, {
-      what: `delete the old node ${name}`,
-      method: 'DELETE',
-      path: `/api/v1/nodes/${name}`,
-    });
 }
 
 /** The line for the other servers is the only text on standard output, so that scripts can use it. */
@@ -220,9 +225,11 @@ function prepareUndo(): () => void {
       else writeFileDurably(file, text, file.endsWith('.service') ? 0o644 : 0o600);
     }
     systemctl('daemon-reload');
-    for (const { unit, unitName, enabled } of changed) {
-      if (texts.get(unit) === undefined) rmSync(enabled, { force: true });
-      else systemctl('start', unitName);
+    for (const service of changed) {
+      if (texts.get(service.unit) === undefined) removeService(service);
+      else systemctl('start', service.unitName);
     }
+    // Takes back the permission for a first start.
+    for (const part of ['server', 'agent'] as const) if (!readDataRecord(part)) forgetData(part);
   };
 }

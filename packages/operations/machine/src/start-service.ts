@@ -1,5 +1,6 @@
 import { hash } from 'node:crypto';
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync, readFileSync, realpathSync, statSync } from 'node:fs';
+import { dirname } from 'node:path';
 import type { ServiceFiles } from '@trireme/adapter-installation';
 import {
   environmentText,
@@ -39,6 +40,7 @@ export function requireAdministrator({ isAdministrator }: ServiceHost): void {
 
 export interface Service {
   readonly part: ServicePart;
+  readonly dataDir: string;
   /** Without the token. `setup` has none, because it keeps them in the configuration file. */
   readonly flags?: readonly string[];
   readonly token: string | undefined;
@@ -56,7 +58,7 @@ export function textOf(file: string): string | undefined {
 /** The unit starts the installed release if that is this program, and otherwise this program where it is. */
 export function serviceTexts(
   { root }: ServiceHost,
-  { part, flags = [], token, variables, inputs, shutdownMs }: Service,
+  { part, dataDir, flags = [], token, variables, inputs, shutdownMs }: Service,
 ): { readonly files: ServiceFiles; readonly unit: string; readonly environment: string } {
   const files = serviceFiles(part, root);
   const environment = environmentText({ ...variables, ...inheritedEnvironment(process.env) });
@@ -70,12 +72,20 @@ export function serviceTexts(
       ? {}
       : { TRIREME_ROOT: programRoot(), MALLOC_ARENA_MAX: process.env.MALLOC_ARENA_MAX ?? '2' },
     environmentFile: files.environment,
+    data: { directory: dataDir, mountPoint: mountPointOf(dataDir) },
     shutdownMs,
     ...(inputs !== undefined && {
       revision: hash('sha256', JSON.stringify([inputs, environment, token])).slice(0, 12),
     }),
   });
   return { files, unit, environment };
+}
+
+/** The path need not exist. */
+function mountPointOf(path: string): string {
+  if (!existsSync(path)) return mountPointOf(dirname(path));
+  const real = realpathSync(path);
+  return real === '/' || statSync(real).dev !== statSync(dirname(real)).dev ? real : mountPointOf(dirname(real));
 }
 
 /** Writes and enables the unit, and starts it if necessary. Returns the wall time of the start, or 0 if there was none. */

@@ -61,6 +61,8 @@ export interface ClusterFacts {
     | { readonly file: string; readonly expiresMs?: number | undefined; readonly problem?: string | undefined }
     | undefined;
   readonly processes: readonly ProcessStatus[];
+  /** Why the server or the agent of this machine does not run, each with its remedy. */
+  readonly machineProblems?: readonly string[] | undefined;
 }
 
 export interface MemberStatus extends MemberState {

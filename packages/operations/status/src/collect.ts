@@ -9,7 +9,7 @@ import { judge } from './judge/judge.ts';
 import { patientTimeoutMs } from './measure.ts';
 
 /** Asks every member and node, reads the process tables, and judges. A part that does not answer is reported, not thrown. */
-export async function collectStatus(target: Target): Promise<ClusterStatus> {
+export async function collectStatus(target: Target, machineProblems?: readonly string[]): Promise<ClusterStatus> {
   const { keeper } = target;
   const found = await findMembers(target);
   const serving = found.members.filter(({ hasMajority }) => hasMajority).map(({ address }) => `https://${address}`);
@@ -24,6 +24,7 @@ export async function collectStatus(target: Target): Promise<ClusterStatus> {
     ...found,
     ...(await askNodes(connect(target, serving.length > 0 ? serving : undefined, patientTimeoutMs), expected)),
     processes: processesOf(target),
+    machineProblems,
     kubeconfig: kubeconfigOf(target),
   };
   return { ...facts, ...judge(facts, Date.now()) };

@@ -5,6 +5,8 @@ export interface MemberHealth {
   readonly startedAtMs?: number | undefined;
   /** All members, as this one knows them. */
   readonly members: readonly KnownMember[];
+  /** Members that connect from several addresses in turn. */
+  readonly copies?: readonly { readonly name: string; readonly addresses: string }[] | undefined;
   readonly disk?: { readonly freeBytes: number; readonly sizeBytes: number } | undefined;
   /** The 90th percentile of recent syncs. */
   readonly fsyncMs?: number | undefined;
@@ -87,6 +89,10 @@ export function healthOf({ all, value }: Scrape): MemberHealth | undefined {
       url: labels.url || undefined,
       isLearner: labels.voter === 'false',
       isReachable: isReachable === 1,
+    })),
+    copies: all('trireme_member_copied').map(({ labels }) => ({
+      name: labels.member ?? '',
+      addresses: labels.addresses ?? '',
     })),
     disk: freeBytes === undefined || sizeBytes === undefined ? undefined : { freeBytes, sizeBytes },
     fsyncMs: value('trireme_store_fsync_seconds', 1000),

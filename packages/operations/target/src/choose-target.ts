@@ -35,6 +35,8 @@ export interface Sources {
   readonly kept: ReadonlyMap<string, Found>;
   /** In `--data-dir` or the server's default directory. It has no members if that directory has none. */
   readonly server: Target;
+  /** This machine has had a server, although its directory has no member now. */
+  readonly lacksServerData?: boolean;
   /** In `--data-dir` or the agent's default directory. */
   readonly node: Target | undefined;
   /** For the clusters of this machine, by their kubeconfig: the context of `--context`, or else the cluster's own. */
@@ -109,7 +111,10 @@ export function noCluster(name: string, others: readonly string[]): CodedError {
   );
 }
 
-function ownCluster({ name: given, dataDir, accepts }: TargetRequest, { kept, server, node }: Sources): Found {
+function ownCluster(
+  { name: given, dataDir, accepts }: TargetRequest,
+  { kept, server, node, lacksServerData }: Sources,
+): Found {
   const member = server.members.length > 0 || accepts === 'empty-directory' ? server : undefined;
   const onlyNode = accepts === 'any-node' || (accepts === 'node' && node?.cas.length) ? node : undefined;
   if (dataDir !== undefined) {
@@ -122,7 +127,12 @@ function ownCluster({ name: given, dataDir, accepts }: TargetRequest, { kept, se
     // The default name means the server of this machine, whatever its cluster is called.
     (name === defaultClusterName || name === member?.name ? member : undefined) ??
     (given === undefined && kept.size === 0 ? onlyNode : undefined) ??
-    noCluster(name, [...kept.keys()])
+    (lacksServerData && given === undefined
+      ? new CodedError(
+          'data-missing',
+          `the data of this machine's server is not in ${server.directory}. For the cause and the remedy: ./trireme status`,
+        )
+      : noCluster(name, [...kept.keys()]))
   );
 }
 

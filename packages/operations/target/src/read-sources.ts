@@ -2,7 +2,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { basename, delimiter, join } from 'node:path';
 import { openKubeconfig, readKubeconfig } from '@trireme/adapter-credentials';
-import { commandOfUnit, dataDirectoryOf, serviceFiles } from '@trireme/adapter-installation';
+import { commandOfUnit, dataDirectoryOf, readDataRecord, serviceFiles } from '@trireme/adapter-installation';
 import { pathsIn } from '@trireme/adapter-system';
 import { readNodeIdentity } from '@trireme/agent';
 import { CodedError } from '@trireme/base';
@@ -31,6 +31,7 @@ export function readSources({ dataDir, kubeconfig, context }: TargetRequest, clu
     home: inFiles(home),
     kept,
     server,
+    lacksServerData: server.members.length === 0 && Boolean(unlessFailed(() => readDataRecord('server'))?.id),
     node: nodeTarget(dataDir),
     ownContexts: new Map(own.map((each) => [each.kubeconfig, inFiles([each.kubeconfig], context ?? each.name)])),
   };

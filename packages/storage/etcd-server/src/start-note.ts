@@ -5,8 +5,9 @@ import { readJsonFile, syncDirectory, writeFileDurably } from '@trireme/adapter-
 /** Says why a member may start without a log, or why it must not start. */
 const nextStartName = 'next-start.json';
 
-export function readStartNote<Note>(directory: string): Note | undefined {
-  return readJsonFile<Note>(join(directory, nextStartName));
+export function readStartNote<Note>(directory: string, ifDamaged?: Note): Note | undefined {
+  const file = join(directory, nextStartName);
+  return readJsonFile<Note>(file) ?? (existsSync(file) ? ifDamaged : undefined);
 }
 
 export function writeStartNote<Note>(directory: string, note: Note): void {

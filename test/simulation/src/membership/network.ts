@@ -28,6 +28,7 @@ export interface Network {
   isolated: readonly string[];
   readonly messages: number;
   listenForPeers(host: Host, id: bigint, tls: () => Trusting): PeerTransport;
+  reachesPeer(host: Host, id: bigint): boolean;
   listenForHttp(host: Host, tls: () => Credentials & { readonly clientCa: string }, handler: HttpHandler): void;
   /** Uses the first address that it can reach. Without `ca`, the server is not verified. */
   connect(host: Host, addresses: () => readonly string[], tls: () => Partial<Trusting>, token?: string): HttpTransport;
@@ -129,6 +130,7 @@ export function createNetwork(random: SeededRandom, pki: SimulatedPki): Network 
         close: async () => undefined,
       };
     },
+    reachesPeer: (host, id) => [...peerEnds.values()].some((end) => end.id === id && reaches(host, end.host)),
     listenForHttp: (host, tls, handler) => void servers.set(host.address, { host, tls, handler }),
     connect: (host, addresses, tls, token) => ({
       request: (request) =>

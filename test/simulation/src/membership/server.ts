@@ -106,7 +106,7 @@ export async function startServer(world: World, process: ServerProcess): Promise
   const certificates = { time, logger, pki, files: certificateFiles, held };
   const id = BigInt(record.id);
   const peerTls = await peerCertificate(certificates, record.id);
-  const transport = findMovedPeers(world.network.listenForPeers(process, id, peerTls), logger);
+  const transport = findMovedPeers(world.network.listenForPeers(process, id, peerTls), { time, logger });
   const store = await createMember({
     id,
     peers: record.peers.map((peer) => ({ id: BigInt(peer.id), url: peer.url })),
@@ -146,6 +146,7 @@ export async function startServer(world: World, process: ServerProcess): Promise
       client,
       encryption: { isConfigured: () => false } as EncryptionControl,
       recordRequest: (_, answer) => answer(new Map()),
+      answers: async (other) => world.network.reachesPeer(process, other.id),
       hosts: { own: [address], further: [] },
       endpoints: async () =>
         [...new Set([address, ...(await store.members()).map(({ peerUrls }) => hostOf(peerUrls[0] ?? ''))])].map(

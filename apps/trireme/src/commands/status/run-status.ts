@@ -1,5 +1,7 @@
 import { withCommandName } from '@trireme/adapter-terminal';
-import { alertRulesText, collectStatus } from '@trireme/status';
+import { CodedError } from '@trireme/base';
+import { dataProblems } from '@trireme/machine/data-problems';
+import { alertRulesText, type ClusterStatus, collectStatus } from '@trireme/status';
 import type { ClusterOptions } from '../options/index.ts';
 import { renderStatus } from './render.ts';
 
@@ -11,11 +13,22 @@ export interface StatusOptions extends ClusterOptions {
 /** Exits with 1 if the cluster does not work, so that scripts can wait for the cluster. */
 export async function runStatus(options: StatusOptions): Promise<void> {
   if (options.alertRules) return void process.stdout.write(alertRulesText());
-  const status = await collectStatus(options.target());
+  const status = await collect(options);
   process.stdout.write(
     options.output === 'json'
       ? `${JSON.stringify(status, null, 2)}\n`
       : withCommandName(renderStatus(status, Date.now())),
   );
   if (status.verdict === 'failed') process.exitCode = 1;
+}
+
+async function collect(options: StatusOptions): Promise<ClusterStatus> {
+  const problems = await dataProblems();
+  try {
+    const target = options.target();
+    return await collectStatus(target, target.keeper || problems.length === 0 ? undefined : problems);
+  } catch (cause) {
+    // A machine without its data has no credentials to ask the cluster.
+    throw problems.length > 0 ? new CodedError('data-missing', problems.join('\n'), { cause }) : cause;
+  }
 }

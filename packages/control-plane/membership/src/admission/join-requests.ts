@@ -15,6 +15,17 @@ export function replacedMembers(
   );
 }
 
+/** The refusal of a server that would replace a member that answers. Both have the same address, or one has a copy of the other's files. */
+export function stillRuns(other: StoreMemberInfo, { peerUrl }: ServerJoinRequest): CodedError {
+  const own = other.peerUrls.includes(peerUrl)
+    ? `has the address ${peerUrl} too. Join with an address that only this machine has: --advertise-address ADDRESS`
+    : 'has this name. Join with another --name';
+  return new CodedError(
+    'name-taken',
+    `the member ${other.name || other.id} runs, and ${own}. If this machine replaces that member, stop it first, or run on another member: ./trireme member remove ${other.id}`,
+  );
+}
+
 /**
  * The refusal of a server whose name another member has. Undefined if there is none. That member is not replaced, because it may
  * be a running machine with the same host name.

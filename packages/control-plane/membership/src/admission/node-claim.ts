@@ -22,6 +22,8 @@ export interface NodeClaim {
   readonly nodeKey: string;
   /** True if this cluster once issued a certificate for the name to that key. */
   readonly hasCertificate: boolean;
+  /** The machine has shown only an expired certificate, so the Node must still name its key. */
+  readonly mustOwnName?: boolean | undefined;
   /** The range of the node's pods, or one of each IP family, if the machine chooses them. */
   readonly podCidr?: string | undefined;
   /** For a machine of a cloud, with the addresses of its kubelet. */
@@ -42,6 +44,7 @@ export type ClaimPlan =
  */
 export function planClaim(node: Node | undefined, claim: NodeClaim): ClaimPlan {
   const marks = { [nodeKeyAnnotation]: claim.nodeKey, [caAnnotation]: claim.caMark };
+  if (claim.mustOwnName && node?.metadata.annotations?.[nodeKeyAnnotation] !== claim.nodeKey) return { type: 'refuse' };
   if (!node) return { type: 'create', node: newNode(claim, marks) };
   const { annotations = {} } = node.metadata;
   const owner = annotations[nodeKeyAnnotation];
@@ -80,6 +83,13 @@ export function machineRemoved(): CodedError {
   return new CodedError(
     'machine-removed',
     `${removedText}. To add it again, print a new token on a member (./trireme token), and run its line for nodes here. The data of its volumes stays`,
+  );
+}
+
+export function nameLapsed(nodeName: string): CodedError {
+  return new CodedError(
+    'name-taken',
+    `the certificates of this machine have expired, and it is no longer the node ${nodeName}. Print a new token on a member (./trireme token), and run its line for nodes here`,
   );
 }
 

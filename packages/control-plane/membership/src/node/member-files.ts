@@ -31,7 +31,11 @@ export function writeMemberRecord(dataDirectory: string, record: MemberRecord): 
   writeFileDurably(memberRecordFile(dataDirectory), `${JSON.stringify(record, null, 2)}\n`, 0o600);
 }
 
-export const readNextStart = readStartNote<NextStart>;
+/** A damaged note may have forbidden the start. */
+export function readNextStart(dataDirectory: string): NextStart | undefined {
+  return readStartNote<NextStart>(dataDirectory, { type: 'outdated' });
+}
+
 export const writeNextStart = writeStartNote<NextStart>;
 
 /** Undefined if the secrets are missing or damaged. */

@@ -43,6 +43,14 @@ export async function readHealthMetrics(
   );
   const members = reachability(status, probed);
   gauge('member_reachable', 'Whether this member reaches a member. On the leader: whether Raft hears it.', members);
+  gauge(
+    'member_copied',
+    'A member that connects from several addresses in turn, because a copy of its disk runs.',
+    status.members.flatMap(({ id, name }): Reading[] => {
+      const addresses = member.peers?.copiesOf(id).join(' and ');
+      return addresses ? [[1, { member: name, addresses }]] : [];
+    }),
+  );
   addCertificates(gauge, identity);
   await member.measureStore(gauge, member.store, members);
   const storeFamilies = member.storeMetrics.text().split(/^(?=# HELP )/m);

@@ -1,7 +1,12 @@
 import { createHttpsTransport } from '@trireme/adapter-http';
+import { isPeerListening } from '@trireme/adapter-peer';
 import { clockOffsetOfDate, httpsUrl } from '@trireme/adapter-system';
 import { livingMembers } from '@trireme/apiserver';
-import { type Clock, type Kv, readBody } from '@trireme/ports';
+import { caBundle, peerCaBundle } from '@trireme/membership';
+import { urlAt } from '@trireme/membership/host';
+import { type Clock, type Kv, readBody, type StoreMemberInfo } from '@trireme/ports';
+import type { Identity } from '../identify.ts';
+import type { DiskMember } from '../start-disk-member.ts';
 
 /** A scrape waits this long for the store and for other members. */
 export const probeTimeoutMs = 1000;
@@ -26,6 +31,22 @@ export async function probeMembers(
       return { name, url, clockOffsetMs: name === ownName ? 0 : await askTime(time, url, caPem) };
     }),
   );
+}
+
+/** Whether a member answers at a stored address, or at the address from which it has last connected. */
+export async function memberAnswers(
+  { held, certificates }: Identity,
+  { store, peers }: DiskMember,
+  { id, peerUrls }: StoreMemberInfo,
+): Promise<boolean> {
+  if (id === store.id) return true;
+  const [first = ''] = peerUrls;
+  // The URL of a server on an etcd is that of its API.
+  if (!peers) return (await askTime(certificates.time, first, caBundle(held.current()))) !== undefined;
+  const seen = peers.seenAt(id);
+  const urls = new Set([...peerUrls, ...(seen ? [urlAt(first, seen)] : [])]);
+  const ask = (url: string) => isPeerListening(peerCaBundle(held.current()), id, url, 3 * probeTimeoutMs);
+  return (await Promise.all([...urls].map(ask))).includes(true);
 }
 
 async function askTime(time: Clock, url: string, ca: string): Promise<number | undefined> {

@@ -32,7 +32,7 @@ export function raftStore({ time, logger }: World, options: ServerOptions): Serv
       };
       const transport = findMovedPeers(
         await createTlsPeerTransport({ id: BigInt(record.id), listen, tls, logger, time, traffic }),
-        logger,
+        { time, logger },
       );
       const directories = {
         log: join(dataDir, 'log'),

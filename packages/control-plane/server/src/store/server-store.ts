@@ -14,7 +14,7 @@ export interface ServerStore {
 export interface OpenStore {
   readonly ports: MemberPorts['store'];
   /** Finds members whose address has changed. Absent on an etcd, whose servers do not call each other. */
-  readonly peers?: Pick<FindingTransport, 'suggest' | 'seenAt'> | undefined;
+  readonly peers?: Pick<FindingTransport, 'copiesOf' | 'suggest' | 'seenAt'> | undefined;
   /** Under etcd's names. */
   readonly metrics: Metrics;
   /** Call it once the member has started. */

@@ -13,7 +13,7 @@ import { createSeededRandom } from '@trireme/testkit';
 import { expect, it, onTestFinished } from 'vitest';
 import type { AgentOptions } from '../agent-options.ts';
 import { identifyNode } from './identify-node.ts';
-import { writeNodeIdentity } from './node-identity.ts';
+import { expiryProblem, writeNodeIdentity } from './node-identity.ts';
 
 const day = 86_400_000;
 
@@ -96,6 +96,19 @@ it('a node keeps its identity, and renews it without a token for a new address o
   const startOf = ({ kubeletClient }: typeof early): number => Date.parse(new X509Certificate(kubeletClient).validFrom);
   expect(startOf(early)).toBeGreaterThan(time.now());
   expect(startOf(await identify('10.0.0.2', 0, withoutToken))).toBeLessThan(time.now());
+  // So do expired ones, for the machine that still owns the name, and only if this cluster has signed them.
+  const expiredFrom = async (ca: typeof secrets.ca) => {
+    const subject = { commonName: 'system:node:n1', organizations: ['system:nodes'] };
+    const old = await issue(ca, { subject, usages: ['client'], validDays: 365, nowMs: time.now() - 425 * day });
+    const keys = { ...renewed.keys, kubeletClient: old.privateKeyPem };
+    writeNodeIdentity(directory, { ...renewed, keys, kubeletClient: old.certificatePem });
+    expect(expiryProblem(directory, time.now())).toContain('./trireme token');
+    await identify('10.0.0.4', 0, withoutToken);
+    return expiryProblem(directory, time.now()) === undefined;
+  };
+  expect(await expiredFrom(secrets.peerCa)).toBe(false);
+  expect(await expiredFrom(secrets.ca)).toBe(true);
+  expect(claims.map(({ mustOwnName }) => mustOwnName === true).slice(-2)).toEqual([false, true]);
   // While no member answers, the node continues with its certificates.
   writeNodeIdentity(directory, { ...renewed, endpoints: ['https://127.0.0.1:1'] });
   expect((await identify('10.0.0.3')).kubeletServing).toBe(renewed.kubeletServing);

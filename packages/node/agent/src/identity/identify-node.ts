@@ -22,7 +22,7 @@ import { nodeTransport, renewIdentity, warnOfClock } from './renew-identity.ts';
 
 /**
  * Reads the identity from the node's directory, or joins the cluster with the token. Certificates that expire soon or are for another
- * address are renewed with the present ones; a token is needed only if these have expired.
+ * address are renewed with the present ones; a token is needed only if the cluster refuses these.
  */
 export async function identifyNode(
   deps: JoinDeps,
@@ -63,7 +63,8 @@ export async function identifyNode(
     return await joinAsNode(deps, options, { directory, nodeName, address, known, token });
   } catch (error) {
     if (!hasCode(error, 'no-token')) throw error;
-    const refusal = 'the cluster refuses the certificates of this node: restart it with --join and --token-file';
+    const refusal =
+      'the cluster refuses the certificates of this node. Run ./trireme token on a server, and its second line here';
     deps.logger.log('warn', refusal, about);
     return known;
   }

@@ -1,6 +1,7 @@
-import { existsSync, mkdirSync, readFileSync } from 'node:fs';
+import { X509Certificate } from 'node:crypto';
+import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { writeFileDurably } from '@trireme/adapter-system';
+import { readJsonFile, writeFileDurably } from '@trireme/adapter-system';
 import type { AgentJoinAnswer } from '@trireme/membership';
 import type { NodeKeys } from './node-keys.ts';
 
@@ -15,10 +16,20 @@ export const nodeFileName = 'node.json';
 /** The file of the key that owns the node's name. */
 export const nodeKeyFileName = 'node.key';
 
-/** Undefined if no node has joined from this directory yet. */
+/** Undefined if no node has joined from this directory yet, or the file is damaged. The node's key then still owns its name. */
 export function readNodeIdentity(directory: string): NodeIdentity | undefined {
-  const file = join(directory, nodeFileName);
-  return existsSync(file) ? (JSON.parse(readFileSync(file, 'utf8')) as NodeIdentity) : undefined;
+  return readJsonFile<NodeIdentity>(join(directory, nodeFileName));
+}
+
+export function hasExpired({ kubeletClient }: NodeIdentity, nowMs: number): boolean {
+  return new X509Certificate(kubeletClient).validToDate.getTime() < nowMs;
+}
+
+/** The cause and the remedy if the certificates of the node in the directory have expired. */
+export function expiryProblem(directory: string, nowMs: number): string | undefined {
+  const identity = readNodeIdentity(directory);
+  if (!identity || !hasExpired(identity, nowMs)) return undefined;
+  return `The certificates of the node ${identity.nodeName} have expired. It renews them when it reaches a server, unless its Node was deleted or the CA was replaced. In that case, run ./trireme token on a server, and its second line here.`;
 }
 
 export function writeNodeIdentity(directory: string, identity: NodeIdentity): void {

@@ -6,7 +6,7 @@ import { requestJson } from '@trireme/client';
 import { type AgentJoinAnswer, renewPath } from '@trireme/membership';
 import { type CancelSignal, type HttpTransport, type Logger, sleep, type Time } from '@trireme/ports';
 import type { HeldIdentity } from './held-identity.ts';
-import type { NodeIdentity } from './node-identity.ts';
+import { hasExpired, type NodeIdentity } from './node-identity.ts';
 import { createNodeKeys, joinRequest } from './node-keys.ts';
 
 const everyMs = 5000;
@@ -67,7 +67,8 @@ export async function keepRenewed(
     } catch (error) {
       logger.log('warn', 'cannot renew the certificates of this node, retrying', { node, error: messageOf(error) });
       failed();
-      pauseMs = retryMs;
+      // A node with expired certificates can do nothing else, and its servers may only be starting.
+      pauseMs = hasExpired(held.current(), time.now()) ? everyMs : retryMs;
     }
     await sleep(time, pauseMs, signal);
   }

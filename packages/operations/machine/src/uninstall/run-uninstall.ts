@@ -5,7 +5,9 @@ import { containerdOf, removeNode, shimsOf, standardPaths } from '@trireme/adapt
 import { closePorts } from '@trireme/adapter-host-network';
 import {
   defaultConfigFile,
+  forgetData,
   hasSystemd,
+  readDataRecord,
   removeResumeUnit,
   removeService,
   serviceFiles,
@@ -54,7 +56,7 @@ export async function runUninstall(flags: FlagReader, options: UninstallOptions)
   const endpoints = identities.flatMap((identity) => identity.endpoints);
   const name = readMemberRecord(server.dataDir)?.clusterName ?? identities[0]?.clusterName;
   if (name) progress.line(`Using the cluster ${name}${endpoints[0] ? ` at ${endpoints[0]}` : ''} (from this machine).`);
-  const standing = await readStanding(server, endpoints);
+  const standing: Standing = isCopy() ? { type: 'no-member' } : await readStanding(server, endpoints);
   const deletesData = await decideOnData(installation, standing, options);
   const failures: string[] = [];
   const departure = await takeDown(progress, installation, standing, failures);
@@ -76,6 +78,11 @@ export async function runUninstall(flags: FlagReader, options: UninstallOptions)
       ? 'Trireme is removed, with all its data.'
       : `Trireme is removed. Its data is kept in ${kept}.${how}`,
   );
+}
+
+/** The member and the node of a copied disk belong to the original machine, and must stay in the cluster. */
+function isCopy(): boolean {
+  return parts.some((part) => readDataRecord(part)?.refusal?.code === 'copied');
 }
 
 async function decideOnData(
@@ -117,12 +124,7 @@ async function takeDown(
       await stopPods(time, paths).catch((error) => note(`pods are killed: ${messageOf(error)}`));
     await attempt(endChildren(time, 'agent', agent.dataDir));
   });
-  const departure = await leaveCluster(
-    time,
-    server,
-    standing,
-    nodes.map(({ paths }) => paths.node),
-  );
+  const departure = await leaveCluster(time, server, standing, isCopy() ? [] : nodes.map(({ paths }) => paths.node));
   await progress.stage('remove services, containers and rules', async () => {
     await stopPart(time, 'server', server.dataDir);
     await attempt(endChildren(time, 'server', server.dataDir));
@@ -145,6 +147,7 @@ async function deleteData(installation: Installation): Promise<void> {
 /** The cluster refuses a removed member and a removed node for ever. With the kept data, both must join as new ones. */
 function forgetIdentities({ server, nodes }: Installation, { hasLeft }: Departure): void {
   if (hasLeft.member) writeNextStart(server.dataDir, { type: 'outdated' });
+  if (hasLeft.node) forgetData('agent');
   for (const { paths } of hasLeft.node ? nodes : [])
     for (const file of ['node.json', 'node.key']) rmSync(join(paths.root, file), { force: true });
 }

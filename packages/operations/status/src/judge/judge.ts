@@ -3,6 +3,7 @@ import { checkAddresses } from './addresses.ts';
 import { checkBackups } from './backups.ts';
 import { checkClaims } from './claims.ts';
 import type { Check } from './finding.ts';
+import { checkIdentities } from './identities.ts';
 import { checkMajority } from './majority.ts';
 import { checkKeeper, checkMembers, checkNodes, checkProcesses, checkVersions } from './parts.ts';
 import { checkAlarms, checkDiskSpeed, checkFreeSpace, checkRepairs } from './storage.ts';
@@ -13,6 +14,7 @@ const checks: readonly Check[] = [
   checkMajority,
   checkAlarms,
   checkRepairs,
+  checkIdentities,
   checkMembers,
   checkNodes,
   checkAddresses,

@@ -1,5 +1,5 @@
 import { bareHost, parseIp, urlHost } from '@trireme/base';
-import type { Logger, PeerAddress, PeerTransport } from '@trireme/ports';
+import type { Clock, Logger, PeerAddress, PeerTransport } from '@trireme/ports';
 import { addressesPath, BadRequest, type FindMembersRequest } from '../../messages.ts';
 import { json, type MemberRoute, readJson } from '../api/member-route.ts';
 
@@ -8,14 +8,28 @@ export interface FindingTransport extends PeerTransport {
   suggest(hosts: readonly string[]): void;
   /** The IP address from which the peer has last connected. */
   seenAt(id: bigint): string | undefined;
+  /** The addresses of a peer that has lately kept changing between them, as two running copies of one member do. Otherwise empty. */
+  copiesOf(id: bigint): readonly string[];
 }
+
+/** A member that moves, and moves back, makes fewer changes. */
+const copyChanges = 6;
+const copyWindowMs = 60_000;
 
 /**
  * Reaches peers that have moved, so that they can store their new addresses. A peer that connects is also looked for at the
  * address of that connection. Certificates name members, so a wrong address costs only an attempt.
  */
-export function findMovedPeers(transport: PeerTransport, logger: Logger): FindingTransport {
+export function findMovedPeers(
+  transport: PeerTransport,
+  { time, logger }: { readonly time: Clock; readonly logger: Logger },
+): FindingTransport {
   const seenAt = new Map<bigint, string>();
+  const changes = new Map<bigint, readonly { readonly host: string; readonly atMs: number }[]>();
+  const copiesOf = (id: bigint): readonly string[] => {
+    const recent = changes.get(id)?.filter(({ atMs }) => time.monotonic() - atMs < copyWindowMs) ?? [];
+    return recent.length < copyChanges ? [] : [...new Set(recent.map(({ host }) => host))].sort();
+  };
   let suggested: readonly string[] = [];
   let known: readonly PeerAddress[] = [];
   const everKnown = new Set<bigint>();
@@ -30,6 +44,7 @@ export function findMovedPeers(transport: PeerTransport, logger: Logger): Findin
   transport.onConnect?.((from, host) => {
     if (seenAt.get(from) === host || !parseIp(host)) return;
     seenAt.set(from, host);
+    changes.set(from, [...(changes.get(from) ?? []), { host, atMs: time.monotonic() }].slice(-copyChanges));
     const peer = known.find(({ id }) => id === from);
     if (peer && !urlsOf(peer).some((url) => hostOf(url) === host))
       logger.log('info', 'a member has connected from another address', {
@@ -46,6 +61,7 @@ export function findMovedPeers(transport: PeerTransport, logger: Logger): Findin
       tell();
     },
     seenAt: (id) => seenAt.get(id),
+    copiesOf,
     suggest(hosts) {
       suggested = hosts;
       tell();

@@ -16,7 +16,7 @@ import {
 import { caBundle, trustedCas, trustIdOf } from '../../secrets/cluster-secrets.ts';
 import { type AdmitAgentDeps, admitAgent } from '../machines/admit-agent.ts';
 import type { AdmittedMember } from '../machines/admit-member.ts';
-import type { Subject } from '../ports.ts';
+import type { Certificate, Subject } from '../ports.ts';
 import { json, type MemberRequest, type MemberRoute, readJson, text } from './member-route.ts';
 
 export interface JoinRouteDeps extends AdmitAgentDeps {
@@ -48,9 +48,14 @@ async function certifyNode(deps: JoinRouteDeps, request: MemberRequest): Promise
   const isKnown = request.path === renewPath;
   const body = await readJson<AgentJoinRequest>(request);
   request.note({ node: body.nodeName });
-  if (isKnown && !isNode(request.peer.certificate ?? (await earlyOwner(deps, request.peer, body)), body.nodeName))
-    return text(403, `only the node ${body.nodeName} may renew its certificates, with one that is still valid`);
-  return json(await admitAgent(deps, body, { address: withoutPort(request.peer.address), isKnown }));
+  const untimely = isKnown ? await untimelyCertificate(deps, request.peer, body) : undefined;
+  if (isKnown && !isNode(request.peer.certificate ?? untimely?.subject, body.nodeName))
+    return text(
+      403,
+      `only the node ${body.nodeName} may renew its certificates, with one of this cluster's present CA`,
+    );
+  const hasExpired = untimely && untimely.notAfterMs < deps.time.now();
+  return json(await admitAgent(deps, body, { address: withoutPort(request.peer.address), isKnown, hasExpired }));
 }
 
 async function joinServer(
@@ -73,21 +78,21 @@ async function joinServer(
 }
 
 /**
- * The subject of a client certificate that this cluster issued while a clock was ahead. It is not valid yet, and serves only to
- * get certificates for the same key.
+ * A client certificate of this cluster that has expired while its machine was off, or was issued while a clock was ahead. It serves
+ * only to get certificates for the same key.
  */
-async function earlyOwner(
+async function untimelyCertificate(
   { pki, held, time }: JoinRouteDeps,
   { invalidCertificatePem = '' }: Peer,
   request: AgentJoinRequest,
-): Promise<Required<Subject> | undefined> {
+): Promise<Certificate | undefined> {
   const shown = pki.readCertificate(invalidCertificatePem);
-  const isEarly =
+  const isUntimely =
     shown &&
-    time.now() < shown.notBeforeMs &&
+    (time.now() < shown.notBeforeMs || shown.notAfterMs < time.now()) &&
     trustedCas(held.current()).some((ca) => shown.isSignedBy(ca.certificatePem)) &&
     shown.keyFingerprint() === pki.keyFingerprint(await pki.requestedKey(request.kubeletClient));
-  return isEarly ? shown.subject : undefined;
+  return isUntimely ? shown : undefined;
 }
 
 function isNode(certificate: Required<Subject> | undefined, nodeName: string): boolean {

@@ -275,7 +275,7 @@ describe('the member API', () => {
     expect(claims.map((claim) => claim.hasCertificate)).toEqual([true, ...wrong.map(() => false)]);
   });
 
-  it("renews with an invalid certificate only if it is this cluster's, for the name and the key, and not valid yet", async () => {
+  it("renews with an invalid certificate only if it is this cluster's, for the name and the key, and expired or not valid yet", async () => {
     const renew = async (ca: typeof secrets.ca, name: string, key: string, days: number): Promise<number> => {
       const subject = { commonName: `system:node:${name}`, organizations: ['system:nodes'] };
       const invalidCertificatePem = await systemPki.certify(
@@ -298,9 +298,10 @@ describe('the member API', () => {
       renew(secrets.peerCa, 'n', own, 400),
       renew(secrets.ca, 'm', own, 400),
       renew(secrets.ca, 'n', other, 400),
-      renew(secrets.ca, 'n', own, -400),
+      renew(secrets.peerCa, 'n', own, -400),
     ];
     expect(await Promise.all(wrong)).toEqual([403, 403, 403, 403]);
+    expect(await renew(secrets.ca, 'n', own, -400)).toBe(200);
   });
 
   it('creates, lists and revokes tokens for administrators', async () => {

@@ -7,7 +7,7 @@ import { encryptionPath, membersPath, nodesPath, rotationPath, snapshotPath, tok
 import { trustedCas } from '../../secrets/cluster-secrets.ts';
 import type { ClusterSettings } from '../../start/member-record.ts';
 import { createJoinTokens } from '../join/join-tokens.ts';
-import { admitMember } from '../machines/admit-member.ts';
+import { type AdmitMemberDeps, admitMember } from '../machines/admit-member.ts';
 import { claimNode } from '../machines/claim-node.ts';
 import { followRemovedMachines, refuseRemovedMachines } from '../machines/removed-machines.ts';
 import type { Pki } from '../ports.ts';
@@ -20,7 +20,7 @@ import type { MemberRequest, MemberRoute } from './member-route.ts';
 import { answerRotationRequest } from './rotation-routes.ts';
 import { answerTokenRequest } from './token-routes.ts';
 
-export interface MembershipDeps extends Pick<JoinRouteDeps, 'admitSettings'> {
+export interface MembershipDeps extends Pick<JoinRouteDeps, 'admitSettings'>, Pick<AdmitMemberDeps, 'answers'> {
   readonly time: Time;
   readonly logger: Logger;
   readonly pki: Pki;
@@ -72,7 +72,7 @@ export function serveMembership(
       admitSettings: deps.admitSettings,
       async addMember(request) {
         await deps.releases?.checkJoiningServer(request.format);
-        return admitMember({ member: store, logger }, settings.clusterName, request);
+        return admitMember({ member: store, logger, answers: deps.answers }, settings.clusterName, request);
       },
       async claimNode(claim) {
         if (removed.has(machineMark(claim.nodeKey))) throw machineRemoved();

@@ -31,6 +31,8 @@ interface Sender {
   readonly address: string;
   /** True if it has shown a certificate of the node, and only renews it. */
   readonly isKnown: boolean;
+  /** True if that certificate has expired. */
+  readonly hasExpired?: boolean | undefined;
 }
 
 /** Claims the node's name for the machine, then signs the certificates that an agent needs, with subjects for this node only. */
@@ -56,6 +58,7 @@ export async function admitAgent(
     nodeName,
     nodeKey,
     hasCertificate: provesName(deps, request, nodeKey),
+    mustOwnName: sender.hasExpired,
     podCidr,
     cloud: request.cloud && { ...request.cloud, addresses },
     taints: request.taints,

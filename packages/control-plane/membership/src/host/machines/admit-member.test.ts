@@ -28,9 +28,16 @@ function setUp() {
       removed.add(id);
     },
   };
+  const running = new Set<bigint>();
+  const answers = async ({ id }: StoreMemberInfo) => running.has(id);
   const admit = (id: bigint, peerUrl: string, more = {}) =>
-    admitMember({ member, logger: silentLogger }, 'test', { memberId: String(id), name: 'm', peerUrl, ...more });
-  return { members, admit };
+    admitMember({ member, logger: silentLogger, answers }, 'test', {
+      memberId: String(id),
+      name: 'm',
+      peerUrl,
+      ...more,
+    });
+  return { members, admit, running };
 }
 
 it('adds a new member as a learner, and returns the other members', async () => {
@@ -61,6 +68,14 @@ it('removes the member that a machine was before, at another address, but not on
   expect(await admit(8n, urlOf(8n), { name: 'copy', replaces: '2' })).toMatchObject({ replaced: [] });
   expect(await admit(9n, urlOf(9n), { name: 'm2', replaces: '2' })).toMatchObject({ replaced: ['2'] });
   expect([...members.keys()]).toEqual([1n, 3n, 8n, 9n]);
+});
+
+it('never replaces a member that answers, and names both remedies', async () => {
+  const { members, admit, running } = setUp();
+  running.add(2n);
+  await expect(admit(9n, urlOf(2n))).rejects.toThrow(/m2 runs.*--advertise-address.*member remove 2$/);
+  await expect(admit(9n, urlOf(9n), { name: 'm2', replaces: '2' })).rejects.toThrow(/--name.*member remove 2$/);
+  expect([...members.keys()]).toEqual([1n, 2n, 3n]);
 });
 
 it('refuses a second member of one name, and names both remedies', async () => {

@@ -1,6 +1,6 @@
 import { hasCode } from '@trireme/base';
-import type { Logger, StoreMember } from '@trireme/ports';
-import { nameConflict, replacedMembers } from '../../admission/join-requests.ts';
+import type { Logger, StoreMember, StoreMemberInfo } from '@trireme/ports';
+import { nameConflict, replacedMembers, stillRuns } from '../../admission/join-requests.ts';
 import type { ServerJoinAnswer, ServerJoinRequest } from '../../messages.ts';
 
 export interface AdmittedMember extends Pick<ServerJoinAnswer, 'memberId' | 'clusterName' | 'peers'> {
@@ -8,15 +8,19 @@ export interface AdmittedMember extends Pick<ServerJoinAnswer, 'memberId' | 'clu
   readonly replaced: readonly string[];
 }
 
+export interface AdmitMemberDeps {
+  readonly member: Pick<StoreMember, 'members' | 'addMember' | 'removeMember'>;
+  readonly logger: Logger;
+  /** Whether this very member runs now. Another program at its address does not count. */
+  answers(member: StoreMemberInfo): Promise<boolean>;
+}
+
 /**
  * Adds a server to the store as a learner, which becomes a voter when it has caught up, and removes the members that it
- * replaces. The server chooses its id, so a repeated request changes nothing.
+ * replaces, unless one of them answers. The server chooses its id, so a repeated request changes nothing.
  */
 export async function admitMember(
-  {
-    member,
-    logger,
-  }: { readonly member: Pick<StoreMember, 'members' | 'addMember' | 'removeMember'>; readonly logger: Logger },
+  { member, logger, answers }: AdmitMemberDeps,
   clusterName: string,
   request: ServerJoinRequest,
 ): Promise<AdmittedMember> {
@@ -31,6 +35,7 @@ export async function admitMember(
       request,
     );
     if (conflict) throw conflict;
+    for (const lost of replaced) if (await answers(lost)) throw stillRuns(lost, request);
     for (const lost of replaced) {
       logger.log('warn', 'a member lost its data and joins as a new one', { lost: lost.id, joins: id, peerUrl });
       await ignoreError('member-not-found', member.removeMember(lost.id));

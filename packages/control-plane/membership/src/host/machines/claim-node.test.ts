@@ -35,6 +35,15 @@ it('a name belongs to the first machine that claims it, until its Node is delete
   await expect(claim(first, true)).rejects.toThrow('kubectl delete node n1');
 });
 
+it('an expired certificate serves only the machine that the Node still names', async () => {
+  const expired = (nodeKey: string) =>
+    claimNode(client, { nodeName: 'n1', nodeKey, hasCertificate: true, mustOwnName: true, caMark: 'a' });
+  await expect(expired(first)).rejects.toThrow(/no longer the node n1.*trireme token/);
+  await claim(first);
+  await expired(first);
+  await expect(expired(second)).rejects.toThrow('no longer the node n1');
+});
+
 it('one of two concurrent claims succeeds', async () => {
   const results = await Promise.allSettled([claim(first), claim(second)]);
   expect(results.map(({ status }) => status).sort()).toEqual(['fulfilled', 'rejected']);

@@ -1,7 +1,7 @@
 import { isStatus } from '@trireme/api-machinery';
 import type { ApiClient } from '@trireme/client';
 import { nodes } from '@trireme/schema/resources';
-import { type NodeClaim, nameTaken, planClaim } from '../../admission/node-claim.ts';
+import { type NodeClaim, nameLapsed, nameTaken, planClaim } from '../../admission/node-claim.ts';
 
 /**
  * Assigns a node's name to a machine, or throws 'name-taken'. The Node itself records the owner, so of two concurrent requests
@@ -15,7 +15,7 @@ export async function claimNode(client: ApiClient, claim: NodeClaim): Promise<vo
       throw error;
     });
     const plan = planClaim(node, claim);
-    if (plan.type === 'refuse') throw nameTaken(claim.nodeName);
+    if (plan.type === 'refuse') throw (claim.mustOwnName ? nameLapsed : nameTaken)(claim.nodeName);
     try {
       if (plan.type === 'create') await resource.create(plan.node);
       if (plan.type === 'update') await resource.update(plan.node);
