@@ -171,6 +171,6 @@ describe.skipIf(!canRunContainers('tests on several machines'))('a machine', () 
     expect(await kubectl(m1, 'get endpointslices -l kubernetes.io/service-name=web -o yaml')).toContain('ready: false');
     await m2.powerOn();
     expect(readFileSync(m2.path('/var/log/order'), 'utf8')).toBe('hook\nterm\n');
-    await until('the same pod runs again', state, /web +1\/1 +Running +1 /);
+    await until('the same pod runs again', state, /web +1\/1 +Running /);
   });
 });

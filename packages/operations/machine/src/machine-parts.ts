@@ -1,5 +1,5 @@
 import { existsSync, readFileSync } from 'node:fs';
-import { basename, join } from 'node:path';
+import { join } from 'node:path';
 import { commandOfUnit, type ServicePart, serviceFiles } from '@trireme/adapter-installation';
 import { isRunning, readProcessTable } from '@trireme/adapter-supervisor';
 import { linkTarget, pathsIn } from '@trireme/adapter-system';
@@ -49,12 +49,6 @@ export function findEarlierStart(part: ServicePart, dataDir: string, root = '/')
   // A process that hides its token shows all arguments as one.
   const command = words.length > 1 ? words : words.join().split(' ');
   return { ...splitAt(part, command), directory: linkTarget(`/proc/${process.pid}/cwd`), process };
-}
-
-/** The name of the only node in the directory. */
-export function onlyNodeName(dataDir: string): string | undefined {
-  const [first, ...others] = joinedNodes(dataDir);
-  return first && others.length === 0 ? basename(first) : undefined;
 }
 
 function splitAt(part: ServicePart, command: readonly string[]): Pick<EarlierStart, 'program' | 'flags'> {

@@ -9,11 +9,12 @@ import {
   serviceFiles,
   withChanges,
 } from '@trireme/adapter-installation';
+import { nodeNameOf } from '@trireme/agent';
 import { CodedError } from '@trireme/base';
 import { parseJoinToken } from '@trireme/membership';
 import { readOptionalToken } from '@trireme/membership/node';
 import { settingsWithKey } from '@trireme/settings';
-import { type EarlierStart, findEarlierStart, onlyNodeName, partIn } from './machine-parts.ts';
+import { type EarlierStart, findEarlierStart, partIn } from './machine-parts.ts';
 import { placeByRole, placeDataDirectory, runsServer, sharedAddress } from './plan-setup.ts';
 import type { FlagReader, SetupRequest } from './setup-request.ts';
 
@@ -79,8 +80,8 @@ function refuseLeftData(part: ServicePart, before: string, after: string): void 
   );
 }
 
-/** A node that joined under another name than the host name keeps it. */
+/** A node that joined under another name than the host name keeps it, also after a rollback to a release that needs the flag. */
 function keptNodeName(dataDir: string): readonly ConfigEntry[] {
-  const name = onlyNodeName(dataDir);
-  return name && name !== hostname().toLowerCase() ? [{ section: 'shared', key: 'node-name', value: name }] : [];
+  const name = nodeNameOf({ dataDir });
+  return name !== hostname().toLowerCase() ? [{ section: 'shared', key: 'node-name', value: name }] : [];
 }

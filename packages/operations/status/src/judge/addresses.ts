@@ -15,7 +15,28 @@ export const checkAddresses: Check = ({ runtime, members, nodes }) => {
       ),
     );
   const realNodes = nodes.filter(({ ready, routes }) => ready && routes);
-  return [...warn('member', members, '--advertise-address'), ...warn('node', realNodes, '--node-ip')];
+  // The addresses at which this command reaches the members may be those of a tunnel.
+  const stored = (members.find(({ health }) => health)?.health?.members ?? []).map(({ name, peerUrl }) => ({
+    name,
+    address: URL.canParse(peerUrl) ? new URL(peerUrl).host : '',
+  }));
+  return [...warn('member', stored, '--advertise-address'), ...warn('node', realNodes, '--node-ip')];
+};
+
+/** The remedies for new addresses that the parts cannot find by themselves. A move looks like an outage, so these are notes. */
+export const checkMoves: Check = ({ runtime, members, nodes }) => {
+  const { note } = findingsOf('member');
+  const [first, ...others] = members;
+  const answering = members.filter(({ state }) => state !== 'silent');
+  if (runtime || !first) return [];
+  if (answering.length === 0)
+    return note('A server waits while its machine has no address. Its log says so: journalctl -u trireme-server');
+  if (answering.length < members.length && !answering.some(({ hasMajority }) => hasMajority))
+    return note('If all servers have new addresses, name those of the others: ./trireme member find ADDRESS...');
+  const lost = nodes.filter(({ name, ready }) => !ready && name !== first.name);
+  return others.length === 0 && lost.length > 0
+    ? note(`If the server has a new address, run on ${namesOf(lost)}: ./trireme setup --join ${first.address}`)
+    : [];
 };
 
 /** Parts that share an address, and those on loopback beside others that are not. */

@@ -1,5 +1,5 @@
 import type { ClusterFacts, Finding, Judgement } from '../cluster-status.ts';
-import { checkAddresses } from './addresses.ts';
+import { checkAddresses, checkMoves } from './addresses.ts';
 import { checkBackups } from './backups.ts';
 import { checkClaims } from './claims.ts';
 import type { Check } from './finding.ts';
@@ -18,6 +18,7 @@ const checks: readonly Check[] = [
   checkMembers,
   checkNodes,
   checkAddresses,
+  checkMoves,
   checkKeeper,
   checkProcesses,
   checkFreeSpace,
