@@ -243,6 +243,7 @@ describe('a member that joins a restored cluster', () => {
     await world.start([first, second].slice(1), true);
     await world.time.advance(5_000);
     expect((world.members[1] as Member).status()).toMatchObject({ revision: 109, keyCount: 3 });
+    expect((await world.all((world.members[1] as Member).kv)).header.clusterId).toBe(99n);
     await world.stop();
   });
 });

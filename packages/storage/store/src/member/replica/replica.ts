@@ -68,8 +68,8 @@ class ReplicatedState {
   readonly changed = createSignal<[revision: Revision]>();
   /** A command other than a transaction took effect. */
   readonly commanded = createSignal<[command: PlainCommand]>();
-  /** From the disk, not from the options: a restored cluster has a new id. */
-  readonly #clusterId: bigint;
+  /** From the disk or from another member's state, not from the options: a restored cluster has a new id. */
+  #clusterId: bigint;
   readonly #memberId: bigint;
   readonly #owner: ReplicaOwner | undefined;
   #sessions: ReturnType<typeof createSessions>;
@@ -126,6 +126,7 @@ class ReplicatedState {
 
   /** Takes over another member's state. */
   replace(meta: ReplicaMeta, space: KeySpace): void {
+    this.#clusterId = meta.clusterId;
     this.space = space;
     this.index = meta.index;
     this.term = meta.term;
