@@ -88,6 +88,7 @@ export {
   type CallOptions,
   type Compare,
   type DeleteRangeRequest,
+  foundedClusterId,
   type Header,
   type KeyRange,
   type KeyValue,

@@ -47,6 +47,9 @@ export interface KeyValue {
   readonly lease: LeaseId;
 }
 
+/** The `clusterId` of our own store until a restore draws another. */
+export const foundedClusterId = 0x7472_6972_656d_65n;
+
 export interface Header {
   readonly clusterId: bigint;
   readonly memberId: bigint;

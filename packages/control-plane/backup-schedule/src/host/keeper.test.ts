@@ -220,6 +220,24 @@ describe('a restored cluster', () => {
     expect([copy.problems(), m1.problems()]).toEqual([{}, { owner: expect.stringContaining('another cluster') }]);
   });
 
+  it('is no successor in the place of a test that had its own repository', async () => {
+    const { world, cluster } = await running();
+    const test = world.start(newCluster('2', cluster.setup), 'm1');
+    await test.setRepository({ url: '/test' });
+    await world.pass();
+    test.stop();
+    const again = world.start(newCluster('3', cluster.setup), 'm1', {}, test.disk);
+    await world.pass();
+    expect([world.copies().length, Object.keys(again.problems())]).toEqual([1, ['owner']]);
+  });
+
+  it('goes on by itself if it has already copied under 0.3', async () => {
+    const { world, cluster } = await running();
+    const upgraded = world.start(newCluster('2', cluster.setup), 'm1', {}, { notes: { url: '/nas', takenAtMs: 1 } });
+    await world.pass();
+    expect([world.copies().length, upgraded.problems()]).toEqual([2, {}]);
+  });
+
   it('goes on by itself in the place of its original', async () => {
     const { world, cluster, m1 } = await running();
     m1.stop();

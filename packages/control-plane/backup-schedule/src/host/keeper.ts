@@ -44,7 +44,7 @@ interface Schedule {
   /** On the monotonic clock. */
   readonly notBeforeMs: Record<Step, number>;
   readonly failures: { save: number; copy: number };
-  /** The setup at the last turn, as JSON. */
+  /** The setup and the store's id at the last turn, as JSON. */
   setup: string;
   isOpen: boolean;
 }
@@ -133,7 +133,7 @@ async function readFacts(backups: MemberBackups, schedule: Schedule): Promise<Sc
   const storeId = await backups.store.id();
   const setup = backups.inForce();
   const { repository } = setup;
-  const text = JSON.stringify({ ...setup, repository: { ...repository, sinceMs: 0 } });
+  const text = JSON.stringify({ ...setup, storeId, repository: { ...repository, sinceMs: 0 } });
   if (text !== schedule.setup) {
     Object.assign(schedule, { setup: text, isOpen: false });
     Object.assign(schedule.notBeforeMs, { open: 0, copy: 0 });

@@ -83,14 +83,12 @@ export async function checkRepository(backups: MemberBackups, signal: AbortSigna
   const storeId = await backups.store.id();
   const known = backups.setup.current();
   const { url, id, createOn } = requireRepository(known);
-  const { writer: former } = backups.noted();
-  // The restore has replaced a member of the cluster that wrote, so this is no test beside it.
-  const isSuccessor = !backups.hasJoined && former?.host === host && former.storeId !== storeId;
-  const mayWrite = isSuccessor || !isReadOnly(known, storeId);
+  const mayWrite = !isReadOnly(known, storeId);
   const mayCreate = id === undefined && createOn === backups.member;
   if (!mayWrite) problems.set('owner', readOnlyReason);
   const opened = await openRepository(backups, known, { mayCreate, mayWrite }, signal);
   if (opened.isCreated) backups.logger.log('info', 'created the repository', { repository: url });
+  const isSuccessor = hasReplacedWriter(backups, { url, id: opened.id }, storeId);
   const settle = (setup: BackupSetup): BackupSetup => {
     if (setup.repository?.url !== url) return setup;
     const next = setup.repository.id === undefined ? identified(setup, storeId, opened) : setup;
@@ -99,12 +97,25 @@ export async function checkRepository(backups: MemberBackups, signal: AbortSigna
   const setup = settle(known) === known ? known : await backups.setup.change(settle);
   if (isReadOnly(setup, storeId)) problems.set('owner', readOnlyReason);
   else {
-    backups.note({ writer: { host, storeId } });
+    backups.note({ writer: { host, storeId, repositoryId: opened.id } });
     // Without a majority, this member's revision says nothing.
     await isSoleWriter(backups, opened.copies).catch(() => undefined);
   }
   backups.problems.delete('open');
   return opened.copies;
+}
+
+/** Whether a restore has replaced a member that wrote to this very repository. The cluster is then no test beside its original. */
+function hasReplacedWriter(
+  { hasJoined, host, noted }: MemberBackups,
+  { url, id }: { readonly url: string; readonly id: string },
+  storeId: string,
+): boolean {
+  const { writer, ...copied } = noted();
+  if (hasJoined) return false;
+  // 0.3 noted only where it had copied to.
+  if (!writer) return copied.url === url;
+  return writer.host === host && writer.repositoryId === id && writer.storeId !== storeId;
 }
 
 /** False if `copies` has a backup that this store cannot have saved. Needs a majority. */

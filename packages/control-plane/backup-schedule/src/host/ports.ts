@@ -20,7 +20,7 @@ export interface KeeperOptions {
 export interface KeeperPorts extends World {
   readonly store: {
     isLeader(): boolean;
-    /** A restore changes it, and a recovery does not. Needs no majority. */
+    /** The same on all members. A restore changes it, and a recovery does not. Needs no majority. */
     id(): Promise<string>;
     /** The revision of a linearizable read. Rejects within seconds without a majority. */
     confirm(): Promise<number>;
@@ -89,5 +89,5 @@ export interface MemberNotes {
   /** The last backup. `origin` changes with the store, the era and the passphrase. */
   readonly saved?: { readonly takenAtMs: number; readonly revision: number; readonly origin: string } | undefined;
   /** The last store in this directory that was allowed to write to the repository. */
-  readonly writer?: { readonly host: string; readonly storeId: string } | undefined;
+  readonly writer?: { readonly host: string; readonly storeId: string; readonly repositoryId: string } | undefined;
 }

@@ -23,14 +23,13 @@ export function copiedMs(backups: MemberBackups, { repository }: BackupSetup): n
 
 /** The newest setup. Once a majority has confirmed it, this member has all writes. */
 async function requireMajority(backups: MemberBackups): Promise<BackupSetup> {
-  try {
-    await backups.store.confirm();
-    await backups.shareFlags();
-    return await backups.setup.change((setup) => setup);
-  } catch (cause) {
+  const fail = (cause: unknown): never => {
     const why = `no majority of the servers answers, so the data of this one may be stale (${messageOf(cause)})`;
     throw new CodedError('no-majority', `${why}. To save it anyway: ./trireme backup save FILE`, { cause });
-  }
+  };
+  await backups.store.confirm().catch(fail);
+  await backups.shareFlags();
+  return backups.setup.change((setup) => setup).catch(fail);
 }
 
 export async function save(backups: MemberBackups, signal: AbortSignal): Promise<void> {

@@ -1,11 +1,12 @@
 import { withTimeout } from '@trireme/async';
-import { CodedError, fromUtf8, utf8 } from '@trireme/base';
+import { type Bytes, CodedError, fromUtf8, utf8 } from '@trireme/base';
 import type { ClusterSecrets } from '@trireme/membership';
 import { changeSecrets, type SharedSecrets } from '@trireme/membership/host';
-import type { Timers } from '@trireme/ports';
+import { foundedClusterId, type Timers } from '@trireme/ports';
 import type { KeeperPorts } from './ports.ts';
 
-const key = utf8('/trireme/backup-rehearsal');
+const rehearsalKey = utf8('/trireme/backup-rehearsal');
+const storeIdKey = utf8('/trireme/restored-store-id');
 /** Longer than an election. */
 const answerMs = 10_000;
 
@@ -20,11 +21,20 @@ export function storePorts(
     withTimeout(timers, answerMs, work, () => {
       throw new CodedError('no-majority', `the store has not answered in ${answerMs / 1000} s`);
     });
-  const read = (serializable: boolean) => inTime((signal) => kv.range({ key, serializable }, { signal }));
+  const read = (serializable: boolean) => inTime((signal) => kv.range({ key: rehearsalKey, serializable }, { signal }));
+  const put = (key: Bytes, text: string) =>
+    inTime(() => kv.txn({ success: [{ type: 'put', request: { key, value: utf8(text) } }] }));
   return {
     store: {
       isLeader: () => member.isLeader(),
-      id: async () => String((await read(true)).header.clusterId),
+      // Members that joined a restored cluster under 0.3 have kept the id of a founded one. So a restored member tells them its id.
+      async id() {
+        const { header, kvs } = await inTime((signal) => kv.range({ key: storeIdKey, serializable: true }, { signal }));
+        const [own, told] = [String(header.clusterId), kvs[0] && fromUtf8(kvs[0].value)];
+        if (header.clusterId === foundedClusterId) return told ?? own;
+        if (told !== own) void put(storeIdKey, own).catch(() => undefined);
+        return own;
+      },
       confirm: async () => (await read(false)).header.revision,
     },
     setup: {
@@ -47,10 +57,7 @@ export function storePorts(
         const [stored] = (await read(true)).kvs;
         return stored && JSON.parse(fromUtf8(stored.value));
       },
-      async write(record) {
-        const request = { key, value: utf8(JSON.stringify(record)) };
-        await inTime(() => kv.txn({ success: [{ type: 'put', request }] }));
-      },
+      write: async (record) => void (await put(rehearsalKey, JSON.stringify(record))),
     },
   };
 }

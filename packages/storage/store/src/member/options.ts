@@ -1,5 +1,13 @@
 import { invariant } from '@trireme/base';
-import type { Disk, Logger, PeerTransport, Random, StateLevel, Time } from '@trireme/ports';
+import {
+  type Disk,
+  foundedClusterId,
+  type Logger,
+  type PeerTransport,
+  type Random,
+  type StateLevel,
+  type Time,
+} from '@trireme/ports';
 import { defaultCacheBytes } from '../mvcc/index.ts';
 import type { Sha256 } from '../snapshot-file/index.ts';
 import type { Calm } from './runtime/index.ts';
@@ -153,7 +161,7 @@ export function ticksOf(options: Pick<MemberOptions, 'heartbeatMs' | 'electionTi
 export const defaultOptions: MemberOptions = {
   join: false,
   repairFromPeers: true,
-  clusterId: 0x7472_6972_656d_65n,
+  clusterId: foundedClusterId,
   name: undefined,
   clientUrls: undefined,
   maxLearners: 8,
