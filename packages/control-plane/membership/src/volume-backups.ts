@@ -1,3 +1,5 @@
+import type { ClaimCopy } from '@trireme/rules/volumes';
+
 /** GET, for nodes: a `VolumeBackupAnswer` about the node that asks. */
 export const volumeBackupPath = '/trireme/v1/volume-backups';
 
@@ -29,6 +31,8 @@ export interface VolumeBackupWork {
   /** Names the cluster in the repository. */
   readonly host: string;
   readonly volumes: readonly BackedUpVolume[];
+  /** The node adds that of the answer. */
+  readonly intervalMs?: number | undefined;
 }
 
 export interface BackedUpVolume {
@@ -43,9 +47,13 @@ export interface BackedUpVolume {
 export interface VolumeCommand {
   readonly claim: string;
   readonly snapshotId?: string;
+  /** No person has chosen the snapshot. If the node knows that it is incomplete, the node takes the last whole one. */
+  readonly isLatest?: boolean;
 }
 
 export interface VolumeCommandAnswer {
   /** Where the node keeps the data from before a restore. */
   readonly kept?: string | undefined;
+  /** The snapshot that was restored. Nodes of 0.3 do not say. */
+  readonly snapshot?: ClaimCopy;
 }

@@ -15,6 +15,10 @@ export interface ClaimStatus {
   readonly report: 'listed' | 'unlisted' | 'unknown';
   /** When the last whole copy began, by the node's clock; 0 if there is none. Absent unless the node lists the claim. */
   readonly lastCopyMs?: number | undefined;
+  /** Files were written during that copy, so it is not of one instant. */
+  readonly wasInUse?: boolean | undefined;
+  /** Between its copies. Nodes of 0.3 do not say. */
+  readonly intervalMs?: number | undefined;
   /** Why the last attempt failed: 'failing', 'incomplete', 'too-slow' or 'not-restored'. */
   readonly problem?: string | undefined;
 }
@@ -22,15 +26,23 @@ export interface ClaimStatus {
 /** By the name of the claim. Nodes of 0.3 do not name the volume. */
 export type NodeCopies = ReadonlyMap<
   string,
-  Pick<ClaimStatus, 'lastCopyMs' | 'problem'> & { readonly volume?: string | undefined }
+  Pick<ClaimStatus, 'lastCopyMs' | 'wasInUse' | 'intervalMs' | 'problem'> & { readonly volume?: string | undefined }
 >;
 
-export function nodeCopiesOf({ all }: Scrape): NodeCopies {
+export function nodeCopiesOf({ all, value }: Scrape): NodeCopies {
+  const intervalMs = value('trireme_volume_backup_interval_seconds', 1000);
   const problems = new Map(all('trireme_volume_backup_problem').map(({ labels }) => [labels.claim, labels.reason]));
+  const inUse = new Set(all('trireme_volume_backup_in_use').map(({ labels }) => labels.claim));
   return new Map(
     all('trireme_volume_backup_last_success_timestamp_seconds').map(({ labels: { claim = '', volume }, value }) => [
       claim,
-      { volume, lastCopyMs: Math.round(value * 1000), problem: problems.get(claim) },
+      {
+        volume,
+        intervalMs,
+        lastCopyMs: Math.round(value * 1000),
+        wasInUse: inUse.has(claim),
+        problem: problems.get(claim),
+      },
     ]),
   );
 }

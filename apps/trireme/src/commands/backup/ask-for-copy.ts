@@ -42,7 +42,7 @@ export function volumeText({ volume, generation }: ClaimCopy): string {
 
 export function stateText({ state, isEmpty }: ClaimCopy): string {
   if (state === 'whole') return isEmpty ? 'empty' : 'whole';
-  return state === 'doubtful' ? 'perhaps incomplete' : 'incomplete';
+  return { doubtful: 'perhaps incomplete', incomplete: 'incomplete', future: 'dated in the future' }[state];
 }
 
 export function sizeText({ sizeBytes }: Pick<ClaimCopy, 'sizeBytes'>): string {

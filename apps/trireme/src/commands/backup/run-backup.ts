@@ -98,7 +98,7 @@ function printList(
 ): void {
   const ofClaims = new Map(
     [...Map.groupBy(snapshots, ({ tags }) => tags.claim)]
-      .flatMap(([claim, own]) => (claim ? copiesOfClaim(own, claim, intervalMs) : []))
+      .flatMap(([claim, own]) => (claim ? copiesOfClaim(own, claim, intervalMs, Date.now()) : []))
       .map((copy) => [copy.id, copy]),
   );
   const when = (ms: number): readonly string[] => [timeText(ms), formatDuration(Date.now() - ms)];
@@ -150,14 +150,18 @@ export async function saveOneClaim(claim: ClaimName, options: Options): Promise<
 export async function restoreOneClaim(claim: ClaimName, options: Options): Promise<void> {
   const cluster = options.target();
   const found = await withTransport(cluster, (api) => findClaimCopy(api, claim, options.snapshot));
-  const { id } =
-    found.type === 'copy' ? found.copy : await askForCopy(found, options.node ? ['--node', options.node] : []);
+  const id =
+    found.type === 'copy'
+      ? options.snapshot
+      : (await askForCopy(found, options.node ? ['--node', options.node] : [])).id;
   const { snapshot, nodeName, kept } = await createProgress().stage('copy the data', () =>
     withTransport(cluster, (api) => restoreClaim(api, claim, { snapshot: id, node: options.node })),
   );
   print(
     `Restored ${claim.namespace}/${claim.name} as of ${timeText(snapshot.takenAtMs)} on the node ${nodeName}.`,
-    ...(snapshot.state === 'whole' ? [] : [`That copy is ${stateText(snapshot)}: files can be missing.`]),
+    ...(['whole', 'future'].includes(snapshot.state)
+      ? []
+      : [`That copy is ${stateText(snapshot)}: files can be missing.`]),
     ...(kept ? [`Its former data is kept there in ${kept}. Delete that when you no longer need it.`] : []),
   );
 }

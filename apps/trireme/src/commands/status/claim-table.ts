@@ -11,7 +11,7 @@ export function claimTable({ claims = [], runtime }: ClusterStatus, nowMs: numbe
     .slice(0, shownClaims)
     .map(({ name, node, report, lastCopyMs, problem = '' }) => {
       const age = lastCopyMs ? `${formatDuration(Math.max(0, nowMs - lastCopyMs))} ago` : 'none';
-      return [name, node, report === 'unknown' ? 'unknown' : age, problem];
+      return [name, node, { listed: age, unlisted: 'not copied', unknown: 'unknown' }[report], problem];
     });
   const more = claims.length - rows.length;
   const rest = more > 0 ? `\n${more} more are in: ./trireme status -o json` : '';

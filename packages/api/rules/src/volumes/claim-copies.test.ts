@@ -20,7 +20,7 @@ function copiesOf(text: string, intervalMs = sixHoursMs) {
     }),
   );
   const foreign = { id: 'x', takenAtMs: 1e12, tags: { claim: 'shop/other', volume: 'x' } };
-  return copiesOfClaim([foreign, ...snapshots.toReversed()], 'shop/data', intervalMs);
+  return copiesOfClaim([foreign, ...snapshots.toReversed()], 'shop/data', intervalMs, 2000 * 60_000);
 }
 
 function choose(text: string, wanted = 'latest', intervalMs = sixHoursMs): string {
@@ -46,6 +46,7 @@ describe('the latest copy of a claim', () => {
     ['is a question after retries of 0.3', 'a0? a360? a365? a369?', 'ask a369 a0'],
     ['can follow retries of 0.3', 'a0? a5? a10? a370?', 'a370'],
     ['can be a marked one right after retries of 0.3', 'a0? a5? a10? a15', 'a15'],
+    ['is a question if one was made under a clock that was ahead', 'a0 a360 a9000', 'ask a9000 a360'],
     ['does not exist without copies', '', 'the repository has no backup of it'],
   ])('%s', (_, copies, expected) => expect(choose(copies)).toBe(expected));
 

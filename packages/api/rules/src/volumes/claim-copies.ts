@@ -20,8 +20,8 @@ export interface ClaimCopy {
   readonly sizeBytes?: number | undefined;
   /** The volume had no file. */
   readonly isEmpty: boolean;
-  /** 'doubtful': nothing records whether the copy is whole, and it is one of a run of retries. */
-  readonly state: 'whole' | 'incomplete' | 'doubtful';
+  /** 'doubtful': nothing records whether the copy is whole, and it is one of a run of retries. 'future': whole, but dated by a wrong clock. */
+  readonly state: 'whole' | 'incomplete' | 'doubtful' | 'future';
 }
 
 export type CopyChoice =
@@ -33,15 +33,24 @@ export type CopyChoice =
 /** 0.3 repeats a failed copy after a pause of at least this, and a whole one only after the interval. */
 const shortestRetryMs = 220_000;
 
+/** Machines whose clocks differ by less than this still agree on the order of copies. */
+const clockSlackMs = 3_600_000;
+
 /** The copies of the claim NAMESPACE/NAME, the oldest first. `intervalMs`: the cluster's, by which retries are recognized. */
-export function copiesOfClaim(snapshots: readonly ListedCopy[], claim: string, intervalMs = 0): readonly ClaimCopy[] {
+export function copiesOfClaim(
+  snapshots: readonly ListedCopy[],
+  claim: string,
+  intervalMs = 0,
+  nowMs = Number.POSITIVE_INFINITY,
+): readonly ClaimCopy[] {
   const own = snapshots.filter(({ tags }) => tags.claim === claim).toSorted((a, b) => a.takenAtMs - b.takenAtMs);
   const doubtful = new Set(
     [...Map.groupBy(own, ({ tags }) => tags.volume).values()].flatMap((all) => retriesAmong(all, intervalMs)),
   );
   return own.map((snapshot) => {
     const { id, takenAtMs, tags, measuredBytes, sizeBytes = measuredBytes, isIncomplete } = snapshot;
-    const state = isIncomplete ? 'incomplete' : doubtful.has(snapshot) ? 'doubtful' : 'whole';
+    const ifWhole = takenAtMs > nowMs + clockSlackMs ? 'future' : 'whole';
+    const state = isIncomplete ? 'incomplete' : doubtful.has(snapshot) ? 'doubtful' : ifWhole;
     const { volume = '', generation, empty } = tags;
     return { id, takenAtMs, volume, generation, sizeBytes, isEmpty: empty === 'true', state };
   });
@@ -58,7 +67,7 @@ function retriesAmong(snapshots: readonly ListedCopy[], intervalMs: number): rea
 }
 
 /** The copies of the data that a volume had last: none from before it was started empty. */
-function copiesOfVolume(copies: readonly ClaimCopy[], volume: string): readonly ClaimCopy[] {
+export function copiesOfVolume(copies: readonly ClaimCopy[], volume: string): readonly ClaimCopy[] {
   const own = copies.filter((copy) => copy.volume === volume);
   return own.filter(({ generation }) => generation === own.at(-1)?.generation);
 }
@@ -84,13 +93,16 @@ export function chooseClaimCopy(copies: readonly ClaimCopy[], wanted: string): C
   const [copy, other] = candidates;
   if (!copy) return { type: 'none', why: 'the repository has no backup of it' };
   if (!other && isWhole(copy)) return { type: 'copy', copy };
-  return { type: 'ask', why: series.length > 1 ? 'its copies are of several volumes' : doubtOf(copy), candidates };
+  return { type: 'ask', why: series.length > 1 ? 'its copies are of several volumes' : doubts[copy.state], candidates };
 }
 
-function doubtOf({ state }: ClaimCopy): string {
-  if (state === 'whole') return 'its volume was empty at the newest copy';
-  return state === 'incomplete' ? 'it has no whole copy' : 'its newest copies look like retries of a failed copy';
-}
+/** By the state of the newest candidate. */
+const doubts: Readonly<Record<ClaimCopy['state'], string>> = {
+  whole: 'its volume was empty at the newest copy',
+  incomplete: 'it has no whole copy',
+  doubtful: 'its newest copies look like retries of a failed copy',
+  future: 'a copy is dated in the future, so a clock is or was wrong',
+};
 
 /** The copies of one series that a person can mean. */
 function candidatesOf(series: readonly ClaimCopy[]): readonly ClaimCopy[] {

@@ -8,6 +8,7 @@ export {
   type ClaimCopy,
   chooseClaimCopy,
   copiesOfClaim,
+  copiesOfVolume,
   type ListedCopy,
   lastWholeCopy,
   namedCopy,

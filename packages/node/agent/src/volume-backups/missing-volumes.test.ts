@@ -8,7 +8,7 @@ import { createMissingVolumes, type MissingVolumeDeps } from './missing-volumes.
 import { createVolumeWork } from './volume-work.ts';
 
 const repository = { url: '/repository', password: '', credentials: {} };
-const snapshot = { id: '4f1c09ab77', takenAtMs: 0, host: 'shop', tags: {} };
+const snapshot = { id: '4f1c09ab77', takenAtMs: 0, volume: 'db', isEmpty: false, state: 'whole' } as const;
 const listing = (...names: readonly string[]): VolumeBackupAnswer => ({
   intervalMs: 1000,
   work: { repository, host: 'shop', volumes: names.map((name) => ({ name, claim: `default/${name}` })) },
@@ -31,7 +31,7 @@ function createNode() {
     },
   };
   const copies: MissingVolumeDeps['copies'] = {
-    forget: () => undefined,
+    startAgain: () => undefined,
     newest: () => outside.newest(),
     async restore(_work, { name }, _id, beforeSwap) {
       await outside.download();

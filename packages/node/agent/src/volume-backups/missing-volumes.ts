@@ -9,7 +9,7 @@ export interface MissingVolumeDeps {
   readonly time: Timers;
   readonly logger: Logger;
   readonly work: Pick<VolumeWork, 'ask'>;
-  readonly copies: Pick<VolumeCopies, 'forget' | 'newest' | 'restore'>;
+  readonly copies: Pick<VolumeCopies, 'startAgain' | 'newest' | 'restore'>;
   readonly mutex: KeyedMutex;
   countFailure(): void;
 }
@@ -67,6 +67,6 @@ export function createMissingVolumes(deps: MissingVolumeDeps): VolumeSource {
       const silent: FetchAnswer = { copy: 'unreachable', why: 'the repository has not answered yet' };
       return withTimeout(time, waitMs, started, () => progress.get(name) ?? silent);
     },
-    startAgain: (name) => copies.forget({ name }),
+    startAgain: (name) => copies.startAgain({ name }),
   };
 }

@@ -1,11 +1,18 @@
-import { existsSync, mkdirSync, renameSync } from 'node:fs';
-import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { createRestic, type Snapshot } from '@trireme/adapter-restic';
-import { moveDurably, mustRun, pathsIn, readJsonFile, timeInName, writeFileDurably } from '@trireme/adapter-system';
-import { CodedError } from '@trireme/base';
+import { timeInName } from '@trireme/adapter-system';
+import { CodedError, minuteMs } from '@trireme/base';
 import type { BackedUpVolume, VolumeBackupWork } from '@trireme/membership';
 import type { Clock } from '@trireme/ports';
+import {
+  type ClaimCopy,
+  copiesOfClaim,
+  copiesOfVolume,
+  type ListedCopy,
+  lastWholeCopy,
+  namedCopy,
+} from '@trireme/rules/volumes';
+import { type CopyPorts, systemCopyPorts } from './copy-ports.ts';
+import { type CopyProblem, type CopyRecord, openCopyRecords } from './copy-records.ts';
 
 type Named = Pick<BackedUpVolume, 'name'>;
 
@@ -13,15 +20,22 @@ type Named = Pick<BackedUpVolume, 'name'>;
 export interface VolumeCopies {
   pathOf(volume: Named): string;
   hasData(volume: Named): boolean;
-  /** When the data was last saved or restored; 0 before the first success. Undefined if this disk has never tried. */
-  savedAtMs(volume: Named): number | undefined;
-  /** Makes `savedAtMs` undefined. */
-  forget(volume: Named): void;
-  /** The snapshots of the volume's claim, the oldest first. */
-  snapshots(work: VolumeBackupWork, volume: BackedUpVolume): Promise<readonly Snapshot[]>;
-  /** The newest snapshot of this volume, not of an earlier claim of the same name. */
-  newest(work: VolumeBackupWork, volume: BackedUpVolume): Promise<Snapshot | undefined>;
-  save(work: VolumeBackupWork, volume: BackedUpVolume): Promise<void>;
+  recordOf(volume: Named): CopyRecord;
+  isDue(volume: Named, intervalMs: number): boolean;
+  recordProblem(volume: Named, problem: CopyProblem): void;
+  /** The volume has other data from now on. Its copies are a new series, which pushes out none of the former. */
+  startAgain(volume: Named): void;
+  /** Takes back the time of a copy that the repository does not have, as after a change of the repository. */
+  compare(work: VolumeBackupWork): Promise<void>;
+  /** The copies of the volume's claim, the oldest first. */
+  snapshots(work: VolumeBackupWork, volume: BackedUpVolume): Promise<readonly ClaimCopy[]>;
+  /**
+   * The last whole copy of this volume, not of an earlier claim of the same name, unless the claim asks for that. Undefined if it has no
+   * copy at all. Throws if a person must choose.
+   */
+  newest(work: VolumeBackupWork, volume: BackedUpVolume): Promise<ClaimCopy | undefined>;
+  /** `confirm` runs after the upload. If it throws, the copy does not count. */
+  save(work: VolumeBackupWork, volume: BackedUpVolume, options?: SaveOptions): Promise<void>;
   /** Returns where the former data is kept. `beforeSwap` runs after the download, and stops the restore by throwing. */
   restore(
     work: VolumeBackupWork,
@@ -29,6 +43,11 @@ export interface VolumeCopies {
     id: string,
     beforeSwap?: (downloaded: string) => Promise<void>,
   ): Promise<string | undefined>;
+}
+
+interface SaveOptions {
+  readonly signal?: AbortSignal | undefined;
+  readonly confirm?: () => Promise<void>;
 }
 
 export interface VolumePlace {
@@ -41,57 +60,122 @@ export function createVolumeCopies(
   clock: Pick<Clock, 'now'>,
   { root, volumesDirectory }: VolumePlace,
   signal: AbortSignal,
+  { disk, resticOf }: CopyPorts = systemCopyPorts,
 ): VolumeCopies {
-  const recordFile = join(root, 'volume-backups.json');
-  const savedAtMs = new Map(Object.entries(readJsonFile<Record<string, number>>(recordFile) ?? {}));
   const pathOf = ({ name }: Named): string => join(volumesDirectory, name);
-  const record = ({ name }: Named, atMs: number | undefined): void => {
-    if (atMs === undefined) savedAtMs.delete(name);
-    else savedAtMs.set(name, atMs);
-    const present = [...savedAtMs].filter(([each]) => existsSync(pathOf({ name: each })));
-    writeFileDurably(recordFile, JSON.stringify(Object.fromEntries(present)), 0o600);
-  };
-  const resticOf = ({ repository }: VolumeBackupWork) =>
-    createRestic(repository, { cacheDirectory: join(root, 'restic-cache'), signal });
-  const snapshots: VolumeCopies['snapshots'] = async (work, { claim }) =>
-    (await resticOf(work).snapshots(work.host)).filter(({ tags }) => tags.claim === claim);
+  const hasData = (volume: Named): boolean => disk.exists(pathOf(volume));
+  const records = openCopyRecords(disk, root, (name) => hasData({ name }));
+  const restic = ({ repository }: VolumeBackupWork, ended = signal) =>
+    resticOf(repository, { cacheDirectory: join(root, 'restic-cache'), signal: ended });
+  const list = (work: VolumeBackupWork) => restic(work).snapshots(work.host, { withIncomplete: true });
+  const copiesAmong = (all: readonly ListedCopy[], work: VolumeBackupWork, { name, claim }: BackedUpVolume) =>
+    copiesOfClaim(
+      withKnownFailures(all, name, records.get(name).savedAtMs, work.intervalMs),
+      claim,
+      work.intervalMs,
+      clock.now(),
+    );
+  const snapshots: VolumeCopies['snapshots'] = async (work, volume) => copiesAmong(await list(work), work, volume);
   return {
     pathOf,
-    hasData: (volume) => existsSync(pathOf(volume)),
-    savedAtMs: ({ name }) => savedAtMs.get(name),
-    forget: (volume) => record(volume, undefined),
+    hasData,
     snapshots,
-    newest: async (work, volume) => (await snapshots(work, volume)).findLast(({ tags }) => tags.volume === volume.name),
-    async save(work, volume) {
-      const startMs = clock.now();
-      if (!savedAtMs.has(volume.name)) record(volume, 0);
-      await resticOf(work).saveDirectory(pathOf(volume), {
-        host: work.host,
-        tags: { claim: volume.claim, volume: volume.name },
-      });
-      record(volume, startMs);
+    recordOf: ({ name }) => records.get(name),
+    isDue(volume, intervalMs) {
+      const { savedAtMs = 0, wasEmpty, problem } = records.get(volume.name);
+      const isOld = savedAtMs === 0 || Math.abs(clock.now() - savedAtMs) >= intervalMs;
+      return (
+        hasData(volume) && (isOld || problem !== undefined || (wasEmpty === true && !disk.isEmpty(pathOf(volume))))
+      );
+    },
+    recordProblem: ({ name }, problem) => records.change(name, { problem }),
+    startAgain: ({ name }) =>
+      records.change(name, { savedAtMs: 0, generation: timeInName(clock.now()), problem: undefined }),
+    async compare(work) {
+      const before = work.volumes.map((volume) => ({ volume, record: records.get(volume.name) }));
+      const all = await list(work);
+      for (const { volume, record } of before.filter((each) => each.record === records.get(each.volume.name))) {
+        const savedAtMs = lastWholeCopy(copiesAmong(all, work, volume), volume.name)?.takenAtMs ?? 0;
+        if (savedAtMs < (record.savedAtMs ?? 0) - minuteMs) records.change(volume.name, { savedAtMs });
+      }
+    },
+    newest: async (work, volume) => copyToFetch(await snapshots(work, volume), volume, records.get(volume.name)),
+    async save(work, volume, { signal: ended, confirm } = {}) {
+      const { name, claim } = volume;
+      const [startMs, wasEmpty] = [clock.now(), disk.isEmpty(pathOf(volume))];
+      const { savedAtMs, generation } = records.get(name);
+      if (savedAtMs === undefined) records.change(name, { savedAtMs: 0 });
+      const tags = { claim, volume: name, ...(generation && { generation }), ...(wasEmpty && { empty: 'true' }) };
+      await restic(work, ended).saveDirectory(pathOf(volume), { host: work.host, tags }, confirm);
+      const wasInUse = await disk.wasWrittenAfter(pathOf(volume), startMs);
+      records.change(name, { savedAtMs: startMs, wasEmpty, wasInUse, problem: undefined });
     },
     async restore(work, volume, id, beforeSwap) {
+      const record = recordAfterRestore(await snapshots(work, volume), volume, id);
       const path = pathOf(volume);
       const download = `${path}.restoring`;
-      await rm(download, { recursive: true, force: true });
-      mkdirSync(download, { recursive: true, mode: 0o700 });
+      await disk.remove(download);
+      disk.makeDirectory(download);
       try {
-        await resticOf(work).restoreDirectory(id, download);
-        const [restored, ...more] = pathsIn(download);
+        await restic(work).restoreDirectory(id, download);
+        const [restored, ...more] = disk.pathsIn(download);
         if (!restored || more.length > 0)
           throw new CodedError('no-volume', `restore ${id}: it is not the snapshot of a volume`);
-        // restic does not wait for the disk, and after a power cut the volume would have its name without its data.
-        await mustRun('sync', ['-f', restored], { timeoutMs: 0 });
+        await disk.settle(restored);
         await beforeSwap?.(restored);
-        const kept = existsSync(path) ? `${path}.before-restore-${timeInName(clock.now())}` : undefined;
-        if (kept) renameSync(path, kept);
-        moveDurably(restored, path);
-        record(volume, clock.now());
+        const kept = hasData(volume) ? `${path}.before-restore-${timeInName(clock.now())}` : undefined;
+        disk.replace(path, restored, kept);
+        records.change(volume.name, record);
         return kept;
       } finally {
-        await rm(download, { recursive: true, force: true });
+        await disk.remove(download);
       }
     },
   };
+}
+
+/**
+ * 0.3 did not mark incomplete copies, but recorded when the last whole one began. So its later copies have failed, unless one was followed
+ * by a whole interval's rest: then the record is outdated.
+ */
+function withKnownFailures(
+  snapshots: readonly ListedCopy[],
+  volume: string,
+  savedAtMs: number | undefined,
+  intervalMs = Number.POSITIVE_INFINITY,
+): readonly ListedCopy[] {
+  if (!savedAtMs) return snapshots;
+  const since = snapshots.filter(({ tags, takenAtMs }) => tags.volume === volume && takenAtMs >= savedAtMs);
+  const later = since.slice((since[0]?.takenAtMs ?? 0) - savedAtMs < minuteMs ? 1 : 0);
+  const hasRested = later.some((each, at) => (later[at + 1]?.takenAtMs ?? 0) - each.takenAtMs >= intervalMs);
+  const failed = new Set(hasRested ? [] : later.filter(({ sizeBytes }) => sizeBytes === undefined));
+  return snapshots.map((each) => (failed.has(each) ? { ...each, isIncomplete: true } : each));
+}
+
+function copyToFetch(
+  copies: readonly ClaimCopy[],
+  { name, claim, restoreFrom }: BackedUpVolume,
+  { generation }: CopyRecord,
+): ClaimCopy | undefined {
+  const own = copiesOfVolume(copies, name);
+  const last = own.findLast(({ state }) => state !== 'incomplete');
+  // A volume that was started empty and has no copy since: those before are of the data that a person gave up.
+  const isGivenUp = generation !== undefined && !copies.some((copy) => copy.generation === generation);
+  if (last?.state === 'whole' && !isGivenUp) return last;
+  const first = last || isGivenUp ? undefined : namedCopy(copies, restoreFrom);
+  if (first || own.length === 0) return first;
+  throw new CodedError(
+    'which-copy',
+    `no copy is known to be whole and the latest. Scale the workload to 0, and choose one: trireme backup restore-claim ${claim}`,
+  );
+}
+
+/** If a fetch would take other data than was restored, the volume counts as not copied yet. */
+function recordAfterRestore(copies: readonly ClaimCopy[], { name, claim }: BackedUpVolume, id: string): CopyRecord {
+  const copy = copies.find((each) => each.id === id);
+  if (!copy) throw new CodedError('no-snapshot', `${id} is no snapshot of ${claim}`);
+  const [own, last] = [copiesOfVolume(copies, name), lastWholeCopy(copies, name)];
+  const { generation } = (copy.volume === name ? copy : own.at(-1)) ?? {};
+  const savedAtMs = own.includes(copy) && last?.isEmpty === copy.isEmpty ? last.takenAtMs : 0;
+  return { savedAtMs, generation, wasEmpty: copy.isEmpty, problem: undefined };
 }

@@ -27,9 +27,10 @@ export function createVolumeWork(timers: Timers, transport: HttpTransport): Volu
     );
   return {
     async ask() {
-      last = await withTimeout(timers, askMs, request, () => {
+      const answer = await withTimeout(timers, askMs, request, () => {
         throw new CodedError('not-ready', `${what}: no server answers`);
       });
+      last = { ...answer, ...(answer.work && { work: { ...answer.work, intervalMs: answer.intervalMs } }) };
       return last;
     },
     last: () => last,

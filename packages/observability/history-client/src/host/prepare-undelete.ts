@@ -218,9 +218,9 @@ async function readVolumes(search: Search, all: readonly PastObject[]) {
 }
 
 /** A repository that is away does not keep the objects from returning. The plan says what is unknown. */
-async function readCopies({ transport }: PastDeps): Promise<CopyFacts> {
+async function readCopies({ transport, time }: PastDeps): Promise<CopyFacts> {
   try {
-    return await requestJson<CopyFacts>(transport, { path: copiesPath });
+    return { ...(await requestJson<CopyFacts>(transport, { path: copiesPath })), nowMs: time.now() };
   } catch (cause) {
     if (isStatus(cause, 'NotFound')) return { snapshots: [] };
     const isRefused = isStatus(cause, 'Forbidden') || isStatus(cause, 'Unauthorized');

@@ -19,6 +19,7 @@ export interface CopyFacts {
   readonly snapshots: readonly ListedCopy[];
   readonly incomplete?: readonly ListedCopy[] | undefined;
   readonly intervalMs?: number | undefined;
+  readonly nowMs?: number | undefined;
   /** All nodes fill a new volume from the copy that its claim names. */
   readonly canFillVolumes?: boolean | undefined;
   /** Why the repository could not be listed. */
@@ -77,6 +78,7 @@ function findCopy(
     [...facts.snapshots, ...(facts.incomplete ?? [])],
     `${namespace}/${name}`,
     facts.intervalMs,
+    facts.nowMs,
   );
   const own = all.filter((copy) => copy.volume === volume);
   // A claim that an earlier undelete has filled may have had no copy of its own yet.
@@ -96,7 +98,9 @@ function describe(copy: ClaimCopy, own: readonly ClaimCopy[]): string {
       : `, ${copy.sizeBytes.toLocaleString('en')} bytes`;
   const later = own.filter(({ takenAtMs }) => takenAtMs > copy.takenAtMs).length;
   const counts =
-    own.length > 1 ? ` (of ${own.length} copies${later > 0 ? `; ${later} later ones may be incomplete` : ''})` : '';
+    own.length > 1
+      ? ` (of ${own.length} copies${later > 0 ? `; ${later} later ones are incomplete or in doubt` : ''})`
+      : '';
   return `The last whole copy of ${copy.volume} is ${copy.id.slice(0, 8)} of ${time}${size}${counts}. Later writes are lost`;
 }
 

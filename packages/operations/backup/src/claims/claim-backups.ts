@@ -59,7 +59,7 @@ export async function findClaimCopy(
 ): Promise<{ readonly type: 'copy'; readonly copy: ClaimCopy } | CopyQuestion> {
   const { snapshots, incomplete = [], intervalMs } = await requireCopies(transport);
   const claim = `${target.namespace}/${target.name}`;
-  const choice = chooseClaimCopy(copiesOfClaim([...snapshots, ...incomplete], claim, intervalMs), wanted);
+  const choice = chooseClaimCopy(copiesOfClaim([...snapshots, ...incomplete], claim, intervalMs, Date.now()), wanted);
   if (choice.type === 'copy') return choice;
   const facts = await readClaim(createApiClient(transport, { time: createSystemTime() }), target);
   if (choice.type === 'ask') return { ...choice, claim, presentVolume: facts.claim.spec.volumeName };
@@ -83,7 +83,7 @@ export async function restoreClaim(
       'which-copy',
       `restore ${claim}: ${found.why}. Give --snapshot with an id of ./trireme backup list`,
     );
-  const snapshot = found.copy;
+  const order = { claim, snapshotId: found.copy.id, isLatest: (options.snapshot ?? 'latest') === 'latest' };
   const { node, next } = planClaimRestore(facts, options.node);
   const nodeName = node.metadata.name;
   const annotate = (key: string, value: string | null) =>
@@ -92,7 +92,7 @@ export async function restoreClaim(
       .patch(target, { type: 'merge', body: { metadata: { annotations: { [key]: value } } } });
   if (next !== 'nothing') await annotate(restoreOnNodeAnnotation, nodeName);
   try {
-    const { kept } = await command(transport, node, { claim, snapshotId: snapshot.id });
+    const { kept, snapshot = found.copy } = await command(transport, node, order);
     // A pod may have started elsewhere during the download.
     const later = await readClaim(client, target);
     const plan = next === 'nothing' ? undefined : planClaimRestore(later, nodeName);

@@ -48,6 +48,11 @@ const noRepository = { metrics: '', backup: { lastCopyMs: undefined } };
 it.each<[string, Case, RegExp]>([
   ['a recent copy', { metrics: copied(7) }, /^$/],
   ['a recent copy on a node of 0.3', { metrics: copied(7, '') }, /^$/],
+  [
+    'writes during the copy',
+    { metrics: `${copied(1)}trireme_volume_backup_in_use{claim="shop/db"} 1` },
+    /^note: .* dump/,
+  ],
   ['an old copy', { metrics: copied(13) }, /^warning: .* late: .* 13h.* old.*save-claim shop\/db$/],
   ['a copy from the future', { metrics: copied(-13) }, /^warning/],
   ['no copy', { metrics: copied(1000) }, /^warning: .* there is no whole copy/],
@@ -65,7 +70,7 @@ it.each<[string, Case, RegExp]>([
   ['no repository', noRepository, /^warning: .*shop\/db .* no repository/],
   ['no repository in a cluster of up', { ...noRepository, runtime: 'containerd' }, /^note: .* no repository/],
   ['no repository and no bound claim', { ...noRepository, volumes: [volume('db', 0, 'Released')] }, /^$/],
-  ['no schedule', { metrics: '', backup: { intervalMs: 0 } }, /^warning: .* scheduled backups are off/],
+  ['a short interval', { metrics: `${copied(1)}trireme_volume_backup_interval_seconds 60` }, /^warning: .* late/],
   [
     'many claims',
     { volumes: Array.from({ length: 500 }, (_, at) => volume(`c${at}`)) },

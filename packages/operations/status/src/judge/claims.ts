@@ -4,7 +4,7 @@ import { type Check, findingsOf, limits, namesOf, spanText } from './finding.ts'
 
 const { warning, unmeasured, note } = findingsOf('claim');
 
-type Trouble = 'failing' | 'incomplete' | 'too-slow' | 'not-restored' | 'late' | 'unknown' | 'new';
+type Trouble = 'failing' | 'incomplete' | 'too-slow' | 'not-restored' | 'late' | 'unknown' | 'new' | 'in-use';
 
 /** One finding for each kind of trouble, however many claims have it. */
 export const checkClaims: Check = (facts, nowMs) => {
@@ -17,16 +17,13 @@ export const checkClaims: Check = (facts, nowMs) => {
   const intervalMs = Math.max(...reports.map((each) => each.intervalMs));
   // A cluster of `up` is for development.
   const advise = runtime === undefined ? warning : note;
-  const what = `The data of ${claimsText(claims)}`;
   if (reports.every(({ lastCopyMs }) => lastCopyMs === undefined))
     return advise(
-      `${what} is only on its node's disk: the cluster has no repository. Set one: ./trireme backup repository set URL`,
+      `The data of ${claimsText(claims)} is on one disk only: the cluster has no repository. Set one: ./trireme backup repository set URL`,
     );
-  if (intervalMs === 0)
-    return advise(
-      `${what} is not copied: scheduled backups are off. Set --backup-interval, or run: ${saveCommand(claims)}`,
-    );
-  const byTrouble = Map.groupBy(claims, (claim) => troubleOf(claim, intervalMs, nowOn(facts, claim, nowMs)));
+  const byTrouble = Map.groupBy(claims, (claim) =>
+    troubleOf(claim, claim.intervalMs || intervalMs, nowOn(facts, claim, nowMs)),
+  );
   return [...byTrouble].flatMap(([trouble, all]) => (trouble ? findingOf(trouble, all, nowMs) : []));
 };
 
@@ -43,7 +40,8 @@ function troubleOf(claim: ClaimStatus, intervalMs: number, nowMs: number): Troub
   if (report === 'unlisted') return 'unknown';
   // A node looks for due copies only now and then, and a copy takes time. One from the future says nothing about the present.
   const lateMs = Math.max(limits.backupIntervals * intervalMs, intervalMs + limits.claimCopyMs);
-  return Math.abs(nowMs - lastCopyMs) > lateMs ? 'late' : undefined;
+  if (Math.abs(nowMs - lastCopyMs) > lateMs) return 'late';
+  return claim.wasInUse ? 'in-use' : undefined;
 }
 
 function findingOf(trouble: Trouble, claims: readonly ClaimStatus[], nowMs: number): readonly Finding[] {
@@ -57,6 +55,10 @@ function findingOf(trouble: Trouble, claims: readonly ClaimStatus[], nowMs: numb
   switch (trouble) {
     case 'new':
       return note(`There is no copy of ${what} yet. The first follows within minutes.`);
+    case 'in-use':
+      return note(
+        `Files of ${what} were written during the last copy. A database can be damaged in such a copy: let it write a dump into its volume.`,
+      );
     case 'unknown':
       return unmeasured(`The copies of ${what} (no report from ${nodes}).`);
     case 'late':

@@ -1,0 +1,78 @@
+import { existsSync, mkdirSync, opendirSync, renameSync } from 'node:fs';
+import { rm } from 'node:fs/promises';
+import { createRestic, type Repository } from '@trireme/adapter-restic';
+import { moveDurably, mustRun, pathsIn, readJsonFile, runCommand, writeFileDurably } from '@trireme/adapter-system';
+
+/** The disk of the node and the program restic, as the copies of volumes need them. */
+export interface CopyPorts {
+  resticOf(
+    repository: Repository,
+    options: { readonly cacheDirectory: string; readonly signal: AbortSignal },
+  ): Pick<ReturnType<typeof createRestic>, 'snapshots' | 'saveDirectory' | 'restoreDirectory'>;
+  readonly disk: CopyDisk;
+}
+
+export interface CopyDisk {
+  exists(path: string): boolean;
+  /** Also false for a directory that is missing or cannot be read. */
+  isEmpty(directory: string): boolean;
+  /** Whether a file in the directory was written after a time. False if that cannot be told. */
+  wasWrittenAfter(directory: string, ms: number): Promise<boolean>;
+  pathsIn(directory: string): readonly string[];
+  readJson<T>(file: string): T | undefined;
+  /** Durably. */
+  writeJson(file: string, value: unknown): void;
+  makeDirectory(path: string): void;
+  remove(path: string): Promise<void>;
+  /** Gives the files of a download their holes again, and waits until they are on the disk. */
+  settle(directory: string): Promise<void>;
+  /** Durably. Moves the former `target` to `kept` first, if that is given. */
+  replace(target: string, source: string, kept: string | undefined): void;
+}
+
+export const systemCopyPorts: CopyPorts = {
+  resticOf: createRestic,
+  disk: {
+    exists: existsSync,
+    isEmpty,
+    async wasWrittenAfter(directory, ms) {
+      const args = [directory, '-xdev', '-type', 'f', '-newerct', `@${ms / 1000}`, '-print', '-quit'];
+      return (await runCommand('find', args, { timeoutMs: 300_000 })).stdout !== '';
+    },
+    pathsIn,
+    readJson: readJsonFile,
+    writeJson: (file, value) => writeFileDurably(file, JSON.stringify(value), 0o600),
+    makeDirectory: (path) => void mkdirSync(path, { recursive: true, mode: 0o700 }),
+    remove: (path) => rm(path, { recursive: true, force: true }),
+    async settle(directory) {
+      await digHoles(directory);
+      // restic does not wait for the disk, and after a power cut the volume would have its name without its data.
+      await mustRun('sync', ['-f', directory], { timeoutMs: 0 });
+    },
+    replace(target, source, kept) {
+      if (kept) renameSync(target, kept);
+      moveDurably(source, target);
+    },
+  },
+};
+
+function isEmpty(path: string): boolean {
+  try {
+    const directory = opendirSync(path);
+    try {
+      return directory.readSync() === null;
+    } finally {
+      directory.closeSync();
+    }
+  } catch {
+    return false;
+  }
+}
+
+/** restic 0.14 writes holes as zeros. A file system that has no holes keeps the zeros, which is no reason to fail. */
+async function digHoles(directory: string): Promise<void> {
+  const script =
+    'for file; do time=$(stat -c %y "$file") && fallocate --dig-holes "$file" && touch -m -d "$time" "$file"; done';
+  const args = [directory, '-type', 'f', '-size', '+16M', '-exec', 'sh', '-c', script, 'sh', '{}', '+'];
+  await runCommand('find', args, { timeoutMs: 0 });
+}

@@ -1,0 +1,40 @@
+import { join } from 'node:path';
+import type { CopyDisk } from './copy-ports.ts';
+
+/** Why the last attempt to copy a volume failed. */
+export type CopyProblem = 'failing' | 'incomplete' | 'too-slow' | 'not-restored';
+
+/** What a node remembers about the copies of one volume. */
+export interface CopyRecord {
+  /** When the last whole copy began; 0 before the first. Undefined if this disk has never tried. */
+  readonly savedAtMs?: number | undefined;
+  /** The tag of its copies since it was started empty. */
+  readonly generation?: string | undefined;
+  readonly wasEmpty?: boolean | undefined;
+  /** Files were written during the last whole copy, so it is not of one instant. */
+  readonly wasInUse?: boolean | undefined;
+  readonly problem?: CopyProblem | undefined;
+}
+
+export interface CopyRecords {
+  get(name: string): CopyRecord;
+  /** Takes effect also if the disk is full, and then throws. */
+  change(name: string, change: CopyRecord): void;
+}
+
+/** The times have a file of their own, which 0.3 reads and writes too. `isPresent`: records of other volumes are dropped. */
+export function openCopyRecords(disk: CopyDisk, root: string, isPresent: (name: string) => boolean): CopyRecords {
+  const [timesFile, restFile] = [join(root, 'volume-backups.json'), join(root, 'volume-copies.json')];
+  const records = new Map(Object.entries(disk.readJson<Record<string, CopyRecord>>(restFile) ?? {}));
+  for (const [name, savedAtMs] of Object.entries(disk.readJson<Record<string, number>>(timesFile) ?? {}))
+    records.set(name, { ...records.get(name), savedAtMs });
+  return {
+    get: (name) => records.get(name) ?? {},
+    change(name, change) {
+      records.set(name, { ...records.get(name), ...change });
+      const kept = [...records].filter(([each]) => each === name || isPresent(each));
+      disk.writeJson(restFile, Object.fromEntries(kept.map(([each, { savedAtMs: _, ...rest }]) => [each, rest])));
+      disk.writeJson(timesFile, Object.fromEntries(kept.map(([each, { savedAtMs }]) => [each, savedAtMs])));
+    },
+  };
+}
