@@ -14,7 +14,7 @@ it.runIf(canRunLastRelease())(
     const [m1] = (await createSystemdMachines(clusterName, 'm1')) as [Machine];
     const kubectl = (line: string) => m1.type(`trireme kubectl ${line}`);
     const rows = () => inDatabase(m1, 'cat /data/rows');
-    const identity = () => kubectl("get pv -o 'jsonpath={.items[0].metadata.annotations.trireme\\.dev/volume-id}'");
+    const identity = () => kubectl('get pv -o jsonpath={.items[0].metadata.annotations.trireme\\.dev/volume-id}');
     const scale = async (replicas: number): Promise<void> => {
       await kubectl(`scale statefulset/db --replicas ${replicas}`);
       if (replicas === 0)
@@ -38,14 +38,17 @@ it.runIf(canRunLastRelease())(
     await m1.type('systemctl disable --now trireme-agent trireme-server');
     await m1.powerOff();
     await m1.powerOn();
-    await m1.type('mkdir /var/log/ssd && mv /var/lib/trireme/server /var/lib/trireme/agent /var/log/ssd/');
+    await m1.type('mkdir /var/log/ssd');
+    await m1.type('mv /var/lib/trireme/server /var/lib/trireme/agent /var/log/ssd/');
     await m1.type('trireme setup --data-dir /var/log/ssd');
     expect([await rows(), await identity()]).toEqual(['db-0\n', id]);
 
     await scale(0);
-    await m1.type(
+    await m1.type([
+      'sh',
+      '-c',
       'cd /var/log/ssd/agent/nodes/m1/kubelet/persistent-volumes && for each in */; do rm -r $each; mkdir $each; done',
-    );
+    ]);
     await scale(1);
     const remedy = 'trireme volume accept default/data-db-0 --empty';
     await eventually(

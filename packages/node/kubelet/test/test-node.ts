@@ -16,7 +16,7 @@ import type { NodeFacts } from '../src/node/node-status.ts';
 import { createFakePrograms, type FakePrograms } from './fake-programs.ts';
 
 /** A kubelet on a simulated node, with a fake API. */
-export interface TestNode {
+export interface TestNode extends Pick<NodePorts, 'volumeKeeper'> {
   readonly time: VirtualTime;
   readonly api: FakeApi;
   readonly runtime: SimulatedRuntime;
@@ -103,6 +103,7 @@ export async function createTestNode(
     random,
     logger: silentLogger,
   };
+  let volumeKeeper: NodePorts['volumeKeeper'];
   const make = (changes: Partial<KubeletOptions> = {}): NodeAgent => {
     const informers = createInformerFactory({ client: api, time, random, logger: silentLogger }, { freeze: true });
     const own = { nodeName: 'node1', facts: testFacts, clusterDns: ['10.96.0.10'], ...options, ...changes };
@@ -110,8 +111,7 @@ export async function createTestNode(
       directory: own.volumesDirectory ?? '/var/lib/kubelet/persistent-volumes',
       podsDirectory: '/var/lib/kubelet/pods',
     };
-    const volumeKeeper =
-      copies && createVolumeKeeper({ ...deps, records: createVolumeRecords(api, time), copies }, places);
+    volumeKeeper = copies && createVolumeKeeper({ ...deps, records: createVolumeRecords(api, time), copies }, places);
     return createKubelet({ ...deps, volumeKeeper }, informers, own);
   };
   const kubelet = make();
@@ -125,6 +125,7 @@ export async function createTestNode(
     programs: deps.programs,
     kubelet,
     restarted: make,
+    volumeKeeper,
     run: (name, spec) =>
       api.resource(pods).create({
         apiVersion: 'v1',

@@ -1,4 +1,4 @@
-import { timeText } from '@trireme/api-machinery';
+import { statusErrors, timeText } from '@trireme/api-machinery';
 import { utf8 } from '@trireme/base';
 import { volumeReportOf } from '@trireme/rules/volumes';
 import { persistentvolumeclaims, persistentvolumes, pods } from '@trireme/schema/resources';
@@ -218,6 +218,22 @@ it('waits for the repository, fetches the copy, and shows the loss until a perso
   expect([await db.post('/acceptVolume/pvc-1'), db.reason()]).toEqual([200, undefined]);
 });
 
+it('lets no other directory be copied, and takes the one that a person restores', async () => {
+  const db = await usedDatabase();
+  await db.setId('of another node');
+  await expect(db.volumeKeeper?.requireIntact('pvc-1')).rejects.toThrow("does not have the volume's data");
+  await db.write('chosen', `${path}.restoring`);
+  await db.volumeKeeper?.expectRestored('pvc-1', `${path}.restoring`);
+  await db.files.remove(path);
+  await db.files.rename(`${path}.restoring`, path);
+  await db.time.advance(5000);
+  expect(db.id()).not.toBe('of another node');
+  await db.volumeKeeper?.requireIntact('pvc-1');
+  // The restore replaces one record, not each later one.
+  await db.setId('later');
+  expect(await db.starts()).toBe(false);
+});
+
 it('fetches the volumes of a new disk without a pod', async () => {
   const db = await usedDatabase();
   db.repository.copy = 'whole';
@@ -241,6 +257,22 @@ it.each<[Database['repository']['copy'], number, boolean, string | undefined]>([
     expect([await db.starts(), db.files.text(`${path}/rows`)]).toEqual([starts, rows]);
   },
 );
+
+it('starts no pod before the identity is recorded, unless the server is of 0.3 and lets no node record it', async () => {
+  const db = await createDatabase();
+  const failWrites = (error: Error): void => {
+    db.api.intercept = ({ verb, ref }) => {
+      if (verb === 'patch' && ref.resource === 'persistentvolumes') throw error;
+    };
+  };
+  failWrites(new Error('no majority'));
+  expect(await db.starts()).toBe(false);
+  failWrites(statusErrors.forbidden(persistentvolumes, 'pvc-1', 'nodes only read volumes'));
+  expect([await db.starts(), db.id()]).toEqual([true, 'new']);
+  db.api.intercept = undefined;
+  await db.time.advance(61_000);
+  expect(db.id()).toBe(JSON.parse(db.files.text(`${path}.identity`) ?? '').id);
+});
 
 it('gives an identity to the volume of an earlier release, without a pod', async () => {
   const db = await createDatabase(null);

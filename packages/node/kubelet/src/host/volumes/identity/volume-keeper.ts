@@ -16,12 +16,10 @@ export interface VolumeKeeper {
   open(name: string, user: VolumeUser): Promise<OpenedVolume>;
   /** Checks an opened volume again, without the API. Notes whether it has files, because its pods may delete them all. */
   recheck(name: string): Promise<boolean>;
-  /** Does `recheck` for the opened volumes that have become empty, or have got files. */
+  /** Does `recheck` for the opened volumes that have become empty, or have got files. Records the volumes that a person has restored. */
   followOpened(): Promise<void>;
   /** Records and reports the state of all volumes of the node, also of those without a pod. On a new disk it fetches them. */
   checkAll(): Promise<void>;
-  /** The same for one volume. A failure is logged. */
-  check(name: string): Promise<void>;
   /** Throws unless the directory is the volume. A copy of any other directory would count as the newest. */
   requireIntact(name: string): Promise<void>;
   /** For a person's restore: the directory at `path` is about to be renamed to that of the volume. */
@@ -78,6 +76,7 @@ export function createVolumeKeeper(deps: KeeperDeps, places: VolumePlaces): Volu
   const parts = { ...deps, disk, ledger, mutex };
   /** Whether each opened volume was empty at the last look. */
   const opened = new Map<string, boolean | undefined>();
+  const restored = new Set<string>();
 
   const recheck = (name: string): Promise<boolean> =>
     mutex.run(name, async () => {
@@ -103,6 +102,7 @@ export function createVolumeKeeper(deps: KeeperDeps, places: VolumePlaces): Volu
     },
     recheck,
     async followOpened() {
+      for (const name of restored) if ((await recheck(name)) && restored.delete(name)) await checkOne(name);
       for (const [name, wasEmpty] of opened) {
         const isEmpty = (await disk.look(disk.pathOf(name)))?.isEmpty;
         if (isEmpty === wasEmpty) continue;
@@ -114,14 +114,16 @@ export function createVolumeKeeper(deps: KeeperDeps, places: VolumePlaces): Volu
       for (const name of opened.keys()) if (!(await disk.marker(name))) opened.delete(name);
       for (const name of await deps.copies.names()) await checkOne(name);
     },
-    check: checkOne,
     requireIntact: (name) =>
       mutex.run(name, async () => {
         const decision = decideVolume(await ledger.facts(name, await deps.records.read(name)));
         if (decision.type === 'use') return;
         throw new CodedError('no-volume', `${disk.pathOf(name)} does not have the volume's data. See trireme status`);
       }),
-    expectRestored: (name, path) => mutex.run(name, async () => void (await ledger.renew(name, path, anyFormerId))),
+    async expectRestored(name, path) {
+      await mutex.run(name, () => ledger.renew(name, path, anyFormerId));
+      restored.add(name);
+    },
     guardOwnPath: (volume, path) => mutex.run(volume.metadata.name, () => guardOwnPath(disk, volume, path)),
     accept: (name, { isEmpty }) => mutex.run(name, () => accept(parts, name, isEmpty)),
   };
