@@ -4,8 +4,7 @@ import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { calibrateControlPlane } from './control-plane/calibrate.ts';
 import { controlPlaneBugs } from './control-plane/planted-bugs.ts';
-import { plantedBugs } from './planted/index.ts';
-import { membershipBugs } from './planted/membership.ts';
+import { bugsBySubject } from './planted/index.ts';
 import { calibrate, describeCalibration, type Found } from './run/calibrate.ts';
 import { runSeeds } from './run/run-seeds.ts';
 import { loadSubject, type SubjectName, subjectNames } from './run/subjects.ts';
@@ -16,14 +15,16 @@ const calibrationPages = {
   store: 'docs/internals/simulation-calibration.md',
   'control-plane': 'docs/internals/simulation-control-plane.md',
   membership: 'docs/internals/simulation-membership.md',
+  backups: 'docs/internals/simulation-backups.md',
 };
 const help = `Runs simulated clusters under faults, one for each seed, and checks their guarantees.
 
-Usage: npm run simulate -- [store | control-plane | membership] [options]
+Usage: npm run simulate -- [store | control-plane | membership | backups] [options]
 
   store          the store alone (the default)
   control-plane  store, API servers, controllers, scheduler and kubelets
   membership     servers that join, lose their disks and rotate their keys
+  backups        copies of the store and of volumes, restores, and the verdict of status
 
   --seeds N      the number of seeds (2000; with --minutes, no limit)
   --from S       the first seed (1)
@@ -151,7 +152,7 @@ async function runCalibration(): Promise<boolean> {
       ? await calibrate({
           subject,
           seeds,
-          bugs: (subject === 'store' ? plantedBugs : membershipBugs).filter(isChosen),
+          bugs: bugsBySubject[subject].filter(isChosen),
           signal,
           progress,
         })

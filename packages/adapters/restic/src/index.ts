@@ -10,3 +10,4 @@
 export { createRestic, type Restic } from './create-restic.ts';
 export { checkRepositoryUrl, parseCredentials, type Repository, requireCredentials } from './repository.ts';
 export type { Snapshot } from './snapshots.ts';
+export type { ResticResult, ResticRun, ResticRunner } from './spawn-restic.ts';

@@ -14,7 +14,6 @@ export interface ResticOptions {
 export interface ResticCall extends Omit<ResticRun, 'env' | 'signal'> {
   /** Continues 'cannot ...'. */
   readonly what: string;
-  readonly timeoutMs?: number;
 }
 
 /** `backup` has saved a snapshot, but could not read all files. */
@@ -25,20 +24,19 @@ export async function runRestic(repository: Repository, options: ResticOptions, 
   requireCredentials(repository);
   const { url, password, credentials } = repository;
   const { cacheDirectory, signal, run = spawnRestic } = options;
-  const { what: action, timeoutMs, ...rest } = call;
+  const { what: action, ...rest } = call;
   const what = `${action} ${url}`;
-  const timeout = timeoutMs === undefined ? undefined : AbortSignal.timeout(timeoutMs);
   const cache = cacheDirectory === undefined ? ['--no-cache'] : ['--cache-dir', cacheDirectory];
   const result = await run({
     ...rest,
     args: ['--quiet', ...cache, ...call.args],
     env: { ...credentials, RESTIC_REPOSITORY: url, RESTIC_PASSWORD: password },
-    signal: AbortSignal.any([signal, timeout].filter((each) => each !== undefined)),
+    signal,
   });
   if (signal?.aborted) throw new CodedError('cancelled', `${what}: it was cancelled`);
   if (!result)
     throw new CodedError('no-restic', `${what}: the program restic is missing. Install it: apt-get install restic`);
-  if (timeout?.aborted) throw failure(what, `${result.stderr}\nno answer in time`);
+  if (result.isTimedOut) throw failure(what, `${result.stderr}\nno answer in time`);
   if (result.code === incomplete && call.args[0] === 'backup') requireWhole(what, result);
   else if (result.code !== 0) throw failure(what, result.stderr);
   return result.stdout;

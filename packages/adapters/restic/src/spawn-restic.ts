@@ -13,6 +13,8 @@ export interface ResticRun {
   /** The descriptor of an open file, or how many bytes to read and drop. Absent: the output is returned. */
   readonly output?: number | { readonly dropBytes: number } | undefined;
   readonly signal?: AbortSignal | undefined;
+  /** After this time, the program is ended as by the signal. */
+  readonly timeoutMs?: number | undefined;
 }
 
 export interface ResticResult {
@@ -23,6 +25,7 @@ export interface ResticResult {
   readonly stderr: string;
   /** The first error that is not about a file that has vanished. Such files are usual in a directory in use. */
   readonly fileError?: string | undefined;
+  readonly isTimedOut?: boolean | undefined;
 }
 
 /** Resolves when the program has ended, also after the signal. Undefined if it is not installed. */
@@ -48,7 +51,7 @@ export const spawnRestic: ResticRunner = async (run) => {
   }
 };
 
-function resultOf(child: ChildProcess, { output, signal }: ResticRun): Promise<ResticResult | undefined> {
+function resultOf(child: ChildProcess, { output, signal, timeoutMs }: ResticRun): Promise<ResticResult | undefined> {
   let [stdout, stderr, unfinishedLine] = ['', '', ''];
   let fileError: string | undefined;
   let bytesLeft = typeof output === 'object' ? output.dropBytes : undefined;
@@ -74,17 +77,19 @@ function resultOf(child: ChildProcess, { output, signal }: ResticRun): Promise<R
     unfinishedLine = lines.pop() ?? '';
     fileError ??= lines.find(isFileError);
   });
+  const timeout = timeoutMs === undefined ? undefined : AbortSignal.timeout(timeoutMs);
+  timeout?.addEventListener('abort', stop);
   if (signal?.aborted) stop();
   signal?.addEventListener('abort', stop);
   return new Promise<ResticResult | undefined>((resolve, reject) => {
     child.on('error', (error: NodeJS.ErrnoException) => (error.code === 'ENOENT' ? resolve(undefined) : reject(error)));
     child.once('close', (code) => {
       const hasReadEnough = bytesLeft !== undefined && bytesLeft <= 0;
-      resolve({ code: hasReadEnough ? 0 : code, stdout, stderr, fileError });
+      resolve({ code: hasReadEnough ? 0 : code, stdout, stderr, fileError, isTimedOut: timeout?.aborted });
     });
   }).finally(() => {
     clearTimeout(killer);
-    signal?.removeEventListener('abort', stop);
+    for (const each of [signal, timeout]) each?.removeEventListener('abort', stop);
   });
 }
 

@@ -21,6 +21,7 @@ export {
   watchOf,
   watchSelf,
 } from './controller.ts';
+export { localVolume } from './local-path/local-volume.ts';
 export { createControllers, createOwnControllers } from './registry.ts';
 export type { RootCaOptions } from './root-ca/root-ca.ts';
 export type { LoadBalancerAddresses } from './service-load-balancer/reconcile.ts';

@@ -10,7 +10,7 @@ export { readAuthentication } from './access/read-authentication.ts';
 export { readAuthorization } from './access/read-authorization.ts';
 export { readProxyCa } from './access/read-request-header.ts';
 export { deliveryLimits } from './audit/delivery-limits.ts';
-export { type BackupContents, type BackupList, backupPaths } from './backup/backup-api.ts';
+export { answerNode, type BackupContents, type BackupList, backupPaths } from './backup/backup-api.ts';
 export { type BackupFile, backupFilesIn } from './backup/backup-files.ts';
 export { checkBackupOptions, defaultBackupDirectory } from './backup/backup-options.ts';
 export type { CopyList } from './backup/list-copies.ts';

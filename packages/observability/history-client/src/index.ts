@@ -12,3 +12,4 @@ export { changedFields, formatField } from './changed-fields.ts';
 export { compareMoments, type ObjectDifference } from './compare-moments.ts';
 export { diffObjects, type Hunk } from './diff-objects.ts';
 export type { UndeletePlan } from './undelete/plan.ts';
+export { planUndelete } from './undelete/plan-undelete.ts';

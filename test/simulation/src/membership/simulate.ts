@@ -1,5 +1,6 @@
 import { sleep } from '@trireme/ports';
 import type { SimulateOptions, SimulationReport } from '../simulate.ts';
+import { reportSeed } from '../world/seed-world.ts';
 import { runAgent } from './agent.ts';
 import { createChecks, unfinishedRotation } from './checks.ts';
 import { inflictFaults } from './faults.ts';
@@ -13,22 +14,13 @@ const faultsMs = 30_000;
 const recoveryMs = 180_000;
 
 /** Founds a cluster, lets members join and keys rotate under faults, and then expects a complete cluster without a rotation. */
-export async function simulate(seed: number, { trace, members = 3 }: SimulateOptions = {}): Promise<SimulationReport> {
+export function simulate(seed: number, { trace, members = 3 }: SimulateOptions = {}): Promise<SimulationReport> {
   const world = createWorld(seed, trace);
-  const stray = (error: unknown): void => world.fail('stray-rejection', String((error as Error)?.stack ?? error));
-  process.on('unhandledRejection', stray);
-  await run(world, members).catch(stray);
-  process.off('unhandledRejection', stray);
-  const { loop, digest, network, violation, counts } = world;
-  return {
-    seed,
-    digest: digest.value,
-    events: loop.events,
-    virtualMs: loop.monotonic(),
-    messages: network.messages,
-    violation,
-    counts,
-  };
+  return reportSeed(
+    world,
+    () => run(world, members),
+    () => world.network.messages,
+  );
 }
 
 async function run(world: World, size: number): Promise<void> {
@@ -66,7 +58,7 @@ async function run(world: World, size: number): Promise<void> {
       await sleep(loop, 500);
     isDone = true;
   })();
-  if (await loop.run(() => isDone || world.violation !== undefined, faultsMs + recoveryMs)) return;
+  if (await loop.run(() => isDone || world.violation() !== undefined, faultsMs + recoveryMs)) return;
   const late = `${recoveryMs / 1000} s after the last fault`;
   if (checks.isComplete() && unfinished()) world.fail('rotations-end', `${late}, ${unfinished()}`);
   else

@@ -1,13 +1,12 @@
 import { describe, expect, it } from 'vitest';
 import { switchedBugs } from '../control-plane/calibrate.ts';
 import { checkApplies } from '../run/calibrate.ts';
-import { plantedBugs } from './index.ts';
-import { membershipBugs } from './membership.ts';
+import { bugsBySubject, plantedBugs } from './index.ts';
 
 // Part of the quick tests, so that moving production code shows a broken bug at once.
 describe('planted bugs', () => {
   it('match the present source, each edit exactly once', async () => {
-    for (const bug of [...plantedBugs, ...membershipBugs, switchedBugs]) await checkApplies(bug);
+    for (const bug of [...Object.values(bugsBySubject).flat(), switchedBugs]) await checkApplies(bug);
     expect(plantedBugs.length).toBeGreaterThanOrEqual(20);
     expect(new Set(plantedBugs.map(({ name }) => name)).size).toBe(plantedBugs.length);
   });

@@ -1,13 +1,15 @@
+import { backupBugs } from './backups.ts';
 import { diskBugs } from './disk.ts';
 import { electionBugs } from './elections.ts';
 import { integrityBugs } from './integrity.ts';
 import { leaseBugs } from './leases.ts';
+import { membershipBugs } from './membership.ts';
 import type { PlantedBug } from './plant.ts';
 import { readBugs } from './reads.ts';
 import { replicationBugs } from './replication.ts';
 import { stateBugs } from './state.ts';
 
-/** All bugs that the simulation must find. */
+/** All bugs that the simulation of the store must find. */
 export const plantedBugs: readonly PlantedBug[] = [
   ...electionBugs,
   ...replicationBugs,
@@ -17,3 +19,6 @@ export const plantedBugs: readonly PlantedBug[] = [
   ...leaseBugs,
   ...integrityBugs,
 ];
+
+/** The bugs that run in a process of their own. */
+export const bugsBySubject = { store: plantedBugs, membership: membershipBugs, backups: backupBugs };

@@ -33,11 +33,15 @@ const seedsPerChunk = 25;
 const seedLimitMs = 600_000;
 const memoryMb = 1_024;
 
-/** Options of Node. Most objects of a control plane live as long as their seed, so a large young generation saves copying. */
+/** Most objects of a whole cluster live as long as their seed, so a large young generation saves copying. */
+const youngGeneration = ['--single-threaded-gc', '--min-semi-space-size=64', '--max-semi-space-size=64'];
+
+/** Options of Node. */
 export const simulationFlags: Readonly<Record<SubjectName, readonly string[]>> = {
   store: [],
   membership: [],
-  'control-plane': ['--single-threaded-gc', '--min-semi-space-size=64', '--max-semi-space-size=64'],
+  backups: youngGeneration,
+  'control-plane': youngGeneration,
 };
 
 /** Runs seeds in one process per core. */

@@ -1,6 +1,5 @@
 import { Worker } from 'node:worker_threads';
-import { plantedBugs } from '../planted/index.ts';
-import { membershipBugs } from '../planted/membership.ts';
+import { bugsBySubject } from '../planted/index.ts';
 import { type PlantedBug, plant } from '../planted/plant.ts';
 import type { PlanOptions } from '../world/choose-plan.ts';
 import { loadSubject, type SubjectName } from './subjects.ts';
@@ -17,7 +16,9 @@ export interface Chunk {
 
 /** The planted bug that this process runs with. It comes from the command line, because modules are loaded once. */
 const name = process.argv[3];
-const bug: PlantedBug | undefined = [...plantedBugs, ...membershipBugs].find((planted) => planted.name === name);
+const bug: PlantedBug | undefined = Object.values(bugsBySubject)
+  .flat()
+  .find((planted) => planted.name === name);
 if (name && !bug) throw new Error(`there is no planted bug '${name}'`);
 const planting = bug && plant(bug);
 // Load the subject only now, so that it contains the bug.

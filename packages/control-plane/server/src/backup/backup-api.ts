@@ -72,10 +72,10 @@ export function backupRoutes(
 }
 
 /** Tells a node what to back up. A node without volumes does not learn the credentials. */
-async function answerNode(
-  settings: ServerBackups,
+export async function answerNode(
+  settings: Pick<ServerBackups, 'keeper' | 'host' | 'volumeIntervalMs'>,
   client: ApiClient,
-  { peer: { certificate } }: MemberRequest,
+  { peer: { certificate } }: Pick<MemberRequest, 'peer'>,
 ): Promise<HttpResponse> {
   const nodeName = /^system:node:(.+)$/.exec(certificate?.commonName ?? '')?.[1];
   if (!nodeName || !certificate?.organizations.includes('system:nodes'))

@@ -21,6 +21,7 @@ export { createNodeAgent, type NodeAgent } from './kubelet.ts';
 export type { NodePorts } from './kubelet-options.ts';
 export { type SuspendedNode, type SuspendOptions, type Suspension, suspendPods } from './node/suspend-pods.ts';
 export type { SimulatedNodeHooks } from './simulated-node-hooks.ts';
+export { preparePath } from './volumes/claim-path.ts';
 export {
   createVolumeKeeper,
   type FetchAnswer,

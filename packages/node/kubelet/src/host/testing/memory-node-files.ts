@@ -13,6 +13,8 @@ import { contentOf, createMemoryTree, type Inode, type MemoryTree, statOf } from
 export interface MemoryNodeFiles extends NodeFiles {
   /** The content of a file as text; undefined if it does not exist. Follows links. */
   text(path: string): string | undefined;
+  /** As `list`, but at once. Undefined if there is no such directory. */
+  namesIn(path: string): readonly string[] | undefined;
   /** All existing paths, sorted. */
   paths(): readonly string[];
   /** The mount points, sorted. */
@@ -69,6 +71,7 @@ export function createMemoryNodeFiles(): MemoryNodeFiles {
       const file = tree.lookup(path);
       return file?.type === 'file' ? fromUtf8(contentOf(file)) : undefined;
     },
+    namesIn: (path) => (tree.lookup(path)?.type === 'directory' ? tree.children(path) : undefined),
     paths: () => [...tree.paths].sort(),
     mounts: () => [...mounted].sort(),
     appendLog(path, stream, line, timeMs) {

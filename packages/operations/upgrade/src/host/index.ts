@@ -1,0 +1,5 @@
+/** The driver and the worker of an upgrade on any ports, for the simulation. */
+
+export type { Part } from '../cluster-view.ts';
+export { type DriverPorts, driveUpgrade } from './drive-upgrade.ts';
+export { restartWithChecks } from './restart-with-checks.ts';

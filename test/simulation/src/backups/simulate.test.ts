@@ -1,0 +1,19 @@
+import { describe, expect, it } from 'vitest';
+import { runSeeds } from '../run/run-seeds.ts';
+import { describeSummary, summarize } from '../run/summary.ts';
+
+const seeds = Math.ceil(Number(process.env.TRIREME_SEEDS ?? 80) / 4);
+
+describe('backups under faults', () => {
+  it(`keep their guarantees in ${seeds} seeds`, async ({ signal }) => {
+    const startedMs = performance.now();
+    const tally = await runSeeds({ subject: 'backups', from: 1, seeds, workers: 1, signal });
+    const again = (seed: number): string => `npm run simulate -- backups --seed ${seed} --trace`;
+    const text = describeSummary(summarize(tally, []), (performance.now() - startedMs) / 1000, again);
+    console.log(text);
+    expect(tally.failures, text).toEqual([]);
+    // Guards against a simulation in which nothing is lost or restored, which would pass too.
+    const events = ['restores', 'recoveries', 'claims restored', 'volumes accepted', 'upgrades that end'];
+    expect([...events, 'verdicts at-risk', 'healed clusters'].filter((name) => !tally.counts[name])).toEqual([]);
+  });
+});
