@@ -62,7 +62,7 @@ function needsLocalWorker({ role, isLocal, version: running }: Part, version: st
 }
 
 /** True if a restart to or from `version` has not ended, so that the part runs a program that has passed no check. */
-export function isUnchecked({ state }: Part, version: string): boolean {
+function isUnchecked({ state }: Part, version: string): boolean {
   return state?.job?.state === 'stuck' && state.job.version === version;
 }
 

@@ -18,7 +18,7 @@ import { defaults } from '@trireme/settings';
 import type { Identity } from '../identify.ts';
 import type { ServerOptions } from '../server-options.ts';
 import type { DiskMember } from '../start-disk-member.ts';
-import { backupFileName, backupFilesIn } from './backup-files.ts';
+import { backupFileName, backupFilesIn, requireBackupDirectory } from './backup-files.ts';
 import { defaultBackupDirectory, readBackupFlags } from './backup-options.ts';
 import { clusterMark, derivedKeys } from './passphrase.ts';
 import { runInChild } from './run-in-child.ts';
@@ -62,6 +62,7 @@ export function createServerBackups(
     files: {
       times: () => backupFilesIn(directory).flatMap((file) => (file.series === series ? [file.takenAtMs] : [])),
       async save(takenAtMs, passphrase, signal) {
+        if (options.backupDir !== undefined) requireBackupDirectory(directory, dataDir);
         await prepareDirectory(directory, series);
         for (const place of [directory, dataDir]) await requireRoom(place, neededBytes(store.status().dataBytes));
         const file = pathOf(takenAtMs);
