@@ -11,7 +11,7 @@ const dataRoot = '/var/lib/trireme';
 
 const ownNames: Readonly<Record<ServicePart, RegExp>> = {
   server:
-    /^(log|state|pki|logs|run|backups|restic-cache|rehearsal|restoring|upgrade|admin\.kubeconfig|(member|next-start|last-run|settings|backup-copy)\.json|before-[a-z]+-\d.*)$/,
+    /^(log|state|pki|logs|run|history|backups|restic-cache|rehearsal|restoring|upgrade|admin\.kubeconfig|(member|next-start|last-run|settings|address|backup-copy|backup-directory)\.json|before-[a-z]+-\d.*)$/,
   agent: /^nodes$/,
 };
 
