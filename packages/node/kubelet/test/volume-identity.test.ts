@@ -321,3 +321,18 @@ it('holds pods back from the empty mount point of a local volume that an adminis
   await db.files.remove(/Mount its disk.* rm (\S+)$/.exec(db.events().at(-1) ?? '')?.[1] ?? '/nothing');
   expect(await db.starts()).toBe(true);
 });
+
+it('names a directory with data whose PersistentVolume a restore has taken back', async () => {
+  const db = await usedDatabase();
+  const marker = utf8(db.files.text(`${path}.identity`) ?? '');
+  for (const name of ['pvc-lost', 'pvc-empty']) {
+    await db.files.makeDirectory(`${directory}/${name}`);
+    await db.files.writeFile(`${directory}/${name}.identity`, marker);
+  }
+  await db.write('newer', `${directory}/pvc-lost`);
+  await db.time.advance(90_000);
+  expect(db.volumeKeeper?.strays()).toEqual([`${directory}/pvc-lost`]);
+  await db.files.remove(`${directory}/pvc-lost`);
+  await db.time.advance(90_000);
+  expect(db.volumeKeeper?.strays()).toEqual([]);
+});

@@ -58,7 +58,7 @@ export async function askNodes(
   };
 }
 
-type KubeletFacts = Pick<NodeStatus, 'clockOffsetMs' | 'certificateExpiresMs' | 'problem'> & {
+type KubeletFacts = Pick<NodeStatus, 'clockOffsetMs' | 'certificateExpiresMs' | 'strayVolumes' | 'problem'> & {
   readonly copies?: NodeCopies;
 };
 
@@ -82,7 +82,9 @@ async function askKubelet(transport: HttpTransport, name: string): Promise<Kubel
   const { value } = scrape;
   const shownMs = value('trireme_node_time_seconds', 1000);
   const leftMs = value('kubelet_certificate_manager_client_ttl_seconds', 1000);
+  const strayVolumes = scrape.all('trireme_volume_stray').flatMap(({ labels }) => labels.path ?? []);
   return {
+    ...(strayVolumes.length > 0 && { strayVolumes }),
     clockOffsetMs: shownMs === undefined ? undefined : Math.round(clockOffset(shownMs, answer)),
     certificateExpiresMs: leftMs === undefined ? undefined : Math.round(answer.receivedMs + leftMs),
     copies: nodeCopiesOf(scrape),

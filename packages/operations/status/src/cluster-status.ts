@@ -115,6 +115,8 @@ export interface NodeStatus {
   readonly hasDiskPressure?: boolean | undefined;
   /** Its clock minus this machine's. */
   readonly clockOffsetMs?: number | undefined;
+  /** The directories with data that no PersistentVolume names. */
+  readonly strayVolumes?: readonly string[] | undefined;
   readonly certificateExpiresMs?: number | undefined;
   /** Why it is not Ready, or why its kubelet could not be asked. */
   readonly problem?: string | undefined;

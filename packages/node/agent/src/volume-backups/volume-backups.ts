@@ -59,6 +59,9 @@ export function createVolumeBackups(
     countFailure: addCopyMetrics(metrics, work, copies),
   };
   const keeper = deps.keeperOf?.(createMissingVolumes(shared));
+  metrics.reading('trireme_volume_stray', '1 for a directory with data that no PersistentVolume names.', 'gauge', () =>
+    (keeper?.strays() ?? []).map((path) => [1, { path }] as const),
+  );
   const copier = createCopyKeeper({ ...shared, requireIntact: async (name) => keeper?.requireIntact(name) }, signal);
   const parts = { ...shared, nodeName: place.nodeName, keeper, copier };
   return { keeper, keep: copier.keep, perform: (command) => perform(parts, command) };

@@ -122,6 +122,7 @@ it.each<[string, ClusterFacts, string, RegExp?]>([
   ['an old repair', third({ health: { repairedAtMs: nowMs - 2 * dayMs } }), 'healthy', /^$/],
   ['a store near its quota', all({ health: { quota: { usedBytes: 9, limitBytes: 10 } } }), 'at-risk', /quota/],
   ['a fast member', third({ clockOffsetMs: 600_000 }), 'at-risk', /^The clock of member s3 is 10m\S* ahead[^\n]*$/],
+  ['data without a volume', withNode({ strayVolumes: ['/pvc-1'] }), 'at-risk', /n1 has data that no .* \/pvc-1\./],
   ['a slow node', withNode({ clockOffsetMs: -60_000 }), 'at-risk', /node n1 is \S+ behind/],
   ['a wrong laptop', all({ clockOffsetMs: 60_000 }), 'healthy', /this machine is \S+ behind/],
   ['an expiring CA', all({ health: { cas: inDays(100) } }), 'at-risk', /^A CA[^\n]*100 days[^\n]*rotate-ca$/],

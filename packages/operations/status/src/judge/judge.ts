@@ -8,7 +8,7 @@ import { checkMajority } from './majority.ts';
 import { checkKeeper, checkMembers, checkNodes, checkProcesses, checkVersions } from './parts.ts';
 import { checkAlarms, checkDiskSpeed, checkFreeSpace, checkRepairs } from './storage.ts';
 import { checkCertificates, checkClocks } from './times.ts';
-import { checkVolumes } from './volumes.ts';
+import { checkStrayVolumes, checkVolumes } from './volumes.ts';
 
 const checks: readonly Check[] = [
   checkMajority,
@@ -26,6 +26,7 @@ const checks: readonly Check[] = [
   checkClocks,
   checkCertificates,
   checkVolumes,
+  checkStrayVolumes,
   checkBackups,
   checkClaims,
   checkVersions,

@@ -1,5 +1,5 @@
 import { restoredReason } from '@trireme/rules/volumes';
-import { type Check, findingsOf } from './finding.ts';
+import { type Check, findingsOf, namesOf } from './finding.ts';
 
 const { warning } = findingsOf('claim');
 
@@ -16,3 +16,12 @@ export const checkVolumes: Check = ({ claims = [], nodes, nodesProblem, runtime 
       `The claim ${name} ${state}. ${loss.message} ${loss.remedy.replaceAll(': trireme ', ': ./trireme ')}`,
     );
   });
+
+export const checkStrayVolumes: Check = ({ nodes }) =>
+  nodes.flatMap(({ name, strayVolumes = [] }) =>
+    strayVolumes.length === 0
+      ? []
+      : warning(
+          `The node ${name} has data that no PersistentVolume names: ${namesOf(strayVolumes.map((path) => ({ name: path })))}. After a restore of the cluster, its claim may be using an empty or older volume. Copy the files that you need, then delete or move the directory.`,
+        ),
+  );

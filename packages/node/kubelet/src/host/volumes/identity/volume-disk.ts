@@ -12,6 +12,8 @@ export interface VolumePlaces {
 /** The directories and markers of a node's volumes, by the name of the volume. */
 export interface VolumeDisk {
   pathOf(name: string): string;
+  /** The volumes that have a marker. */
+  names(): Promise<readonly string[]>;
   /** Undefined if it is absent or damaged. */
   marker(name: string): Promise<VolumeMarker | undefined>;
   /** Resolves when the marker survives a power cut. */
@@ -25,7 +27,9 @@ export interface VolumeDisk {
   hasFilesElsewhere(name: string, path: string): Promise<boolean>;
 }
 
-export const markerPathOf = (volumePath: string): string => `${volumePath}.identity`;
+const markerSuffix = '.identity';
+
+export const markerPathOf = (volumePath: string): string => volumePath + markerSuffix;
 
 const maxMarkerBytes = 65_536;
 
@@ -49,6 +53,10 @@ export function createVolumeDisk(files: NodeFiles, { directory, podsDirectory }:
   return {
     pathOf,
     look,
+    names: async () =>
+      (await files.list(directory)).flatMap((name) =>
+        name.endsWith(markerSuffix) ? name.slice(0, -markerSuffix.length) : [],
+      ),
     async marker(name) {
       const bytes = await files.readFile(markerPathOf(pathOf(name)), maxMarkerBytes);
       return bytes && parseMarker(fromUtf8(bytes));

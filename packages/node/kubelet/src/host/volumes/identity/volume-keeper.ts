@@ -20,6 +20,11 @@ export interface VolumeKeeper {
   followOpened(): Promise<void>;
   /** Records and reports the state of all volumes of the node, also of those without a pod. On a new disk it fetches them. */
   checkAll(): Promise<void>;
+  /**
+   * The directories with data that no PersistentVolume of this node named at the last `checkAll`. A restore of the store can have taken
+   * back their creation or their move, so that the claim now uses an empty or older volume on another node.
+   */
+  strays(): readonly string[];
   /** Throws unless the directory is the volume. A copy of any other directory would count as the newest. */
   requireIntact(name: string): Promise<void>;
   /** For a person's restore: the directory at `path` is about to be renamed to that of the volume. */
@@ -78,6 +83,8 @@ export function createVolumeKeeper(deps: KeeperDeps, places: VolumePlaces): Volu
   const opened = new Map<string, boolean | undefined>();
   const restored = new Set<string>();
 
+  let strays: readonly string[] = [];
+
   const recheck = (name: string): Promise<boolean> =>
     mutex.run(name, async () => {
       const facts = await ledger.facts(name);
@@ -112,8 +119,11 @@ export function createVolumeKeeper(deps: KeeperDeps, places: VolumePlaces): Volu
     },
     async checkAll() {
       for (const name of opened.keys()) if (!(await disk.marker(name))) opened.delete(name);
-      for (const name of await deps.copies.names()) await checkOne(name);
+      const names = await deps.copies.names();
+      for (const name of names) await checkOne(name);
+      strays = await findStrays(parts, new Set(names));
     },
+    strays: () => strays,
     requireIntact: (name) =>
       mutex.run(name, async () => {
         const decision = decideVolume(await ledger.facts(name, await deps.records.read(name)));
@@ -207,6 +217,14 @@ async function check(parts: Parts, name: string): Promise<void> {
     return decision.type === 'fetch' && !facts.marker && !facts.isMounted ? volume : undefined;
   });
   if (lost) await fetchCopy(parts, lost);
+}
+
+async function findStrays({ disk, records }: Parts, known: ReadonlySet<string>): Promise<readonly string[]> {
+  const paths: string[] = [];
+  for (const name of (await disk.names()).filter((each) => !known.has(each)))
+    if (!(await records.read(name)) && (await disk.look(disk.pathOf(name)))?.isEmpty === false)
+      paths.push(disk.pathOf(name));
+  return paths;
 }
 
 async function accept(parts: Parts, name: string, wantsEmpty: boolean): Promise<void> {
