@@ -48,6 +48,8 @@ export interface IssueOptions {
   readonly validDays: number;
   /** Milliseconds since the epoch. The certificate is valid from five minutes earlier, so that slow clocks accept it. */
   readonly nowMs: number;
+  /** An earlier start of its validity. */
+  readonly validFromMs?: number | undefined;
 }
 
 const ecdsaWithSha256 = '1.2.840.10045.4.3.2';
@@ -139,6 +141,7 @@ interface SigningInput {
   readonly extensions: readonly Extension[];
   readonly validDays: number;
   readonly nowMs: number;
+  readonly validFromMs?: number | undefined;
 }
 
 function signCertificate(input: SigningInput): string {
@@ -153,7 +156,7 @@ function signCertificate(input: SigningInput): string {
     signature: algorithm,
     issuer: issuerName,
     validity: new Validity({
-      notBefore: wholeSeconds(input.nowMs - clockSlackMs),
+      notBefore: wholeSeconds(input.validFromMs ?? input.nowMs - clockSlackMs),
       notAfter: wholeSeconds(input.nowMs + input.validDays * dayMs),
     }),
     subject: nameOf(input.subject),

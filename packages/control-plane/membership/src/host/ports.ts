@@ -18,6 +18,8 @@ export interface CertificateSpec {
   readonly subject: Subject;
   readonly usages: readonly ('server' | 'client')[];
   readonly names?: HostNames;
+  /** Default: shortly before it is issued. */
+  readonly validFromMs?: number | undefined;
 }
 
 /** Creates keys, and signs and reads certificates. All texts are PEM. A certificate is valid from shortly before `nowMs`. */

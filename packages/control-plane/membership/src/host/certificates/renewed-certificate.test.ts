@@ -47,6 +47,20 @@ it('a running process replaces its certificate before it expires', async () => {
   expect(new X509Certificate(tls().cert).verify(new X509Certificate(ca.certificatePem).publicKey)).toBe(true);
 });
 
+it('a server whose clock jumps past the end of its certificate stays valid for clients with a right clock', async () => {
+  const rightMs = Date.UTC(2026, 0);
+  const { ca } = await createSecrets('c', createSeededRandom(1), rightMs);
+  const spec = { subject: { commonName: 'kube-apiserver' }, usages: ['server'] as const };
+  const at = async (ms: number) => {
+    const { certificatePem } = await ensureCertificate({ pki, files }, 'apiserver', ca, spec, ms);
+    const { validFromDate, validToDate } = new X509Certificate(certificatePem);
+    return [validFromDate, validToDate].map((date) => Math.round((date.getTime() - rightMs) / dayMs) + 0);
+  };
+  await at(rightMs);
+  expect(await at(rightMs + 425 * dayMs)).toEqual([0, 790]);
+  expect(await at(rightMs + 2000 * dayMs)).toEqual([1541, 2365]);
+});
+
 it("keeps the kubelets' CA until the cluster's CA changes", async () => {
   const [own, other] = [
     await createSecrets('c', createSeededRandom(1), 0),

@@ -1,5 +1,5 @@
 import { RetryLoop } from '@trireme/async';
-import { messageOf } from '@trireme/base';
+import { dayMs, messageOf } from '@trireme/base';
 import type { Logger, Time } from '@trireme/ports';
 import { type ClusterSecrets, caBundle, peerCaBundle } from '../../secrets/cluster-secrets.ts';
 import type { Ca, CertifiedKey } from '../../secrets/pem.ts';
@@ -102,7 +102,24 @@ export function ensureCertificate(
     kept.subject.commonName === commonName &&
     kept.subject.organizations.toSorted().join() === organizations.toSorted().join() &&
     kept.serves(spec.names ?? {}, nowMs);
-  return keptOrCreated(deps, name, isGood, () => deps.pki.issue(ca, spec, nowMs));
+  const validFromMs = spec.usages.includes('client') ? undefined : startAfterGap(deps, name, nowMs);
+  return keptOrCreated(deps, name, isGood, () => deps.pki.issue(ca, { ...spec, validFromMs }, nowMs));
+}
+
+/** With its year, a certificate then stays within the 825 days that macOS accepts. */
+const maxBackdateMs = 459 * dayMs;
+
+/**
+ * A certificate that has expired without a renewal means that the machine was off, or that its clock has jumped ahead. Its successor
+ * also covers the past, so that clients with a right clock accept it. Undefined if the kept certificate has not expired.
+ */
+function startAfterGap(
+  { pki, files }: Pick<CertificateDeps, 'pki' | 'files'>,
+  name: string,
+  nowMs: number,
+): number | undefined {
+  const kept = pki.readCertificate(files.read(`${name}.crt`) ?? '');
+  return kept && kept.notAfterMs < nowMs ? Math.max(kept.notBeforeMs, nowMs - maxBackdateMs) : undefined;
 }
 
 /** The certificate and key in the files of `name` if `isGood` accepts them. Otherwise creates and saves new ones. */
