@@ -70,8 +70,8 @@ async function cutPower(scene: Scene): Promise<string> {
 }
 
 async function replaceMachine(scene: Scene): Promise<string> {
-  const { m1, m3, guests, writer, follow } = scene;
-  for (const guest of guests) await guest.type('sudo trireme setup --backup-repository /mnt/nas/repository');
+  const { m1, m3, writer, follow } = scene;
+  await m1.type('sudo trireme backup repository set /mnt/nas/repository');
   // Rows after the last copy would be lost with the disk, and a copy under writes may be torn.
   await writer.stop();
   await m1.type(`sudo trireme backup save-claim ${databaseClaim}`);

@@ -28,7 +28,7 @@ export function createRowWriter(addresses: readonly string[]): RowWriter {
       // Only with `extra` does a commit survive a power cut.
       const sql = `pragma synchronous = extra; insert into rows values (${id}); select 'stored';`;
       if ((await ask(addressFor(id), sql).catch(() => '')) === 'stored\n') acknowledged.push(id);
-      await sleep(500);
+      await sleep(1000);
     }
   };
   return {
