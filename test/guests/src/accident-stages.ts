@@ -1,4 +1,4 @@
-import { deepEqual, equal, match, notEqual, ok } from 'node:assert/strict';
+import { deepEqual, equal, match } from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { consoleBlocks, lastReleaseCommit } from '@trireme/machines';
 import { eventually } from '@trireme/programs';
@@ -14,6 +14,7 @@ interface Scene extends Rig {
 
 const kubectl = 'sudo trireme kubectl';
 const waitLimit = `--timeout=${limitMs / 1000}s`;
+const labelDataDisk = (label: string): string => `sudo e2label /dev/ubdb ${label}`;
 
 /** A cluster of the last release gets a database, is upgraded, and has accidents. A client writes rows all the time. */
 export function accidentStages(rig: Rig): readonly Stage[] {
@@ -25,13 +26,14 @@ export function accidentStages(rig: Rig): readonly Stage[] {
     'cut the power of all, with late addresses': cutPower,
     'replace the machine of the database': replaceMachine,
     'reboot the machine of the database': reboot,
-    'boot a server without its data disk': bootWithoutDataDisk,
+    'boot a server without its data disk': loseDataDiskWithOldUnits,
+    'the same, after setup has written new units': loseDataDiskWithNewUnits,
   }).map(([name, run]) => ({ name, run: () => run(scene) }));
 }
 
 async function setUp({ m1, nas, follow, untilAllReady }: Scene): Promise<string> {
-  await m1.type('sudo tee -a /etc/fstab', '/dev/ubdb /var/lib/trireme ext4 nofail,x-systemd.device-timeout=30s 0 2\n');
-  await m1.type('sudo systemctl daemon-reload && sudo mount --mkdir /var/lib/trireme');
+  await m1.type('sudo tee -a /etc/fstab', 'LABEL=data /var/lib/trireme ext4 nofail,x-systemd.device-timeout=30s 0 2\n');
+  await m1.type(`${labelDataDisk('data')} && sudo systemctl daemon-reload && sudo mount --mkdir /var/lib/trireme`);
   offerProgram(nas, 'trireme-old');
   await follow(consoleBlocks(readGuide(lastReleaseCommit), 'Set up').flat());
   return (await untilAllReady()).join(', ');
@@ -81,6 +83,9 @@ async function replaceMachine(scene: Scene): Promise<string> {
   const rows = await writer.expectNoLostRow();
   deepEqual(await databaseEvents(m3), ['data'], 'the database has started on an empty volume');
   await expectSameCluster(scene);
+  const [, accept] = /(trireme volume accept [\w/-]+)/.exec(await m1.type('sudo trireme status')) ?? [];
+  equal(accept, `trireme volume accept ${databaseClaim}`, 'status does not say that the volume came from a copy');
+  await m1.type(`sudo ${accept}`);
   return rows;
 }
 
@@ -94,22 +99,30 @@ async function reboot(scene: Scene): Promise<string> {
   return `the pod stopped in order; ${rows}`;
 }
 
-async function bootWithoutDataDisk(scene: Scene): Promise<string> {
+/** An upgrade keeps the units, so the server starts without its mount. */
+function loseDataDiskWithOldUnits(scene: Scene): Promise<string> {
+  return bootWithoutDataDisk(scene, /server of this machine waits for the data/);
+}
+
+async function loseDataDiskWithNewUnits(scene: Scene): Promise<string> {
+  await scene.m1.type('sudo trireme setup');
+  return await bootWithoutDataDisk(scene, /Dependency failed for trireme-server/);
+}
+
+/** The disk is hidden by another label. `refusal` is the line of the journal after which nothing more happens. */
+async function bootWithoutDataDisk(scene: Scene, refusal: RegExp): Promise<string> {
   const { m1, writer, boot } = scene;
-  await m1.shutDown();
-  await m1.powerOn({ withoutDataDisk: true });
-  await m1.untilReachable();
-  await untilLogged(m1, /Timed out waiting for device dev-ubdb/);
-  await sleep(60_000);
-  equal(await m1.type('sudo find /var/lib/trireme -type f'), '');
-  equal(await m1.type('ss -Hltn sport = 6443'), '');
-  const { code, stdout, stderr } = await m1.run('sudo trireme status');
-  notEqual(code, 0);
-  ok(/mount/.test(stdout + stderr), `status does not name the cause:\n${stderr}${stdout}`);
+  await m1.type(labelDataDisk('hidden'));
   await m1.shutDown();
   await boot(m1);
+  await untilLogged(m1, refusal);
+  const { stdout, stderr } = await m1.run('sudo trireme status');
+  match(stdout + stderr, /mount/i);
+  equal(await m1.type('sudo find /var/lib/trireme -type f'), '');
+  equal(await m1.type('ss -Hltn sport = 6443'), '');
+  await m1.type(`${labelDataDisk('data')} && sudo mount /var/lib/trireme`);
   await expectSameCluster(scene);
-  return `it founded nothing; ${await writer.expectNoLostRow()}`;
+  return `it founded nothing, and went on after the mount; ${await writer.expectNoLostRow()}`;
 }
 
 /** All are ready at their own addresses, and each server has the Secret of the guide. */

@@ -19,8 +19,8 @@ export interface Guest {
   type(line: string, input?: string): Promise<string>;
   /** The messages of the kernel and the journal since the last `powerOn`. */
   journal(): string;
-  /** Returns at once. Each guest has the empty disk /dev/ubdb, unless `withoutDataDisk`. */
-  powerOn(options?: { readonly withoutDataDisk: boolean }): Promise<void>;
+  /** Returns at once. Each guest has a second disk, /dev/ubdb, with an empty file system. */
+  powerOn(): Promise<void>;
   untilReachable(): Promise<void>;
   /** Kills the kernel, so the guest loses all that it has not written to its disks. */
   powerOff(): Promise<void>;
@@ -58,18 +58,14 @@ export function createGuest(plan: RunPlan, name: string, card: Card): Guest {
       return stdout;
     },
     journal: () => readFileSync(journalFile).subarray(journalStart).toString(),
-    async powerOn({ withoutDataDisk } = { withoutDataDisk: false }) {
+    async powerOn() {
       if (!existsSync(disks.system)) {
         await outputOf('cp', ['--sparse=always', join(plan.system, 'system.img'), disks.system]);
         await outputOf('mke2fs', ['-q', '-t', 'ext4', disks.data, '16G']);
       }
       appendFileSync(journalFile, `--- power on at ${new Date().toISOString()}\n`);
       journalStart = readFileSync(journalFile).length;
-      const options = [
-        ...kernelOptions(plan, name, card),
-        `ubda=${disks.system}`,
-        ...(withoutDataDisk ? [] : [`ubdb=${disks.data}`]),
-      ];
+      const options = [...kernelOptions(plan, name, card), `ubda=${disks.system}`, `ubdb=${disks.data}`];
       const output = openSync(journalFile, 'a');
       // Each process of the guest is a process here. In a PID namespace, they all end with the kernel.
       keeper = spawn('unshare', ['--pid', '--fork', '--kill-child', join(plan.kernel, 'linux'), ...options], {
