@@ -198,9 +198,10 @@ export async function runAgent(flags: AgentOptions): Promise<void> {
   if (end.type === 'end') await kubelet.shutDown(end.grace);
   if (end.type === 'leave') logger.log('info', 'ending; containers keep running');
   supervisor.release();
-  await Promise.all([tasks.stop(), kubelet.stop()]);
+  const stopped = Promise.all([tasks.stop(), kubelet.stop()]);
   const node = { ...runtime, name: nodeName, address, rootDirectory: seen.rootDirectory };
-  if (end.type === 'suspend') await suspendNode({ time, logger, client }, node, askedMs + end.limitMs);
+  if (end.type === 'suspend') await suspendNode({ time, logger, client }, node, stopped, askedMs + end.limitMs);
+  else await stopped;
   runtime.close();
   process.exit();
 }

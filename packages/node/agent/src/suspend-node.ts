@@ -15,10 +15,21 @@ interface SuspendDeps {
 
 /** The cluster may have lost its majority already, if all machines shut down. */
 const reportMs = 3000;
+/** A cancelled kubelet starts nothing more, but it waits for its requests. Without a majority, they can outlast the whole shutdown. */
+const kubeletEndMs = 3000;
 
-/** Stops the pods before the machine is switched off, at the latest at the monotonic time `dueMs`. The kubelet must have stopped. */
-export async function suspendNode(deps: SuspendDeps, node: SuspendedNode, dueMs: number): Promise<void> {
+/**
+ * Stops the pods before the machine is switched off, at the latest at the monotonic time `dueMs`. The kubelet must be cancelled, and
+ * `kubeletEnd` resolves when it has ended.
+ */
+export async function suspendNode(
+  deps: SuspendDeps,
+  node: SuspendedNode,
+  kubeletEnd: Promise<unknown>,
+  dueMs: number,
+): Promise<void> {
   const { time, logger } = deps;
+  await withTimeout(time, kubeletEndMs, kubeletEnd, () => undefined);
   const report = (signal: AbortSignal): Promise<void> => reportShutdown(deps, node.name, signal);
   await withTimeout(time, reportMs, report, () => Promise.reject(new Error('no server answers'))).catch((error) =>
     logger.log('warn', 'cannot tell the cluster that this node shuts down', { error: messageOf(error) }),
