@@ -63,8 +63,9 @@ const hideRepository =
 /** The operator deletes a claim by mistake, and notices that some time later. */
 const deleteClaim =
   (isUndeleted: boolean): Fault =>
-  async (cluster, _, { plans }) => {
+  async (cluster, _, operator) => {
     const { world } = cluster;
+    const { plans } = operator;
     const workload = world.random.pick(cluster.workloads);
     const claims = clientOf(cluster, world.laptop).resource(persistentvolumeclaims);
     plans.push(async () => {
@@ -74,11 +75,8 @@ const deleteClaim =
         await claims.delete({ namespace: workload.namespace, name: claimName });
         if (isUndeleted) workload.state = 'deleted';
       });
-      const noticedMs = world.loop.now() + 30 * minuteMs * world.random.float();
-      plans.push(async () => {
-        if (world.loop.now() < noticedMs) throw new Error('the operator has not noticed the deletion yet');
-        await (isUndeleted ? undelete(cluster, workload, claim) : restoreLatestCopy(cluster, workload, name));
-      });
+      plans.push(() => (isUndeleted ? undelete(cluster, workload, claim) : restoreLatestCopy(cluster, workload, name)));
+      operator.awayUntilMs = world.loop.now() + 25 * minuteMs * world.random.float();
     });
   };
 

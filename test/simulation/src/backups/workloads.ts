@@ -73,7 +73,7 @@ async function reconcile(cluster: Cluster, client: ApiClient, { namespace, state
   const pod = await ifFound(client.resource(pods).get(target));
   if (state !== 'running') return void (pod && (await client.resource(pods).delete(target)));
   const annotations = { [bindingAnnotations.storageProvisioner]: localPathProvisioner };
-  const wanted = { apiVersion: 'v1', kind: 'PersistentVolumeClaim', metadata: { ...target, annotations }, spec: {} };
+  const wanted = { apiVersion: 'v1', kind: 'PersistentVolumeClaim', metadata: target, spec: {} };
   const claim = (await ifFound(claims.get(target))) ?? (await claims.create(wanted as PersistentVolumeClaim));
   if (pod && claim.spec.volumeName) return;
   const volume = await ifFound(volumes.get({ name: `pvc-${claim.metadata.uid}` }));
@@ -90,7 +90,7 @@ async function reconcile(cluster: Cluster, client: ApiClient, { namespace, state
   const made = localVolume(claim, standard, nodeOf(cluster, machine), volumePathOf(machine, '').slice(0, -1));
   if (!volume) await volumes.create({ ...made, status: { phase: 'Bound' } });
   const body = {
-    metadata: { resourceVersion: claim.metadata.resourceVersion ?? '' },
+    metadata: { resourceVersion: claim.metadata.resourceVersion ?? '', annotations },
     spec: { volumeName: made.metadata.name },
   };
   await claims.patch(target, { type: 'merge', body });

@@ -62,8 +62,8 @@ export const backupBugs: readonly PlantedBug[] = [
     'latest-is-newest',
     {
       file: `${schedule}/steps.ts`,
-      find: '    await backups.store.confirm();\n',
-      replace: '    return backups.setup.current();\n',
+      find: 'await backups.store.confirm().catch(fail);',
+      replace: 'return backups.setup.current();',
     },
     {
       file: `${schedule}/choose-latest.ts`,
