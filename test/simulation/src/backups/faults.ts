@@ -75,7 +75,10 @@ const deleteClaim =
         await claims.delete({ namespace: workload.namespace, name: claimName });
         if (isUndeleted) workload.state = 'deleted';
       });
-      plans.push(() => (isUndeleted ? undelete(cluster, workload, claim) : restoreLatestCopy(cluster, workload, name)));
+      const repair = () =>
+        isUndeleted ? undelete(cluster, workload, claim) : restoreLatestCopy(cluster, workload, name);
+      // Directly after this plan.
+      plans.splice(1, 0, repair);
       operator.awayUntilMs = world.loop.now() + 25 * minuteMs * world.random.float();
     });
   };

@@ -1,5 +1,6 @@
 import type { FileStep, RestorePorts } from '@trireme/backup/engine';
-import { invariant } from '@trireme/base';
+import { invariant, mebibyte } from '@trireme/base';
+import type { Disk } from '@trireme/ports';
 import { storedRevision } from '@trireme/store';
 import type { Machine, Process } from './machine.ts';
 
@@ -12,7 +13,7 @@ export function restorePortsOf(process: Process): RestorePorts {
   const { disk } = machine;
   const open = (state: string) => {
     const store = machine.storeIn(directoryOf(state));
-    return { disk: store.disk.attach(), level: store.openLevel(isAlive), time, logger };
+    return { disk: withoutPadding(store.disk.attach()), level: store.openLevel(isAlive), time, logger };
   };
   return {
     clock: time,
@@ -29,6 +30,17 @@ export function restorePortsOf(process: Process): RestorePorts {
     // The operator has stopped all other members.
     isListening: async () => false,
     change: (step) => change(machine, step),
+  };
+}
+
+/** A new log is filled with 16 MiB of zeros, which would take a third of the time of a seed. No other write is that large. */
+function withoutPadding(disk: Disk): Disk {
+  return {
+    ...disk,
+    async open(path, mode) {
+      const file = await disk.open(path, mode);
+      return { ...file, write: async (at, bytes) => (bytes.length < mebibyte ? file.write(at, bytes) : undefined) };
+    },
   };
 }
 
