@@ -106,3 +106,23 @@ it('gives an existing directory to the group of the pod', async () => {
     [7, 0o660],
   ]);
 });
+
+it('creates no empty directory while a volume cannot be restored, and starts other pods', async () => {
+  let isAway = true;
+  const node: TestNode = await createTestNode(undefined, {
+    async restoreVolume(name) {
+      if (isAway) throw new Error(`no copy of ${name} yet`);
+      await node.files.writeFile(`${path}/file`, utf8('restored'));
+    },
+  });
+  await bind(node, {}, provisioned);
+  await node.run('db', { volumes, containers });
+  await node.run('web', {});
+  await node.until('web', ({ status }) => status?.phase === 'Running', 60_000, 'web runs');
+  await node.time.advance(30_000);
+  expect([node.pod('db')?.status?.phase, await node.files.stat(path)]).toEqual(['Pending', undefined]);
+  expect(node.events()).toContain('FailedMount: MountVolume.SetUp failed for volume "pvc-1" : no copy of pvc-1 yet');
+  isAway = false;
+  await node.until('db', ({ status }) => status?.phase === 'Running', 120_000, 'db runs');
+  expect(node.files.text(`${path}/file`)).toBe('restored');
+});

@@ -63,12 +63,13 @@ export async function createTestNode(
   features?: () => Promise<RuntimeFeatures>,
   {
     copies,
+    restoreVolume,
     createPodKey,
     devicePlugins,
     claimDrivers,
     ...options
   }: Partial<KubeletOptions> &
-    Pick<NodePorts, 'createPodKey' | 'devicePlugins' | 'claimDrivers'> & {
+    Pick<NodePorts, 'restoreVolume' | 'createPodKey' | 'devicePlugins' | 'claimDrivers'> & {
       /** With this, the node keeps the identities of its volumes. */
       readonly copies?: VolumeSource;
     } = {},
@@ -96,6 +97,7 @@ export async function createTestNode(
     storage: drivers,
     programs: createFakePrograms(written),
     watchdog: runtime.watchdog,
+    restoreVolume,
     createPodKey,
     devicePlugins,
     claimDrivers,

@@ -62,7 +62,7 @@ export interface Machine {
   loseDisk(): void;
 }
 
-export const firstVersion = '0.4.0+a';
+const firstVersion = '0.4.0+a';
 
 /** The code of a process that has ended waits for this. */
 export const never = <T>(): Promise<T> => new Promise(() => undefined);

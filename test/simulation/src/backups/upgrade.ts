@@ -7,7 +7,7 @@ import { type Disk, type Machine, unreachable } from './machine.ts';
 import { restart } from './processes.ts';
 import { slowed } from './world.ts';
 
-export const nextVersion = '0.5.0+b';
+const nextVersion = '0.5.0+b';
 const pollMs = 20_000;
 
 /** The record of one member or node. */

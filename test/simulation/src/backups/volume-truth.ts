@@ -31,7 +31,7 @@ export function writeIn({ disk }: Machine, path: string): number | undefined {
 }
 
 /** The whole copies with data, the oldest first. */
-export function savedCopies({ storage }: World) {
+function savedCopies({ storage }: World) {
   return (storage.repository?.snapshots ?? []).flatMap(({ listed: { id }, directory }) =>
     directory?.isWhole && directory.isFinished && directory.files.size > 0
       ? [{ id, volume: directory.name, write: Number(directory.files.get(dataFiles[0])) }]

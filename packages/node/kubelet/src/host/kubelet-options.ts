@@ -58,6 +58,11 @@ export interface NodePorts {
   readonly programs?: NodePrograms | undefined;
   /** Absent on a simulated node: its volumes have no data to lose, so it creates the directories that it does not find. */
   readonly volumeKeeper?: VolumeKeeper | undefined;
+  /**
+   * Only without `volumeKeeper`: called with the name of a volume of the built-in provisioner whose directory is missing. If it is still
+   * missing afterwards, the kubelet creates an empty one. If the call throws, the pod waits.
+   */
+  readonly restoreVolume?: ((name: string) => Promise<void>) | undefined;
   readonly time: Time;
   readonly random: Random;
   readonly logger: Logger;

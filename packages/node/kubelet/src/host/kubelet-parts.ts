@@ -145,6 +145,7 @@ export function createVolumeParts(ports: NodePorts, nodeParts: NodeParts) {
     currentNode,
     recorder,
     keeper: ports.volumeKeeper,
+    restoreVolume: ports.restoreVolume,
   });
   return {
     storage,

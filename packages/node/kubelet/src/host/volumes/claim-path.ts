@@ -14,6 +14,7 @@ export interface ClaimPathDeps {
   readonly recorder: EventRecorder;
   /** See `NodePorts`. */
   readonly keeper?: VolumeKeeper | undefined;
+  readonly restoreVolume?: ((name: string) => Promise<void>) | undefined;
 }
 
 /**
@@ -50,12 +51,13 @@ export async function preparePath(deps: ClaimPathDeps, volume: PersistentVolume,
 }
 
 async function openBuiltIn(
-  { files, keeper, recorder }: ClaimPathDeps,
+  { files, keeper, recorder, restoreVolume }: ClaimPathDeps,
   name: string,
   path: string,
   user: VolumeUser,
 ): Promise<void> {
   if (!keeper) {
+    if ((await files.realPath(path)) === undefined) await restoreVolume?.(name);
     if ((await files.realPath(path)) === undefined)
       await makeVolumeDirectory(files, path, user.pod.spec.securityContext?.fsGroup);
     return;
