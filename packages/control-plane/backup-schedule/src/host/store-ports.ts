@@ -19,7 +19,7 @@ export function storePorts(
   const { kv, held } = shared;
   const inTime = <T>(work: (signal: AbortSignal) => Promise<T>): Promise<T> =>
     withTimeout(timers, answerMs, work, () => {
-      throw new CodedError('no-majority', `the store has not answered in ${answerMs / 1000} s`);
+      throw new CodedError('no-majority', `reach the store: no answer in ${answerMs / 1000} s`);
     });
   const read = (serializable: boolean) => inTime((signal) => kv.range({ key: rehearsalKey, serializable }, { signal }));
   const put = (key: Bytes, text: string) =>
