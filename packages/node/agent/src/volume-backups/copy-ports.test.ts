@@ -1,6 +1,17 @@
-import { mkdtempSync, readFileSync, rmSync, statSync, utimesSync, writeFileSync } from 'node:fs';
+import {
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  realpathSync,
+  rmSync,
+  statSync,
+  symlinkSync,
+  utimesSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import type { ResticRunner } from '@trireme/adapter-restic';
 import { expect, it, onTestFinished } from 'vitest';
 import { systemCopyPorts } from './copy-ports.ts';
 
@@ -21,3 +32,21 @@ it.skipIf(process.platform !== 'linux')(
     expect([statSync(file).mtimeMs, readFileSync(file).equals(content)]).toEqual([1_000_000, true]);
   },
 );
+
+it.skipIf(process.platform !== 'linux')('copies the files of a volume whose directory is a link', async () => {
+  const directory = realpathSync(mkdtempSync(join(tmpdir(), 'trireme-link-')));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
+  const [real, link] = [join(directory, 'disk/data'), join(directory, 'pvc-1')];
+  mkdirSync(real, { recursive: true });
+  writeFileSync(join(real, 'rows'), 'precious');
+  symlinkSync(real, link);
+  const saved: string[] = [];
+  const run: ResticRunner = async ({ args, cwd }) => {
+    if (cwd) saved.push(join(cwd, args.at(-1) ?? ''));
+    return { code: 0, stdout: 'restic 0.14.0', stderr: '' };
+  };
+  const options = { cacheDirectory: directory, signal: new AbortController().signal, run };
+  const restic = systemCopyPorts.resticOf({ url: '/nas', password: '', credentials: {} }, options);
+  await restic.saveDirectory(link, { host: 'shop', tags: {} });
+  expect([saved, await systemCopyPorts.disk.wasWrittenAfter(link, Date.now() - 60_000)]).toEqual([[real], true]);
+});

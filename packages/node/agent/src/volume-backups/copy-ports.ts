@@ -1,5 +1,5 @@
 import { existsSync, mkdirSync, opendirSync, renameSync } from 'node:fs';
-import { rm } from 'node:fs/promises';
+import { realpath, rm } from 'node:fs/promises';
 import { createRestic, type Repository } from '@trireme/adapter-restic';
 import { moveDurably, mustRun, pathsIn, readJsonFile, runCommand, writeFileDurably } from '@trireme/adapter-system';
 
@@ -31,12 +31,16 @@ export interface CopyDisk {
 }
 
 export const systemCopyPorts: CopyPorts = {
-  resticOf: createRestic,
+  resticOf(repository, options) {
+    const restic = createRestic(repository, options);
+    // A person may have moved the directory to another disk, and left a link. restic would save only the link.
+    return { ...restic, saveDirectory: async (path, ...rest) => restic.saveDirectory(await realpath(path), ...rest) };
+  },
   disk: {
     exists: existsSync,
     isEmpty,
     async wasWrittenAfter(directory, ms) {
-      const args = [directory, '-xdev', '-type', 'f', '-newerct', `@${ms / 1000}`, '-print', '-quit'];
+      const args = ['-H', directory, '-xdev', '-type', 'f', '-newerct', `@${ms / 1000}`, '-print', '-quit'];
       return (await runCommand('find', args, { timeoutMs: 300_000 })).stdout !== '';
     },
     pathsIn,
