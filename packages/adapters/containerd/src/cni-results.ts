@@ -1,6 +1,6 @@
 import { readdir, readFile, rm } from 'node:fs/promises';
-import { basename, join } from 'node:path';
-import { pathsIn } from '@trireme/adapter-system';
+import { join } from 'node:path';
+import { namesIfReadable } from '@trireme/adapter-system';
 import type { NodePaths } from './node-paths.ts';
 
 // CNI caches the result of each network of each sandbox in a file. All nodes of the host share these directories.
@@ -8,7 +8,9 @@ const resultDirectories = ['/var/lib/cni/results', '/var/lib/cni/cache/results']
 
 /** The files with the results of this node's sandboxes. */
 export function cniResultFiles({ cniNetwork }: Pick<NodePaths, 'cniNetwork'>): readonly string[] {
-  return resultDirectories.flatMap(pathsIn).filter((file) => isOf(cniNetwork, basename(file)));
+  return resultDirectories.flatMap((directory) =>
+    namesIfReadable(directory).flatMap((name) => (isOf(cniNetwork, name) ? [join(directory, name)] : [])),
+  );
 }
 
 /** Removes the results of a node that is gone. */

@@ -1,15 +1,28 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, readlinkSync, renameSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { CodedError, messageOf } from '@trireme/base';
 import { syncDirectory } from './write-file-atomically.ts';
 
 export function isDirectory(path: string): boolean {
   return statSync(path, { throwIfNoEntry: false })?.isDirectory() ?? false;
 }
 
-/** The names of a directory's entries; empty if the directory cannot be read. */
+/** The names of a directory's entries; empty if there is no directory. Throws 'cannot-read' if it cannot be read. */
 export function namesIn(directory: string): readonly string[] {
   try {
     return readdirSync(directory);
+  } catch (cause) {
+    const { code } = cause as NodeJS.ErrnoException;
+    if (code === 'ENOENT' || code === 'ENOTDIR') return [];
+    const remedy = code === 'EACCES' ? 'Run this as its owner, or with sudo' : 'Check its disk';
+    throw new CodedError('cannot-read', `list ${directory}: ${messageOf(cause)}. ${remedy}`, { cause });
+  }
+}
+
+/** As `namesIn`, and also empty if the directory cannot be read. Only for callers that create or lose nothing by that. */
+export function namesIfReadable(directory: string): readonly string[] {
+  try {
+    return namesIn(directory);
   } catch {
     return [];
   }

@@ -18,6 +18,7 @@ export {
   linkTarget,
   manifestFilesIn,
   moveDurably,
+  namesIfReadable,
   namesIn,
   pathsIn,
   readJsonFile,

@@ -1,8 +1,8 @@
 import { existsSync } from 'node:fs';
-import { basename, join } from 'node:path';
+import { join } from 'node:path';
 import { dataDirectoryOf, serviceFiles } from '@trireme/adapter-installation';
 import { type LogSource, logFileIn, type MemberPart, type NodePart } from '@trireme/adapter-installation/logs';
-import { pathsIn } from '@trireme/adapter-system';
+import { namesIfReadable } from '@trireme/adapter-system';
 import { CodedError } from '@trireme/base';
 import { type ClusterSpec, givenAuditLog, homeOf } from '@trireme/dev-cluster';
 import { readMemberRecord } from '@trireme/membership/node';
@@ -44,10 +44,11 @@ export function logOfOwnNode(
   part: NodePart,
   { node }: LogsOptions,
 ): { readonly name: string; readonly source: LogSource | undefined } | undefined {
-  const nodes = pathsIn(join(dataDirectoryOf('agent'), 'nodes'));
-  const directory = nodes.find((path) => (node === undefined ? nodes.length === 1 : basename(path) === node));
-  if (directory === undefined) return undefined;
-  return { name: basename(directory), source: part === 'agent' ? journalOf('agent') : logFileIn(directory, part) };
+  const nodes = join(dataDirectoryOf('agent'), 'nodes');
+  const names = namesIfReadable(nodes);
+  const name = names.find((each) => (node === undefined ? names.length === 1 : each === node));
+  if (name === undefined) return undefined;
+  return { name, source: part === 'agent' ? journalOf('agent') : logFileIn(join(nodes, name), part) };
 }
 
 function journalOf(service: 'server' | 'agent'): LogSource | undefined {

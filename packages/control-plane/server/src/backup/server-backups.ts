@@ -60,7 +60,7 @@ export function createServerBackups(
       write: (notes) => writeFileDurably(notesFile, JSON.stringify(notes), 0o600),
     },
     files: {
-      times: () => backupFilesIn(directory).flatMap((file) => (file.series === series ? [file.takenAtMs] : [])),
+      times: () => timesOf(directory, series),
       async save(takenAtMs, passphrase, signal) {
         if (options.backupDir !== undefined) requireBackupDirectory(directory, dataDir);
         await prepareDirectory(directory, series);
@@ -103,6 +103,15 @@ export function createServerBackups(
   held.onChange(keeper.wake);
   addBackupMetrics(metrics, intervalMs, keeper.report);
   return { keeper, directory, volumeIntervalMs: intervalMs || defaults.backupInterval, host, cacheDirectory };
+}
+
+/** A directory that cannot be read must not stop the server. The next backup is then due, and reports the cause. */
+function timesOf(directory: string, series: string): readonly number[] {
+  try {
+    return backupFilesIn(directory).flatMap((file) => (file.series === series ? [file.takenAtMs] : []));
+  } catch {
+    return [];
+  }
 }
 
 async function prepareDirectory(directory: string, series: string): Promise<void> {
