@@ -12,7 +12,7 @@ export interface BackupFlags {
   readonly passphrase?: Passphrase | undefined;
 }
 
-/** Tells a flag that a person has changed from one that has stayed in a unit. It holds no secret. */
+/** The values of a server's flags, with secrets as hashes. A later start compares them, to find the flags that a person has changed. */
 export interface FlagMarks {
   readonly url?: string | undefined;
   readonly credentials?: string | undefined;

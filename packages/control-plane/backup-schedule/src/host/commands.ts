@@ -16,9 +16,9 @@ import { copiedMs, copy, rehearse, save } from './steps.ts';
 
 export interface RepositoryRequest {
   readonly url: string;
-  /** Absent: the present ones for the present URL, and otherwise none. */
+  /** Absent: the stored credentials if the URL stays the same, and otherwise none. */
   readonly credentials?: Readonly<Record<string, string>> | undefined;
-  /** The one that opens the repository. It becomes that of the cluster. */
+  /** Opens the repository, and becomes the cluster's passphrase. */
   readonly passphrase?: string | undefined;
   /** Creates an empty repository also at a URL that had one. */
   readonly create?: boolean | undefined;
@@ -34,7 +34,7 @@ export interface BackupCommands {
   /** Changes nothing unless the repository opens. */
   setRepository(request: RepositoryRequest): Promise<{ readonly isCreated: boolean }>;
   removeRepository(): Promise<void>;
-  /** Makes this cluster the one that writes to the repository. */
+  /** Makes this cluster the repository's writer. */
   resume(): Promise<void>;
   check(): Promise<Rehearsed>;
   /** Gives the cluster new keys. The former ones still open the repository. If a rotation is unfinished, returns its passphrase. */
@@ -92,7 +92,7 @@ async function setRepository(backups: MemberBackups, request: RepositoryRequest,
   if (backups.intervalMs === 0)
     throw new CodedError(
       'bad-flag',
-      `${backups.member} saves no backups, so nothing would be copied. See --backup-interval`,
+      `${backups.member} saves no backups, so nothing would be copied. Set --backup-interval. A server with --etcd-servers can use no repository`,
     );
   const known = await newestSetup(backups);
   const present = known.repository?.url === url ? known.repository : undefined;
@@ -101,7 +101,7 @@ async function setRepository(backups: MemberBackups, request: RepositoryRequest,
   const changed = (setup: BackupSetup, sinceMs: number): BackupSetup => {
     const next = withRepository(setup, { url, credentials, sinceMs });
     if (text === undefined || text === keysOf(setup, derived).passphrase.text) return next;
-    // The password may be one that a rotation has removed.
+    // A rotation may have removed the present password from the repository.
     return { ...withPassphrase(next, { text, isGenerated: false }, derived), password };
   };
   const isUsed = (present !== undefined && present.createOn === undefined) || known.formerUrls?.includes(url) === true;
@@ -120,7 +120,7 @@ async function requireOwnership(backups: MemberBackups, signal: AbortSignal): Pr
   if (problem !== undefined) throw new CodedError('read-only', problem);
 }
 
-/** The repository gets the new keys first. A crash then leaves keys there that nobody knows, which is harmless. */
+/** The repository gets the new keys first. A crash then leaves only unused keys there, which is harmless. */
 async function beginRotation(backups: MemberBackups, given: string | undefined, signal: AbortSignal) {
   const { derived, random } = backups;
   const known = await newestSetup(backups);

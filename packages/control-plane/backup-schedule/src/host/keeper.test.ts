@@ -1,6 +1,6 @@
 import { CodedError, dayMs, hourMs, minuteMs } from '@trireme/base';
 import type { BackupSetup } from '@trireme/membership';
-import { silentLogger } from '@trireme/ports';
+import { type Logger, silentLogger } from '@trireme/ports';
 import { createSeededRandom, createVirtualTime } from '@trireme/testkit';
 import { describe, expect, it } from 'vitest';
 import type { BackupFlags } from '../backup-setup.ts';
@@ -32,6 +32,12 @@ function createWorld() {
   const storage = new Map<string, Stored>();
   /** `changesLeft`: after so many changes of repository or setup, all further ones fail. */
   const world = { time, storage, ids: 0, rehearsals: 0, changesLeft: Number.POSITIVE_INFINITY };
+  const locks = { areHeld: false };
+  const warnings: string[] = [];
+  const logger: Logger = {
+    ...silentLogger,
+    log: (level, message) => void (['warn', 'error'].includes(level) && warnings.push(message)),
+  };
   const change = (): void => {
     if (world.changesLeft-- <= 0) throw new Error('crashed');
   };
@@ -50,7 +56,7 @@ function createWorld() {
       return cluster;
     };
     const ports: KeeperPorts = {
-      ...{ time, random, logger: silentLogger, flags: () => flags },
+      ...{ time, random, logger, flags: () => flags },
       store: {
         isLeader: () => member === 'm1',
         id: async () => cluster.storeId,
@@ -96,7 +102,10 @@ function createWorld() {
             return write(({ copies }) => ({ copies: [...copies, { ...copy, passphrase: files.get(ms) ?? '' }] }));
           },
           copies: async () => open(access).copies,
-          forget: (ids) => write(({ copies }) => ({ copies: copies.filter(({ id }) => !ids.includes(id)) })),
+          async forget(ids) {
+            if (locks.areHeld) throw new CodedError('locked', 'it is locked');
+            await write(({ copies }) => ({ copies: copies.filter(({ id }) => !ids.includes(id)) }));
+          },
         };
       },
       async rehearse(access) {
@@ -113,7 +122,7 @@ function createWorld() {
     return Object.assign(server, keeper, { problems, stop: () => ending.abort() });
   };
   const copies = (url = '/nas') => storage.get(url)?.copies ?? [];
-  return Object.assign(world, { start, copies, pass: (ms = 10 * minuteMs) => time.advance(ms) });
+  return Object.assign(world, { start, copies, locks, warnings, pass: (ms = 10 * minuteMs) => time.advance(ms) });
 }
 
 const newCluster = (storeId = '1', setup: BackupSetup = {}): Cluster => ({ storeId, setup, revision: 0 });
@@ -148,6 +157,17 @@ describe('the repository of a cluster', () => {
     m2.isCutOff = false;
     await world.pass();
     expect([world.copies().length, m2.problems()]).toEqual([2, {}]);
+  });
+
+  it('is pruned later, without a warning, while another copy runs', async () => {
+    const { world, m1 } = await running();
+    world.locks.areHeld = true;
+    await world.pass(2 * dayMs);
+    const { length } = world.copies();
+    expect([world.warnings, m1.problems()]).toEqual([[], {}]);
+    world.locks.areHeld = false;
+    await world.pass(7 * hourMs);
+    expect(world.copies().length).toBeLessThan(length);
   });
 
   it('is created again only by a command', async () => {

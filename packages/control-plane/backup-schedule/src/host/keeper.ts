@@ -1,4 +1,4 @@
-import { messageOf, minuteMs } from '@trireme/base';
+import { hasCode, messageOf, minuteMs } from '@trireme/base';
 import type { BackupSetup, Passphrase } from '@trireme/membership';
 import { sleep } from '@trireme/ports';
 import { isReadOnly, keysOf } from '../backup-setup.ts';
@@ -190,7 +190,10 @@ async function takeStep(backups: MemberBackups, schedule: Schedule, signal: Abor
   }
   if (type === 'copy' && backups.store.isLeader())
     await prune(backups, signal).catch((error: unknown) => {
-      if (!signal.aborted) logger.log('warn', 'cannot prune the repository this time', { error: messageOf(error) });
+      if (signal.aborted) return;
+      // A prune needs the repository for itself, and copies of other machines often run.
+      if (hasCode(error, 'locked')) logger.log('info', 'the repository is in use, pruning after the next copy');
+      else logger.log('warn', 'cannot prune the repository this time', { error: messageOf(error) });
     });
   return 0;
 }

@@ -1,16 +1,17 @@
 import { withTimeout } from '@trireme/async';
-import { type Bytes, CodedError, fromUtf8, utf8 } from '@trireme/base';
+import { type Bytes, CodedError, fromUtf8, messageOf, utf8 } from '@trireme/base';
 import type { ClusterSecrets } from '@trireme/membership';
 import { changeSecrets, type SharedSecrets } from '@trireme/membership/host';
-import { foundedClusterId, type Timers } from '@trireme/ports';
+import { foundedClusterId, KvError, type Timers } from '@trireme/ports';
 import type { KeeperPorts } from './ports.ts';
 
 const rehearsalKey = utf8('/trireme/backup-rehearsal');
 const storeIdKey = utf8('/trireme/restored-store-id');
 /** Longer than an election. */
 const answerMs = 10_000;
+const unavailable: readonly KvError['code'][] = ['unavailable', 'too-many-requests', 'stopped'];
 
-/** The ports of the keeper that a member's store provides. */
+/** The ports of the keeper that a member's store provides. Their errors continue 'cannot ...'. */
 export function storePorts(
   timers: Timers,
   member: { isLeader(): boolean },
@@ -20,6 +21,10 @@ export function storePorts(
   const inTime = <T>(work: (signal: AbortSignal) => Promise<T>): Promise<T> =>
     withTimeout(timers, answerMs, work, () => {
       throw new CodedError('no-majority', `reach the store: no answer in ${answerMs / 1000} s`);
+    }).catch((cause: unknown) => {
+      if (!(cause instanceof KvError)) throw cause;
+      const code = unavailable.includes(cause.code) ? 'no-majority' : cause.code;
+      throw new CodedError(code, `use the store: ${messageOf(cause)}`, { cause });
     });
   const read = (serializable: boolean) => inTime((signal) => kv.range({ key: rehearsalKey, serializable }, { signal }));
   const put = (key: Bytes, text: string) =>

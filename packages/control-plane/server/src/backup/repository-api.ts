@@ -37,8 +37,9 @@ export function repositoryRoutes(keeper: BackupKeeper): readonly MemberRoute[] {
       try {
         return json((await work(request)) ?? {});
       } catch (error) {
-        // Clients would repeat a request after 503.
-        throw hasCode(error, 'cancelled') ? error : new BadRequest(messageOf(error));
+        // Clients may repeat a request after 503, so only causes that end by themselves get that status.
+        const isPassing = hasCode(error, 'cancelled') || hasCode(error, 'no-majority');
+        throw isPassing ? error : new BadRequest(messageOf(error));
       }
     },
   });
