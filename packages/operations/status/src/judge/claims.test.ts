@@ -46,6 +46,11 @@ function findings({ metrics, volumes = [volume('db')], backup, ...rest }: Case):
 const noRepository = { metrics: '', backup: { lastCopyMs: undefined } };
 
 it.each<[string, Case, RegExp]>([
+  [
+    'an existing etcd, which can have no repository',
+    { members: [{ health: { etcd: [], backup: { intervalMs: 0 } } }] as unknown as ClusterFacts['members'] },
+    /^unmeasured: The copies of the claim shop\/db \(on an existing etcd/,
+  ],
   ['a recent copy', { metrics: copied(7) }, /^$/],
   ['a recent copy on a node of 0.3', { metrics: copied(7, '') }, /^$/],
   [

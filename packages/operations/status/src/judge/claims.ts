@@ -12,6 +12,10 @@ export const checkClaims: Check = (facts, nowMs) => {
   if (claimsProblem !== undefined)
     return nodesProblem === undefined ? unmeasured(`The copies of claims (${claimsProblem}).`) : [];
   if (claims.length === 0 || runtime === 'simulated') return [];
+  if (members.some(({ health }) => health?.etcd))
+    return unmeasured(
+      `The copies of ${claimsText(claims)} (on an existing etcd, Trireme makes none: copy the volumes with another program).`,
+    );
   const reports = members.flatMap(({ health }) => (health?.backup ? [health.backup] : []));
   if (reports.length === 0) return unmeasured('The copies of claims (no member says whether there is a repository).');
   const intervalMs = Math.max(...reports.map((each) => each.intervalMs));

@@ -71,7 +71,14 @@ it.each<[string, ClusterFacts, string, RegExp?]>([
   ['one of three down', third(silent, 's3'), 'at-risk', /s3. One more failure costs the majority/],
   ['one of five down', cluster([{}, {}, {}, {}, silent], {}, 's5'), 'at-risk', /survives 1 more/],
   ['a member that the leader does not hear', third({}, 's3'), 'at-risk', /cut off: s3/],
-  ['a member that cannot read', third({ hasMajority: false }), 'at-risk', /cut off: s3/],
+  ['a member that cannot read', third({ hasMajority: false }), 'at-risk', /^No majority[^\n]*through s3[^\n]*$/],
+  ['a member that cannot read, and is not heard', third({ hasMajority: false }, 's3'), 'at-risk', /cut off: s3/],
+  [
+    'a leader whose read was too slow',
+    cluster([{ hasMajority: false }, {}, {}]),
+    'at-risk',
+    /^No majority confirmed a read through s1[^\n]*--member s1$/,
+  ],
   ['a member that only this machine cannot reach', third(silent), 'partly-measured', /of s3 \(refused\)/],
   [
     'a last member that still leads',

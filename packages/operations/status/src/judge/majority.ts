@@ -80,7 +80,8 @@ function checkMargin({ members, isMemberListPartial }: ClusterFacts): readonly F
   if (isMemberListPartial) return unmeasured('How many failures the cluster survives: no member lists the others.');
   // The leader knows best. Members that this machine cannot reach may work well, and those that it reaches may be cut off.
   const witness =
-    members.find(({ leader, health }) => leader && health) ?? members.find((each) => each.health && each.hasMajority);
+    members.find(({ leader, health, hasMajority }) => leader && health && hasMajority !== false) ??
+    members.find((each) => each.health && each.hasMajority);
   const seen = (member: MemberStatus) =>
     witness?.health?.members.find(({ id, name }) => (member.id ? id === member.id : name === member.name));
   const works = (member: MemberStatus): boolean =>
@@ -93,14 +94,30 @@ function checkMargin({ members, isMemberListPartial }: ClusterFacts): readonly F
   const spare = voters.length - down.length - (Math.floor(voters.length / 2) + 1);
   const learners = present.filter((member) => !isVoter(member));
   const joining = learners.length > 0 ? note(`Still joining, and without a vote: ${namesOf(learners)}.`) : [];
-  return [...judgeMargin(voters.length, down, spare), ...joining];
+  // Such a member answers, and the others reach it. It may only be overloaded, so its removal is no remedy.
+  const isSlow = (member: MemberStatus): boolean => member.hasMajority === false && seen(member)?.isReachable === true;
+  const margin = down.length > 0 ? checkDown(down, isSlow, spare) : judgeMargin(voters.length, spare);
+  return [...margin, ...joining];
 }
 
-function judgeMargin(voterCount: number, down: readonly MemberStatus[], spare: number): readonly Finding[] {
-  if (down.length > 0) {
-    const risk = spare > 0 ? `The cluster survives ${spare} more.` : 'One more failure costs the majority.';
-    return warning(`Down or cut off: ${namesOf(down)}. ${risk} ${downRemedy(down)}`);
-  }
+function checkDown(
+  down: readonly MemberStatus[],
+  isSlow: (member: MemberStatus) => boolean,
+  spare: number,
+): readonly Finding[] {
+  const [slow, lost] = [down.filter(isSlow), down.filter((member) => !isSlow(member))];
+  const risk = spare > 0 ? `The cluster survives ${spare} more.` : 'One more failure costs the majority.';
+  return [
+    ...(lost.length > 0 ? warning(`Down or cut off: ${namesOf(lost)}. ${risk} ${downRemedy(lost)}`) : []),
+    ...(slow.length > 0
+      ? warning(
+          `No majority confirmed a read through ${namesOf(slow)} in time. If that lasts, check the load and the peer port there, and see: ./trireme logs server --member ${slow[0]?.name}`,
+        )
+      : []),
+  ];
+}
+
+function judgeMargin(voterCount: number, spare: number): readonly Finding[] {
   if (voterCount === 1) return note('The cluster has one member, so its API stops when that member does.');
   return spare > 0
     ? []
