@@ -27,3 +27,13 @@ it.each([
   const systemctl = async (verb?: string) => (verb === 'show' ? `TimeoutStopUSec=${timeout}` : (state ?? ''));
   expect(await podsAtEnd({ shutdownGracePeriod } as AgentOptions, state !== undefined && systemctl)).toEqual(wanted);
 });
+
+it.each([
+  ['running', undefined, leave],
+  ['stopping', 60_000, end],
+  [undefined, undefined, { type: 'suspend', limitMs: 25_000 }],
+  [undefined, 60_000, { type: 'suspend', limitMs: 25_000 }],
+])('asks a silent systemd again, which answers %s, with the period %s', async (second, shutdownGracePeriod, wanted) => {
+  const answers = [undefined, second];
+  expect(await podsAtEnd({ shutdownGracePeriod } as AgentOptions, async () => answers.shift())).toEqual(wanted);
+});

@@ -24,11 +24,14 @@ export type PodsAtEnd =
   /** Their containers stop in order, and the same pods run again after the boot. */
   | { readonly type: 'suspend'; readonly limitMs: number };
 
-/** Runs systemctl and returns its output. */
-type Systemctl = (...args: readonly string[]) => Promise<string>;
+/** Runs systemctl and returns its output. Undefined if it has not answered in time. */
+type Systemctl = (...args: readonly string[]) => Promise<string | undefined>;
 
-const systemctl: Systemctl = async (...args) =>
-  (await runCommand('systemctl', args, { timeoutMs: 5000 })).stdout.trim();
+const killed = 137;
+const systemctl: Systemctl = async (...args) => {
+  const { code, stdout } = await runCommand('systemctl', args, { timeoutMs: 5000 });
+  return code === killed ? undefined : stdout.trim();
+};
 
 /** The shortest time limit that a unit of the agent has had. */
 const assumedStopTimeoutMs = 30_000;
@@ -47,9 +50,16 @@ export async function podsAtEnd(
 ): Promise<PodsAtEnd> {
   const grace = shutdownGrace(options);
   if (!ask) return grace ? { type: 'end', grace } : { type: 'leave' };
-  if (options.shutdownGracePeriod === 0 || (await ask('is-system-running')) !== 'stopping') return { type: 'leave' };
+  if (options.shutdownGracePeriod === 0) return { type: 'leave' };
+  const state = (await ask('is-system-running')) ?? (await ask('is-system-running'));
+  // A needless stop only restarts the containers. A missed shutdown kills them without their hooks.
+  if (state === undefined) return suspendWithin(assumedStopTimeoutMs);
+  if (state !== 'stopping') return { type: 'leave' };
   if (grace) return { type: 'end', grace };
-  const timeoutMs = stopTimeoutMs(await ask('show', '--property=TimeoutStopUSec', 'trireme-agent.service'));
+  return suspendWithin(stopTimeoutMs((await ask('show', '--property=TimeoutStopUSec', 'trireme-agent.service')) ?? ''));
+}
+
+function suspendWithin(timeoutMs: number): PodsAtEnd {
   return { type: 'suspend', limitMs: Math.max(timeoutMs / 2, timeoutMs - reserveMs) };
 }
 

@@ -5,15 +5,18 @@ import { expect, it } from 'vitest';
 import { freeOwnName } from './free-own-name.ts';
 
 it.each([
-  ['is gone', '10.0.2.15', false, /^deleted$/],
-  ['runs', '10.0.2.15', true, /runs on another machine.*--node-name.*switch it off/],
-  ['has another address', '10.0.0.7', false, /^kept$/],
-])('the Node with the name of a new machine %s', async (_, address, runs, expected) => {
+  ['is gone', '10.0.2.15', false, 200, /^deleted$/],
+  ['has no lease', '10.0.2.15', false, 404, /^deleted$/],
+  ['has a lease that cannot be read', '10.0.2.15', true, 503, /^find out whether the node m2 still runs/],
+  ['runs', '10.0.2.15', true, 200, /runs on another machine.*--node-name.*switch it off/],
+  ['has another address', '10.0.0.7', false, 200, /^kept$/],
+])('the Node with the name of a new machine %s', async (_, address, runs, leaseStatus, expected) => {
   const time = createVirtualTime();
   const startMs = time.now();
   let state = 'kept';
   const transport: HttpTransport = {
-    async request({ method }) {
+    async request({ method, path }) {
+      if (path.includes('/leases/') && leaseStatus !== 200) return { status: leaseStatus, headers: {}, body: utf8('') };
       if (method === 'DELETE') state = 'deleted';
       const renewTime = new Date(runs && time.now() >= startMs + 10_000 ? time.now() : startMs).toISOString();
       const object = { spec: { renewTime }, status: { addresses: [{ type: 'InternalIP', address }] } };

@@ -1,6 +1,6 @@
+import { isStatus } from '@trireme/api-machinery';
 import { CodedError } from '@trireme/base';
 import { requestJson } from '@trireme/client';
-import { probe } from '@trireme/membership/node';
 import { type HttpTransport, sleep, type Time } from '@trireme/ports';
 import type { Lease } from '@trireme/schema/types/coordination/v1';
 import { getNode } from './readiness.ts';
@@ -21,7 +21,13 @@ export async function freeOwnName(
   const addresses = (await getNode(transport, name))?.status?.addresses ?? [];
   if (!addresses.some(({ type, address }) => type === 'InternalIP' && ownAddresses.includes(address))) return;
   const path = `/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases/${name}`;
-  const renewal = async () => (await probe<Lease>(transport, path, silenceMs))?.spec?.renewTime;
+  const what = `find out whether the node ${name} still runs`;
+  // A read that fails says nothing about the node, and so must not lead to its deletion.
+  const renewal = () =>
+    requestJson<Lease>(transport, { what, path, signal: AbortSignal.timeout(silenceMs) }).then(
+      ({ spec }) => spec?.renewTime,
+      (error: unknown) => (isStatus(error, 'NotFound') ? undefined : Promise.reject(error)),
+    );
   const first = await renewal();
   const ageMs = first === undefined ? silenceMs : Math.max(0, time.now() - Date.parse(first));
   for (const endMs = time.monotonic() + silenceMs - ageMs; time.monotonic() < endMs; ) {
