@@ -13,7 +13,7 @@ export {
   writeProcessTable,
 } from './process-table.ts';
 export { cacheDirectory, homeRoot, programRoot } from './program-root.ts';
-export { readVersion, thisVersion } from './program-version.ts';
+export { entryIn, readVersion, thisVersion } from './program-version.ts';
 export { firstLife, nextLife, restartDelayMs } from './restart-delay.ts';
 export { spawnDetached } from './spawn-detached.ts';
 export { keepersOf, standbySpec } from './standby.ts';

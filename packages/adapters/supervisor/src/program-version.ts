@@ -35,3 +35,8 @@ function versionOfSources(): string {
   const { version } = JSON.parse(readFileSync(join(programRoot(), 'package.json'), 'utf8')) as { version: string };
   return `${version}+sources`;
 }
+
+/** The entry of the bundle in a checkout, a release or an npm package. */
+export function entryIn(directory: string): string {
+  return join(directory, 'dist/trireme.mjs');
+}

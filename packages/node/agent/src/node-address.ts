@@ -15,7 +15,7 @@ import { readNodeIdentity, writeNodeIdentity } from './identity/node-identity.ts
 
 type AddressOptions = Pick<AgentOptions, 'nodeIp' | 'join'>;
 
-/** Waits for the address of the node in this directory: that of --node-ip, or the one that reaches the cluster. */
+/** Waits for the address of the node in this directory: --node-ip, or else the address that reaches the cluster. */
 export async function findNodeAddress(
   deps: AddressDeps,
   options: AddressOptions,

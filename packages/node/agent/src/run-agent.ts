@@ -1,45 +1,20 @@
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { defaultSandboxImage, localImages, type NodePaths, nodePaths } from '@trireme/adapter-containerd';
+import { type NodePaths, nodePaths } from '@trireme/adapter-containerd';
 import { machineNetwork } from '@trireme/adapter-host-network';
-import { createHttpsServer, type ServerTls } from '@trireme/adapter-http';
-import { readMachineFacts } from '@trireme/adapter-node-os';
 import { createSupervisor, revisionOf, type Supervisor, thisProgram, thisVersion } from '@trireme/adapter-supervisor';
-import {
-  addProcessMetrics,
-  createProcessTasks,
-  createSystemWorld,
-  metricsSocket,
-  readMetrics,
-  withNeighbourMetrics,
-} from '@trireme/adapter-system';
-import { hasCode, splitRanges } from '@trireme/base';
-import { kubernetesVersion } from '@trireme/base/kubernetes-release';
+import { addProcessMetrics, createProcessTasks, createSystemWorld } from '@trireme/adapter-system';
+import { hasCode } from '@trireme/base';
 import { createMetrics, type Metrics } from '@trireme/base/metrics';
-import { type ApiClient, createApiClient, createRequestMetrics } from '@trireme/client';
-import {
-  durationText,
-  type EvictionPolicy,
-  type ImageDiskLimits,
-  persistentVolumesDirectory,
-  podsDirectory,
-} from '@trireme/kubelet';
-import {
-  createNodeAgent,
-  createVolumeKeeper,
-  createVolumeRecords,
-  type NodeAgent,
-  type VolumeSource,
-} from '@trireme/kubelet/host';
+import { createApiClient, createRequestMetrics } from '@trireme/client';
+import { persistentVolumesDirectory, podsDirectory } from '@trireme/kubelet';
+import { createVolumeKeeper, createVolumeRecords, type VolumeSource } from '@trireme/kubelet/host';
 import { caAnnotation, caMark, nodeKeyAnnotation } from '@trireme/membership';
 import { hostOf } from '@trireme/membership/host';
 import { connectToMembers, hideToken, nodeKeyOf, readOptionalToken, readToken } from '@trireme/membership/node';
-import type { HttpHandler, World } from '@trireme/ports';
-import type { CloudNode } from '@trireme/rules/nodes';
-import type { Taint } from '@trireme/schema/types/core/v1';
+import type { World } from '@trireme/ports';
 import { defaults, flagsFor } from '@trireme/settings';
-import { kubeletVersionOf } from '@trireme/upgrade-api';
-import { addVersionMetric, withUpgradeRoutes } from '@trireme/upgrade-api/node';
+import { addVersionMetric } from '@trireme/upgrade-api/node';
 import { type AgentOptions, cloudNodeOf } from './agent-options.ts';
 import { evictionPolicy, imageDiskLimits } from './eviction-policy.ts';
 import { connectNode } from './identity/connect-node.ts';
@@ -47,33 +22,25 @@ import { type HeldIdentity, holdIdentity } from './identity/held-identity.ts';
 import { holdName, isNameLost } from './identity/hold-name.ts';
 import { identifyNode } from './identity/identify-node.ts';
 import { refuseCopiedNode, waitForNode } from './identity/node-data.ts';
-import { type NodeIdentity, readNodeIdentity } from './identity/node-identity.ts';
+import { readNodeIdentity } from './identity/node-identity.ts';
 import { noteRemoval } from './identity/removal.ts';
 import { keepHostPorts } from './keep-host-ports.ts';
 import { checkKernelParameters } from './kernel-parameters.ts';
-import { readMachineResolvConf } from './machine-resolv-conf.ts';
 import { findNodeAddress, nodeAddresses } from './node-address.ts';
 import { nodeNameOf } from './node-name.ts';
 import { readNodeNetwork } from './node-network.ts';
 import { nodeRoutes } from './node-routes.ts';
-import {
-  type NodeRuntime,
-  readAdditions,
-  requireContainerHost,
-  startRealRuntime,
-  startSimulatedRuntime,
-} from './node-runtime.ts';
+import { readAdditions, requireContainerHost, startRealRuntime, startSimulatedRuntime } from './node-runtime.ts';
 import { checkWireGuardOptions, prepareWireGuard } from './node-wireguard.ts';
 import { podRangeOf } from './pod-range.ts';
-import { rootCgroupOf } from './process-watchdog.ts';
 import { pullEnvironment } from './pull-environment.ts';
 import { labelsOf, maxPodsOf, taintsOf } from './registration.ts';
 import { withClusterRegistries } from './registries/with-cluster-registries.ts';
 import { podsAtEnd, shutdownGrace } from './shutdown-grace.ts';
+import { kubeletSettings, startKubelet } from './start-kubelet.ts';
 import { suspendNode } from './suspend-node.ts';
-import { enterMountNamespace, type KubeletPaths, ownPaths, takePaths } from './take-paths.ts';
-import { createVolumeBackups, type VolumeBackups } from './volume-backups/volume-backups.ts';
-import { withVolumeCommands } from './volume-backups/with-volume-commands.ts';
+import { enterMountNamespace, ownPaths, takePaths } from './take-paths.ts';
+import { createVolumeBackups } from './volume-backups/volume-backups.ts';
 
 /** Runs a node until a signal asks it to end. Containers, containerd and the proxy continue to run. */
 export async function runAgent(flags: AgentOptions): Promise<void> {
@@ -234,137 +201,6 @@ function agentMetrics({ time }: World): Metrics {
   return metrics;
 }
 
-/** The settings of the kubelet that follow from the flags alone. */
-function kubeletSettings(options: AgentOptions) {
-  return {
-    port: options.kubeletPort,
-    cloud: cloudNodeOf(options),
-    externalIps: options.nodeExternalIp?.split(','),
-    staticPodPath: options.podManifestPath,
-    reserved: options.systemReserved,
-    seccompDefault: options.seccompDefault ?? defaults.seccompDefault,
-    podPidsLimit: options.podMaxPids ?? defaults.podMaxPids,
-    recordSizes: {
-      usageMaxBytes: options.usageMaxSize ?? defaults.usageMaxSize,
-      logsMaxBytes: options.logsMaxSize ?? defaults.logsMaxSize,
-    },
-    hostConfiguration: {
-      protectKernelDefaults: options.protectKernelDefaults ?? false,
-      streamingConnectionIdleTimeout: durationText(options.streamingConnectionIdleTimeout),
-      rotateCertificates: true,
-      serverTLSBootstrap: true,
-    },
-  };
-}
-
-interface KubeletPlace {
-  readonly held: HeldIdentity;
-  readonly paths: NodePaths;
-  /** The kubelet listens on the first. */
-  readonly addresses: readonly string[];
-  /** 0: the system chooses one. */
-  readonly port: number;
-  readonly podCidr: string;
-  readonly annotations: Readonly<Record<string, string>> | undefined;
-  readonly cloud: CloudNode | undefined;
-  readonly labels: Readonly<Record<string, string>>;
-  readonly taints: readonly Taint[];
-  readonly maxPods: number;
-  readonly externalIps: readonly string[] | undefined;
-  readonly seen: KubeletPaths;
-  readonly volumesDirectory: string;
-  readonly routes: ReturnType<typeof nodeRoutes>;
-  readonly staticPodPath: string | undefined;
-  readonly reserved: AgentOptions['systemReserved'];
-  readonly seccompDefault: boolean | undefined;
-  readonly podPidsLimit: number | undefined;
-  readonly recordSizes: { readonly usageMaxBytes: number | undefined; readonly logsMaxBytes: number | undefined };
-  readonly hostConfiguration: Readonly<Record<string, unknown>>;
-  readonly health: { readonly eviction: EvictionPolicy; readonly imageDiskLimits: ImageDiskLimits };
-}
-
-/** Starts the kubelet and serves its API over HTTPS. */
-async function startKubelet(
-  { time, random, logger }: World,
-  {
-    client,
-    metrics,
-    runtime,
-    backups,
-  }: {
-    readonly client: ApiClient;
-    readonly metrics: Metrics;
-    readonly runtime: NodeRuntime;
-    readonly backups: VolumeBackups;
-  },
-  place: KubeletPlace,
-): Promise<Pick<NodeAgent, 'stop' | 'shutDown'>> {
-  const { held, paths, addresses, port, podCidr, reserved, externalIps, maxPods } = place;
-  const { root } = paths;
-  const { nodeName, network } = held.current();
-  // The node's status needs the port, so the server has to listen before the kubelet exists.
-  let handler: HttpHandler = async () => ({ status: 503, headers: {}, body: new Uint8Array() });
-  const server = await createHttpsServer({
-    handler: (request, peer) => handler(request, peer),
-    listen: [{ host: addresses[0] ?? '', port }],
-    tls: kubeletTls(held),
-    logger,
-  });
-  // The library is large, and few pods have certificates.
-  const createPodKey = async (keyType: string) => (await import('@trireme/pki')).createPodKey(keyType);
-  const ofMachine = { ...runtime, createPodKey, readNodeDns: readMachineResolvConf };
-  const ports = { ...ofMachine, time, random, logger, metrics, client, volumeKeeper: backups.keeper };
-  const agent = createNodeAgent(ports, {
-    nodeName,
-    facts: { ...(await readMachineFacts(root)), maxPods, reserved, internalIps: addresses, externalIps },
-    version: kubeletVersionOf(kubernetesVersion, thisVersion()),
-    annotations: place.annotations,
-    cloud: place.cloud,
-    routes: place.routes,
-    labels: place.labels,
-    taints: place.taints,
-    rootDirectory: place.seen.rootDirectory,
-    volumesDirectory: place.volumesDirectory,
-    logDirectory: place.seen.logDirectory,
-    staticPodPath: place.staticPodPath,
-    ...place.health,
-    seccompDefault: place.seccompDefault,
-    podPidsLimit: place.podPidsLimit,
-    ...place.recordSizes,
-    hostConfiguration: place.hostConfiguration,
-    keptImages: [defaultSandboxImage, ...Object.keys(localImages)],
-    localImages: runtime.localImages,
-    rootCgroup: rootCgroupOf(paths),
-    clusterDns: [network.dnsAddress],
-    clusterDomain: network.clusterDomain,
-    port: server.addresses[0]?.port ?? port,
-    podCidrs: splitRanges(podCidr),
-  });
-  const routes = withUpgradeRoutes({ time, logger }, root, withVolumeCommands(backups, agent.handler));
-  handler = withNeighbourMetrics(routes, () => readProxyMetrics(root));
-  await agent.start();
-  return {
-    shutDown: agent.shutDown,
-    async stop() {
-      await agent.stop();
-      await server.close();
-    },
-  };
-}
-
-/** The serving certificate of the kubelet. It changes while the kubelet runs. */
-function kubeletTls(held: HeldIdentity): () => ServerTls {
-  let known: { readonly identity: NodeIdentity; readonly tls: ServerTls } | undefined;
-  return () => {
-    const identity = held.current();
-    if (known?.identity !== identity) {
-      const { kubeletServing: cert, keys, caPem: clientCa } = identity;
-      known = { identity, tls: { cert, key: keys.kubeletServing, clientCa } };
-    }
-    return known.tls;
-  };
-}
-
 /** Runs service rules, routes and DNS in a separate process, so that they work while the kubelet restarts. */
 function keepProxy(supervisor: Supervisor, root: string, flags: readonly string[]): void {
   const self = thisProgram();
@@ -375,9 +211,4 @@ function keepProxy(supervisor: Supervisor, root: string, flags: readonly string[
     revision: revisionOf(self, flags),
     logFile: join(root, 'logs', 'proxy.log'),
   });
-}
-
-async function readProxyMetrics(root: string): Promise<string> {
-  const sockets = [metricsSocket(root, 'proxy'), metricsSocket(root, 'http')];
-  return (await Promise.all(sockets.map(readMetrics))).join('');
 }

@@ -1,11 +1,9 @@
 import { existsSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { currentRelease, installationPaths, type Release, type ServicePart } from '@trireme/adapter-installation';
-import { isRunning, readProcessTable, readVersion, thisVersion } from '@trireme/adapter-supervisor';
+import { entryIn, isRunning, readProcessTable, readVersion, thisVersion } from '@trireme/adapter-supervisor';
 import { CodedError } from '@trireme/base';
 import { type EarlierStart, partIn, processTables } from './machine-parts.ts';
-
-const entryIn = (directory: string): string => join(directory, 'dist/trireme.mjs');
 
 /** The installed release, if it is this program. */
 export function ownRelease(root = '/'): Release | undefined {

@@ -1,4 +1,5 @@
 import { formatBytes, formatDuration, formatTable, withCommandName } from '@trireme/adapter-terminal';
+import { timeText } from '@trireme/api-machinery';
 import type { CopyQuestion } from '@trireme/backup';
 import { CodedError } from '@trireme/base';
 import type { ClaimCopy } from '@trireme/rules/volumes';
@@ -47,8 +48,4 @@ export function stateText({ state, isEmpty }: ClaimCopy): string {
 
 export function sizeText({ sizeBytes }: Pick<ClaimCopy, 'sizeBytes'>): string {
   return sizeBytes === undefined ? 'unknown' : formatBytes(sizeBytes);
-}
-
-export function timeText(ms: number): string {
-  return new Date(ms).toISOString().replace(/\.\d+/, '');
 }

@@ -3,6 +3,7 @@ import { text as readText } from 'node:stream/consumers';
 import { defaultConfigFile } from '@trireme/adapter-installation';
 import { createRestic, type Snapshot } from '@trireme/adapter-restic';
 import { createProgress, formatBytes, formatDuration, formatTable, withCommandName } from '@trireme/adapter-terminal';
+import { timeText } from '@trireme/api-machinery';
 import {
   type BackupFacts,
   backUpCluster,
@@ -32,7 +33,7 @@ import {
   readRepository,
 } from '@trireme/server';
 import { withTransport } from '@trireme/target';
-import { askForCopy, sizeText, stateText, timeText, volumeText } from './ask-for-copy.ts';
+import { askForCopy, sizeText, stateText, volumeText } from './ask-for-copy.ts';
 import type { BackupCommandOptions as Options } from './command-options.ts';
 
 export async function save(file: string, options: Options): Promise<void> {

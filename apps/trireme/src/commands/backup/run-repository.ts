@@ -1,5 +1,5 @@
 import { createProgress, withCommandName } from '@trireme/adapter-terminal';
-import { isStatus } from '@trireme/api-machinery';
+import { isStatus, timeText } from '@trireme/api-machinery';
 import type { Rehearsed } from '@trireme/backup-schedule';
 import type { FinishedRotation, RepositoryRequest } from '@trireme/backup-schedule/host';
 import { CodedError, counted } from '@trireme/base';
@@ -7,7 +7,6 @@ import { requestJson } from '@trireme/client';
 import { type Passphrase, type RepositoryState, readCredentials, repositoryPaths } from '@trireme/server';
 import { findMembers } from '@trireme/status';
 import { askCluster, type Target, withTransport } from '@trireme/target';
-import { timeText } from './ask-for-copy.ts';
 import type { BackupCommandOptions as Options } from './command-options.ts';
 import { givenPassphrase, print } from './run-backup.ts';
 

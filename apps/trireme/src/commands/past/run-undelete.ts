@@ -1,5 +1,5 @@
 import { withCommandName } from '@trireme/adapter-terminal';
-import { CodedError, escapeControls } from '@trireme/base';
+import { CodedError, counted, escapeControls } from '@trireme/base';
 import type { UndeletePlan } from '@trireme/history-client';
 import { performUndelete, prepareUndelete, readHistoryStatus, type StepResult } from '@trireme/history-client/host';
 import { confirm } from '../../terminal/confirm.ts';
@@ -27,7 +27,7 @@ export function runUndelete(object: string, options: ConfirmedOptions): Promise<
     else if (isFinal) printJson(shown);
     else if (!options.yes) console.error(formatPlan(plan));
     if (isFinal) return;
-    if (!options.yes && !(await confirm(`\nCreate ${counted(plan.steps.length)}?`)))
+    if (!options.yes && !(await confirm(`\nCreate ${counted(plan.steps.length, 'object')}?`)))
       throw new CodedError('not-confirmed', `${action}: nothing was changed. To go on without a question, add --yes`);
     const results = await performUndelete(connection, plan);
     if (isJson) printJson({ ...shown, results });
@@ -66,7 +66,7 @@ function formatPlan({ label, deleted, steps, leftOut, lost, toRestore }: Undelet
 function formatResults(results: readonly StepResult[]): string {
   const failed = results.filter(({ problem }) => problem);
   return [
-    `\nCreated ${counted(results.length - failed.length)}.`,
+    `\nCreated ${counted(results.length - failed.length, 'object')}.`,
     ...section(
       'Differs from the plan',
       results.filter(({ notes }) => notes.length > 0).map(({ label, notes }) => [label, notes.join('; ')]),
@@ -84,8 +84,4 @@ function section(title: string, rows: readonly (readonly [string, string])[]): r
     escapeControls(withCommandName(`  ${first.padEnd(width)}  ${second}`)).trimEnd(),
   );
   return rows.length === 0 ? [] : [`\n${title}:`, ...lines];
-}
-
-function counted(count: number): string {
-  return count === 1 ? '1 object' : `${count} objects`;
 }

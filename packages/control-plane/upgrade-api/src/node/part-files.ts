@@ -1,7 +1,7 @@
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { installedReleases } from '@trireme/adapter-installation';
-import { isRunning, readVersion, spawnDetached, startMarkOf, thisProgram } from '@trireme/adapter-supervisor';
+import { entryIn, isRunning, readVersion, spawnDetached, startMarkOf, thisProgram } from '@trireme/adapter-supervisor';
 import { readJsonFile, syncDirectory, writeFileDurably } from '@trireme/adapter-system';
 import { CodedError } from '@trireme/base';
 import type { Time } from '@trireme/ports';
@@ -92,7 +92,7 @@ export function readPartState(partDirectory: string): PartState {
   return {
     job: readJob(partDirectory),
     changes: changes.map(({ from, to, atMs, hasWayBack }) => ({ from, to, atMs, hasWayBack })),
-    installed: releases.flatMap(({ directory }) => readVersion(join(directory, 'dist/trireme.mjs')) ?? []),
+    installed: releases.flatMap(({ directory }) => readVersion(entryIn(directory)) ?? []),
     installedNodeJs: releases.flatMap(({ nodeVersion }) => nodeVersion ?? []),
   };
 }

@@ -39,7 +39,7 @@ interface Search extends PastDeps {
 /** The garbage collector deletes dependents after their owner. It has this long. */
 const cascadeMs = 3_600_000;
 const copiesPath = '/trireme/v1/backup/copies';
-/** They describe a moment, and would be wrong now. */
+/** Objects of these resources describe a past moment, so they do not return. */
 const passingResources = ['events', 'leases'];
 
 /** Plans the return of the last deleted object of a name, and of all that its deletion took along. It changes nothing. */
@@ -217,7 +217,7 @@ async function readVolumes(search: Search, all: readonly PastObject[]) {
   return volumes;
 }
 
-/** A repository that is away does not keep the objects from returning. The plan says what is unknown. */
+/** Never throws: objects also return while the repository is unreachable. The plan then says that their copies are unknown. */
 async function readCopies({ transport, time }: PastDeps): Promise<CopyFacts> {
   try {
     return { ...(await requestJson<CopyFacts>(transport, { path: copiesPath })), nowMs: time.now() };

@@ -1,3 +1,4 @@
+import { timeText } from '@trireme/api-machinery';
 import {
   bindingAnnotations,
   type ClaimCopy,
@@ -90,7 +91,7 @@ function findCopy(
 }
 
 function describe(copy: ClaimCopy, own: readonly ClaimCopy[]): string {
-  const time = new Date(copy.takenAtMs).toISOString().replace(/\.\d+/, '');
+  const time = timeText(copy.takenAtMs);
   const size = copy.isEmpty
     ? ', without files'
     : copy.sizeBytes === undefined

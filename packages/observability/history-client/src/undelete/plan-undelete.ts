@@ -15,7 +15,7 @@ export interface UndeleteFacts {
   /** By `keyOf`: the uids of today's objects with the names of these objects or their owners. Null: the user may not know. */
   readonly present: ReadonlyMap<string, string | null>;
   readonly volumeOf: VolumeOf;
-  /** Absent: nobody has asked. */
+  /** Absent if no claim had a volume of the built-in provisioner. */
   readonly copies?: CopyFacts | undefined;
   /** The objects that could not be read. */
   readonly unread: readonly Remark[];

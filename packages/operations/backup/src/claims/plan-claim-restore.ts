@@ -1,4 +1,5 @@
 import { CodedError } from '@trireme/base';
+import { isNodeReady } from '@trireme/rules/nodes';
 import { claimNamesOf, isPodTerminal } from '@trireme/rules/pods';
 import {
   bindingAnnotations,
@@ -58,7 +59,7 @@ export function planClaimRestore(facts: ClaimFacts, wantedNode: string | undefin
     );
   const node = wantedNode ? nodes.find(({ metadata }) => metadata.name === wantedNode) : (own ?? nodes.find(isUsable));
   if (!node) throw refuse(wantedNode ? `there is no node ${wantedNode}` : 'no node is Ready and schedulable');
-  if (!isReady(node)) throw refuse(`the node ${node.metadata.name} is not Ready. Choose another with --node`);
+  if (!isNodeReady(node)) throw refuse(`the node ${node.metadata.name} is not Ready. Choose another with --node`);
   return { node, next: !volume ? 'provision' : node === own ? 'nothing' : 'move', orphans: scheduled };
 }
 
@@ -82,13 +83,9 @@ export function keyOf({ metadata }: PersistentVolumeClaim): string {
   return `${metadata.namespace}/${metadata.name}`;
 }
 
-function isReady({ status }: Node): boolean {
-  return status?.conditions?.some(({ type, status }) => type === 'Ready' && status === 'True') ?? false;
-}
-
 function isUsable(node: Node): boolean {
   return (
-    isReady(node) &&
+    isNodeReady(node) &&
     !node.spec?.unschedulable &&
     !node.spec?.taints?.some(({ effect }) => effect !== 'PreferNoSchedule')
   );

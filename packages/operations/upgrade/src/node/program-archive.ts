@@ -3,7 +3,7 @@ import { createReadStream, existsSync, mkdirSync, mkdtempSync, rmSync, symlinkSy
 import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import { releaseFiles } from '@trireme/adapter-installation';
-import { readVersion } from '@trireme/adapter-supervisor';
+import { entryIn, readVersion } from '@trireme/adapter-supervisor';
 import { mustRun } from '@trireme/adapter-system';
 import { CodedError, fromUtf8 } from '@trireme/base';
 import { type HttpTransport, readBody } from '@trireme/ports';
@@ -19,16 +19,15 @@ export interface Program {
 
 /** Finds the program in a checkout, a release, an installed npm package or an unpacked one. `given` names it in errors. */
 export function findProgram(place: string, given = place): Program {
-  const entryOf = (directory: string): string => join(directory, 'dist/trireme.mjs');
   const directory = ['.', 'dist/package', 'package/dist/package']
     .map((path) => resolve(place, path))
-    .find((each) => existsSync(entryOf(each)));
+    .find((each) => existsSync(entryIn(each)));
   if (directory === undefined)
     throw new CodedError(
       'no-program',
       `read ${given}: it has no dist/trireme.mjs. Give the npm package of trireme, or a checkout in which ./trireme version has run`,
     );
-  const version = readVersion(entryOf(directory));
+  const version = readVersion(entryIn(directory));
   if (version === undefined)
     throw new CodedError(
       'no-program',

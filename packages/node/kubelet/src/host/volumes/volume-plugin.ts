@@ -28,7 +28,7 @@ export interface MountedVolume {
  */
 export interface VolumePlugin {
   mount(request: VolumeRequest): Promise<void>;
-  /** Runs before each start of a container that uses the volume. Throws if the volume is no longer the one that was mounted. */
+  /** Runs before each start of a container that uses the volume. Throws if the volume was lost or replaced since its mount. */
   verify?(request: Omit<VolumeRequest, 'facts'>): Promise<void>;
   /** Updates a mounted volume. Only for kinds whose content changes in the API. */
   refresh?(request: VolumeRequest): Promise<void>;

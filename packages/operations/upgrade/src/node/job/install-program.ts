@@ -1,7 +1,7 @@
 import { rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { installedReleases, installRelease, type Release, removeOldReleases } from '@trireme/adapter-installation';
-import { readVersion } from '@trireme/adapter-supervisor';
+import { entryIn, readVersion } from '@trireme/adapter-supervisor';
 import { namesIn } from '@trireme/adapter-system';
 import { CodedError, messageOf } from '@trireme/base';
 import { type Order, type PartPlace, versionText } from '@trireme/upgrade-api';
@@ -12,7 +12,7 @@ import type { Launcher } from './launcher.ts';
 
 const keptReleases = 3;
 
-const versionIn = (directory: string) => readVersion(join(directory, 'dist/trireme.mjs'));
+const versionIn = (directory: string) => readVersion(entryIn(directory));
 
 /** The oldest installed release of that version. A later one has a Node.js that may be on trial. */
 export function releaseOf(version: string, root: string): Release | undefined {
