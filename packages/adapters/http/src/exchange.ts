@@ -1,4 +1,4 @@
-import { messageOf, setOwn } from '@trireme/base';
+import { setOwn, stackOf } from '@trireme/base';
 import type { Headers, HttpHandler, HttpRequest, HttpResponse, Logger, Peer } from '@trireme/ports';
 import { compressFor, mayCompress } from './compress.ts';
 
@@ -24,7 +24,7 @@ export async function answer(deps: ExchangeDeps, request: HttpRequest, peer: Pee
       auditId: request.headers['audit-id'],
       method: request.method,
       path: withoutQuery(request.path),
-      error: error instanceof Error ? (error.stack ?? error.message) : messageOf(error),
+      error: stackOf(error),
     });
     return failure;
   }

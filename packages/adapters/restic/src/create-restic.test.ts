@@ -92,3 +92,9 @@ it.each([
   await expect(restic.saveDirectory('/data/db', labels)).rejects.toMatchObject({ code });
   expect(calls.join()).not.toContain('backup');
 });
+
+it('hides the credentials that the storage quotes, but not its region', async () => {
+  const credentials = { AWS_SECRET_ACCESS_KEY: 'hunter22', AWS_DEFAULT_REGION: 'eu-west-1' };
+  const { restic } = fake(() => ({ code: 1, stderr: 'bad key hunter22 for eu-west-1' }), { credentials });
+  await expect(restic.snapshots()).rejects.toThrow('bad key *** for eu-west-1');
+});

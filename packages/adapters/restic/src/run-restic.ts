@@ -1,4 +1,4 @@
-import { CodedError } from '@trireme/base';
+import { CodedError, rethrowWithout } from '@trireme/base';
 import { type Repository, requireCredentials } from './repository.ts';
 import { type ResticResult, type ResticRun, type ResticRunner, spawnRestic } from './spawn-restic.ts';
 
@@ -20,7 +20,18 @@ export interface ResticCall extends Omit<ResticRun, 'env' | 'signal'> {
 const incomplete = 3;
 
 /** Throws 'no-restic', 'cancelled', 'wrong-password', 'no-repository', 'locked', 'incomplete-copy' or 'restic-failed'. */
-export async function runRestic(repository: Repository, options: ResticOptions, call: ResticCall): Promise<string> {
+export function runRestic(repository: Repository, options: ResticOptions, call: ResticCall): Promise<string> {
+  // The answers of a storage quote credentials, and these errors go to events and to `status`.
+  const secrets = Object.entries(repository.credentials).flatMap(([name, value]) =>
+    secretName.test(name) ? value : [],
+  );
+  return runOnce(repository, options, call).catch(rethrowWithout([repository.password, ...secrets]));
+}
+
+/** Other variables name regions, endpoints and files, which an error must show. */
+const secretName = /(SECRET|PASS|TOKEN|KEY|SAS)(?!.*_FILE$)/i;
+
+async function runOnce(repository: Repository, options: ResticOptions, call: ResticCall): Promise<string> {
   requireCredentials(repository);
   const { url, password, credentials } = repository;
   const { cacheDirectory, signal, run = spawnRestic } = options;

@@ -1,4 +1,4 @@
-import { escapeControls } from '@trireme/base';
+import { escapeControls, messageOf, stackOf } from '@trireme/base';
 import type { Logger, LogLevel } from '@trireme/ports';
 
 const rank: Readonly<Record<LogLevel, number>> = { debug: 0, info: 1, warn: 2, error: 3 };
@@ -31,8 +31,8 @@ export function createLineLogger(options: LineLoggerOptions, fields: Readonly<Re
 function plain(value: unknown, level: LogLevel): unknown {
   if (value instanceof Error) {
     const code = 'code' in value ? `${String(value.code)}: ` : '';
-    const text = `${code}${value.message}`;
-    return level === 'error' && value.stack ? `${text}\n${value.stack}` : text;
+    const text = `${code}${messageOf(value)}`;
+    return level === 'error' && value.stack ? `${text}\n${stackOf(value)}` : text;
   }
   return typeof value === 'bigint' ? value.toString() : value;
 }

@@ -23,6 +23,7 @@ export {
   cannotBeHandled,
   decodeObject,
   readTypeMeta,
+  secretContents,
   strictDecodingMessage,
   unrecognizedObject,
 } from './decode/decode-object.ts';

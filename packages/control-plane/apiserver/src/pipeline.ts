@@ -1,6 +1,6 @@
 import { goQuote, StatusError, statusErrors } from '@trireme/api-machinery';
 import { withTimeout } from '@trireme/async';
-import { hasCode, parseDurationMs } from '@trireme/base';
+import { hasCode, parseDurationMs, stackOf } from '@trireme/base';
 import {
   createPace,
   type HttpHandler,
@@ -294,8 +294,7 @@ function failure(
   const shown = { types: deps.types, warnings, ...(output && { output: { ...output, as: 'object' as const } }) };
   if (known instanceof StatusError) return respondStatus(shown, known.status);
   if (!hasCode(error, 'connection-gone')) {
-    const detail = error instanceof Error ? (error.stack ?? error.message) : String(error);
-    log.write('error', 'request failed', { error: detail });
+    log.write('error', 'request failed', { error: stackOf(error) });
     audit.fails(error);
   }
   // The details are for the log only. The client learns that the failure was not its own.

@@ -86,3 +86,37 @@ it('does not blame the content of blocks, quotes and comments', () => {
   const data = 'data:\n  a: |\n    ```\n    \t{{ x }}\n  b: "{{ y }}" # “z”\n';
   expect(() => readManifest(yaml('1') + data)).toThrow(/put it in quotes$/);
 });
+
+it('quotes no password that a mistake in its YAML has made a part of the syntax', () => {
+  const signs = [
+    ...'*&!|>%@`"\'[]{},?-:#\\',
+    '!!',
+    '!a!',
+    '!<',
+    '"\\x',
+    '"\\U',
+    '"a" ',
+    '[a] ',
+    '\n',
+    '\n%YAML ',
+    '"a"\n',
+    '...\n',
+  ];
+  const texts = signs.flatMap((sign) =>
+    ['', '!', '>', ': a'].flatMap((end) => [
+      `${yaml()}stringData:\n  password: ${sign}hunter22${end}\n`,
+      `{"kind":"Secret","stringData":{"password":${sign}hunter22${end}}}`,
+      `apiVersion: v1\nkind: Secret\nmetadata:\n  name:\n    password: ${sign}hunter22${end}\n`,
+    ]),
+  );
+  const problems = texts.flatMap((text) => {
+    try {
+      readManifest(text);
+      return [];
+    } catch (error) {
+      return String(error);
+    }
+  });
+  expect(problems.length).toBeGreaterThan(200);
+  expect(problems.filter((problem) => problem.includes('hunt'))).toEqual([]);
+});

@@ -81,9 +81,11 @@ function nameProblemOf(object: JsonObject): string | undefined {
   }
   for (const [field, value] of Object.entries({ name, namespace: namespace ?? '' })) {
     if (typeof value === 'string') continue;
-    const type = typeof value === 'object' ? 'structure' : typeof value === 'boolean' ? 'boolean' : 'number';
+    // A structure may be the values of a Secret with a wrong indentation.
+    const found =
+      typeof value === 'object' ? 'a structure' : `the ${typeof value === 'boolean' ? 'boolean' : 'number'} ${value}`;
     const label = field === 'name' ? kind : `${kind} "${name}"`;
-    return `metadata.${field} of ${label} is the ${type} ${formatJson(value)}, not a string: put it in quotes`;
+    return `metadata.${field} of ${label} is ${found}, not a string: put it in quotes`;
   }
   return undefined;
 }

@@ -17,7 +17,15 @@ export function hasCode<Code extends string>(error: unknown, code: Code): error 
   return error instanceof CodedError && error.code === code;
 }
 
-/** The message of any thrown value, for logs and other errors. */
+/** The message of any thrown value, for logs and other errors. Leaves out the text that `JSON.parse` quotes, which may be secret. */
 export function messageOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
+  if (!(error instanceof Error)) return String(error);
+  const quotesText = error.name === 'SyntaxError' && error.message.endsWith(' is not valid JSON');
+  return quotesText ? 'the text is not valid JSON' : error.message;
+}
+
+/** As `messageOf`, with the name of the error and its stack. */
+export function stackOf(error: unknown): string {
+  const stack = error instanceof Error ? error.stack?.replace(error.message, () => messageOf(error)) : undefined;
+  return stack ?? messageOf(error);
 }

@@ -38,3 +38,4 @@ export {
   readySinceMs,
 } from './pod-state.ts';
 export { type QosClass, qosClassOf, storedQosClass } from './qos-class.ts';
+export { secretValues } from './secret-values.ts';

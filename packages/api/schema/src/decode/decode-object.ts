@@ -44,9 +44,12 @@ export function cannotBeHandled(gvk: GroupVersionKind, expectedKind: string, rea
   return `${gvk.kind} in version ${quoteGo(gvk.version)} cannot be handled as a ${expectedKind}: ${reason}`;
 }
 
+/** Stands in an error where upstream would quote a Secret. */
+export const secretContents = '<secret contents redacted>';
+
 /** The 400 message for a body of unknown kind. Shows the beginning of the body, as hex if it is not JSON. */
 export function unrecognizedObject(expectedKind: string, reason: string, body: Uint8Array): string {
-  return `the object provided is unrecognized (must be of type ${expectedKind}): ${reason} (${summarize(body)})`;
+  return `the object provided is unrecognized (must be of type ${expectedKind}): ${reason} (${expectedKind === 'Secret' ? secretContents : summarize(body)})`;
 }
 
 function summarize(body: Uint8Array): string {

@@ -25,6 +25,22 @@ export function composeDocuments(text: string, lineCounter: LineCounter): readon
   return documents;
 }
 
+/** The library's messages that quote the text. The first group is the part before the quote. */
+const quoting = [
+  /^(Block scalar header includes extra characters|Not a YAML token|Not a valid tag|Could not resolve tag|Unresolved tag):/,
+  /^(Unexpected \S+ token in YAML (?:stream|document)):/,
+  /^(Invalid escape sequence|Unsupported YAML version|Verbatim tags aren't resolved)/,
+];
+
+/**
+ * The message of a syntax error, without any of the text. The errors of manifests and of files with passwords go to logs and
+ * events, and a password without quotes is a common cause.
+ */
+export function yamlProblemOf({ message }: { readonly message: string }): string {
+  if (message.endsWith(' tag has no suffix')) return 'A tag has no suffix';
+  return quoting.map((pattern) => pattern.exec(message)?.[1]).find(Boolean) ?? message;
+}
+
 /** The internal state of the lexer that this file changes. */
 interface LexerState {
   /** A line with a smaller indentation ends the current value. */

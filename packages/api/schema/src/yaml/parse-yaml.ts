@@ -4,7 +4,7 @@ import { exactInteger } from '../json/exact-json.ts';
 import type { JsonPath } from '../json/json-path.ts';
 import { type ParsedJson, parseJson } from '../json/parse-json.ts';
 import { quoteGo } from '../json/quote.ts';
-import { composeDocuments } from './compose-documents.ts';
+import { composeDocuments, yamlProblemOf } from './compose-documents.ts';
 import { checkYamlCharacters, readYamlText } from './read-text.ts';
 import { YamlSyntaxError } from './yaml-syntax-error.ts';
 
@@ -79,7 +79,8 @@ export function parseDocuments(text: string, options: DocumentOptions): readonly
     const [error] = document.errors;
     if (error) {
       const line = lineAt(error.pos[0]);
-      throw new YamlSyntaxError(`line ${line}: ${error.message}`, { problem: error.message, line });
+      const problem = yamlProblemOf(error);
+      throw new YamlSyntaxError(`line ${line}: ${problem}`, { problem, line });
     }
     const result = new Conversion(document, { lineAt, openEnd, checkScalar }).result();
     if (result.value !== null) parsed.push(result);
@@ -151,7 +152,8 @@ class Conversion {
   private expand(alias: Alias): JsonValue {
     const anchor = alias.source;
     const target = this.anchors.get(anchor);
-    if (!target) throw this.errorAt(alias, `unknown anchor '${anchor}' referenced`);
+    // The name may be a password.
+    if (!target) throw this.errorAt(alias, 'unknown anchor referenced: put a text that begins with * in quotes');
     if (this.expanding.has(anchor)) throw this.errorAt(alias, `anchor '${anchor}' value contains itself`);
     this.expanding.add(anchor);
     const value = this.convert(target);

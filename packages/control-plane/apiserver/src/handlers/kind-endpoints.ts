@@ -1,19 +1,17 @@
 import { statusErrors } from '@trireme/api-machinery';
 import { getOwn, remember, toBase64 } from '@trireme/base';
 import type { Kind } from '@trireme/kinds';
-import type { HttpResponse } from '@trireme/ports';
 import { hexHash } from '@trireme/rules/volumes';
 import { hasProtobuf } from '@trireme/schema';
-import type { RequestContext } from '../request/context.ts';
+import { isSecretKind } from '../request/secret-kind.ts';
 import { handleDelete, handleDeleteCollection } from './delete-handlers.ts';
 import type { Endpoint } from './endpoint.ts';
 import { noteDeprecation } from './note-deprecation.ts';
 import { handleGet, handleList, handleWatch } from './read-handlers.ts';
-import type { KindDeps, Served } from './served.ts';
+import { writeSecret } from './secret-writes.ts';
+import type { Handler, KindDeps, Served } from './served.ts';
 import { scaleEndpoint } from './subresources/scale.ts';
 import { handleCreate, handlePatch, handleUpdate } from './write-handlers.ts';
-
-type Handler = (served: Served, context: RequestContext) => Promise<HttpResponse>;
 
 const handlers: Readonly<Record<string, Handler>> = {
   get: handleGet,
@@ -26,6 +24,7 @@ const handlers: Readonly<Record<string, Handler>> = {
   deletecollection: handleDeleteCollection,
 };
 
+const writing = new Set(['create', 'update', 'patch', 'delete']);
 const needsName = new Set(['get', 'update', 'patch', 'delete']);
 
 /** The endpoints of a kind: its objects, /status, /scale, and the subresources that it declares. */
@@ -67,7 +66,7 @@ function objectEndpoint(core: KindDeps, kind: Kind, subresource: string, verbs: 
       if (!handler || (verb === 'create' && name !== '') || (needsName.has(verb) && name === ''))
         throw statusErrors.methodNotSupported(kind.ref, context.info.verb);
       noteDeprecation(core.metrics, kind, context);
-      return handler(served, context);
+      return isSecretKind(kind) && writing.has(verb) ? writeSecret(handler, served, context) : handler(served, context);
     },
   };
 }

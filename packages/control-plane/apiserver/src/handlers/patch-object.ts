@@ -16,12 +16,14 @@ import {
   DecodeError,
   decodeObject,
   formatJson,
+  secretContents,
   shareSpec,
   strictDecodingMessage,
   type TypeTable,
 } from '@trireme/schema';
 import { bodyOf, contentTypeOf, withTypeMeta } from '../request/body.ts';
 import type { RequestContext } from '../request/context.ts';
+import { isSecretKind } from '../request/secret-kind.ts';
 import type { WriteOptions } from '../request/write-options.ts';
 import { readApply } from './apply-patch.ts';
 import { type JsonPatchType, jsonPatchTypes, type PatchBody, readPatchBody } from './patch-body.ts';
@@ -97,7 +99,8 @@ function decodePatched(
   { warnings }: RequestContext,
 ): ApiObject {
   const refuse = (message: string): never => {
-    throw statusErrors.invalid({ group: '', kind: '' }, '', [fieldErrors.invalid('patch', shown(), message)]);
+    const quoted = isSecretKind(kind) ? secretContents : shown();
+    throw statusErrors.invalid({ group: '', kind: '' }, '', [fieldErrors.invalid('patch', quoted, message)]);
   };
   try {
     const decoded = decodeObject(types, typeId, shareSpec(value), { canonicalQuantity, inMemory });

@@ -23,6 +23,8 @@ export interface Served {
   readonly subresource: string;
 }
 
+export type Handler = (served: Served, context: RequestContext) => Promise<HttpResponse>;
+
 export function namespaceOf(kind: Kind, namespace: string): string {
   return kind.ref.namespaced ? namespace : '';
 }

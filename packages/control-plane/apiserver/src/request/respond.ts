@@ -42,7 +42,7 @@ export function headersFor(shown: Pick<AnswerOptions, 'output' | 'warnings'>): H
  * Creates a Warning header for each warning (RFC 7234 section 5.5). The values are joined by newlines, as the port
  * requires.
  */
-function warningHeader(warnings: readonly string[]): Headers {
+export function warningHeader(warnings: readonly string[]): Headers {
   if (warnings.length === 0) return {};
   const values = [...new Set(warnings)].map((text) => `299 - "${escapeWarning(text)}"`);
   return { warning: values.join('\n') };

@@ -85,3 +85,17 @@ it("tries the cluster's password after the pod's, also with a runtime that it do
   await expect(runtime.pullImage('b.test/x')).rejects.toThrow('denied');
   expect(tried).toEqual(['pod', 'cluster', undefined]);
 });
+
+it("hides the passwords and tokens that a registry's answer quotes", async () => {
+  const node = await startNode(undefined);
+  await node.set(
+    'configs: {a.test: {auth: {username: cluster, password: hunter22}}, b.test: {auth: {token: hunter33}}}',
+  );
+  const pullImage = async (_image: string): Promise<string> => {
+    throw new Error(`denied: Basic ${btoa('cluster:hunter22')}, Bearer hunter33, hunter44`);
+  };
+  const runtime = withRegistryLogins({ pullImage } as ContainerRuntime, node.registries);
+  await expect(runtime.pullImage('a.test/x', { username: 'pod', password: 'hunter44' })).rejects.toThrow(
+    'denied: Basic ***, Bearer ***, ***',
+  );
+});

@@ -1,4 +1,5 @@
 import type { NodePaths } from '@trireme/adapter-containerd';
+import { rethrowWithout } from '@trireme/base';
 import { machineLoopbackVariable } from '@trireme/membership';
 import type { ContainerRuntime } from '@trireme/ports';
 import { pullLogins, type Registries } from '@trireme/registries';
@@ -24,12 +25,16 @@ export function withClusterRegistries(
   return { ...node, runtime: withRegistryLogins(node.runtime, registries) };
 }
 
-/** Tries the cluster's passwords for a pull, after the pod's own. The first error is the one that counts. */
+/**
+ * Tries the cluster's passwords for a pull, after the pod's own. The first error is the one that counts. It goes to the pod's
+ * events, so passwords that the registry's answer quotes are hidden.
+ */
 export function withRegistryLogins(runtime: ContainerRuntime, registries: () => Promise<Registries>): ContainerRuntime {
   return {
     ...runtime,
     async pullImage(image, auth, options) {
-      const logins = [...(auth ? [auth] : []), ...pullLogins(await registries(), image)];
+      const settings = await registries();
+      const logins = [...(auth ? [auth] : []), ...pullLogins(settings, image)];
       const errors: unknown[] = [];
       for (const login of logins.length > 0 ? logins : [undefined]) {
         try {
@@ -38,7 +43,13 @@ export function withRegistryLogins(runtime: ContainerRuntime, registries: () => 
           errors.push(error);
         }
       }
-      throw errors[0];
+      const tokens = [...settings.hosts.values()].flatMap(({ bearerToken }) => bearerToken ?? []);
+      const passwords = logins.flatMap(({ username, password, identityToken = '' }) => [
+        password,
+        identityToken,
+        `${username}:${password}`,
+      ]);
+      return rethrowWithout([...tokens, ...passwords])(errors[0]);
     },
   };
 }

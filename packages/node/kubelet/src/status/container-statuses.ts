@@ -10,7 +10,8 @@ import type {
   VolumeMount,
   VolumeMountStatus,
 } from '@trireme/schema/types/core/v1';
-import { type ContainerKind, containerIdText, type PodContainer, podContainers } from '../identity.ts';
+import { environmentSourceNames } from '../container/environment.ts';
+import { type ContainerKind, containerIdText, findContainer, type PodContainer, podContainers } from '../identity.ts';
 import type { PodMemory } from '../sync/memory.ts';
 import { exitReason, latestContainer, type ObservedContainer, type ObservedPod } from '../sync/observed.ts';
 import { hasStarted, isReady } from '../sync/probe-state.ts';
@@ -181,12 +182,20 @@ function stateOf(input: StatusInput, container: ObservedContainer): ContainerSta
     terminated: {
       exitCode: lost ? 137 : container.exitCode,
       reason: lost ? 'ContainerStatusUnknown' : exitReason(container),
-      ...(container.message ? { message: container.message } : {}),
+      ...(container.message ? { message: terminationMessageOf(input.pod, container) } : {}),
       ...(container.startedAtMs > 0 ? { startedAt: timeText(container.startedAtMs) } : {}),
       ...(container.finishedAtMs > 0 ? { finishedAt: timeText(container.finishedAtMs) } : {}),
       containerID: containerIdText(input.runtimeName, container.id),
     },
   };
+}
+
+/** The runtime keeps the error of a start, which quotes the program. The event of that start has it without the Secret's value. */
+function terminationMessageOf(pod: Pod, { name, reason, message }: ObservedContainer): string {
+  const spec = reason === 'StartError' ? findContainer(pod, name)?.container : undefined;
+  const program = spec?.command?.[0] ?? spec?.args?.[0] ?? '';
+  if (!spec || !program.includes('$(') || environmentSourceNames(spec).secrets.length === 0) return message;
+  return `the program "${program}" did not start. Its name can have the value of a Secret, so only the pod's events have the cause`;
 }
 
 function oldStatus({ pod, memory }: StatusInput, name: string): ContainerStatus | undefined {

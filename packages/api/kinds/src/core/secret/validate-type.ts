@@ -1,10 +1,10 @@
 import { fieldErrors, fieldPath } from '@trireme/api-machinery';
 import { emptyBytes, fromBase64, fromUtf8, getOwn, isJsonObject } from '@trireme/base';
+import { secretContents } from '@trireme/schema';
 import type { Secret } from '@trireme/schema/types/core/v1';
 import type { Findings } from '../../field-rules.ts';
 
 const accountAnnotation = 'kubernetes.io/service-account.name';
-const redacted = '<secret contents redacted>';
 
 /** The required keys of each type. */
 const requiredKeys: Readonly<Record<string, readonly string[]>> = {
@@ -40,6 +40,6 @@ export function* validateSecretType({ type = '', data = {}, metadata }: Secret):
     const missing = key === 'ssh-privatekey' ? !value : value === undefined;
     if (missing) yield fieldErrors.required(path.key(key));
     const problem = key.startsWith('.docker') && value !== undefined ? jsonProblem(value) : undefined;
-    if (problem !== undefined) yield fieldErrors.invalid(path.key(key), redacted, problem);
+    if (problem !== undefined) yield fieldErrors.invalid(path.key(key), secretContents, problem);
   }
 }

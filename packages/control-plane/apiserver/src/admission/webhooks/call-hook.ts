@@ -1,7 +1,10 @@
 import { goQuote, statusErrors } from '@trireme/api-machinery';
-import { hasCode, type JsonValue, messageOf } from '@trireme/base';
+import { hasCode, hideSecrets, type JsonValue, messageOf } from '@trireme/base';
 import type { Kind } from '@trireme/kinds';
 import { randomUuid, type World } from '@trireme/ports';
+import { secretValues } from '@trireme/rules/pods';
+import type { Secret } from '@trireme/schema/types/core/v1';
+import { isSecretKind } from '../../request/secret-kind.ts';
 import type { WebhookClient } from '../../webhook/webhook-client.ts';
 import type { AdmissionRequest } from '../admission.ts';
 import { createReview, type ReviewResponse, readReview, reviewVersionOf } from './admission-review.ts';
@@ -56,9 +59,10 @@ export async function callHook(
     const isOpen = error instanceof HookFailure && webhook.failurePolicy === 'Ignore';
     observe(error, isOpen);
     if (!(error instanceof HookFailure)) throw error;
+    const secrets = isSecretKind(call.seenAs) ? ([request.object, request.old] as (Secret | undefined)[]) : [];
     deps.logger.log('warn', isOpen ? 'webhook failed, failing open' : 'webhook failed, failing closed', {
       webhook: webhook.name,
-      error: error.message,
+      error: hideSecrets(error.message, secrets.flatMap(secretValues)),
     });
     if (isOpen) return failedOpen;
     throw statusErrors.internalError(error.message);

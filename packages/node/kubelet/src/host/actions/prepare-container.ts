@@ -1,7 +1,8 @@
-import { fromUtf8, messageOf, utf8 } from '@trireme/base';
+import { fromUtf8, hideSecrets, messageOf, utf8 } from '@trireme/base';
 import type { Lister } from '@trireme/client';
 import type { ContainerConfig, DeviceAccess, ImageInfo, Logger, NodeFiles, RuntimeMount } from '@trireme/ports';
-import type { Container, FileKeySelector, Pod, Service, VolumeMount } from '@trireme/schema/types/core/v1';
+import { secretValues } from '@trireme/rules/pods';
+import type { Container, FileKeySelector, Pod, Secret, Service, VolumeMount } from '@trireme/schema/types/core/v1';
 import { type Environment, environmentSourceNames, resolveEnvironment } from '../../container/environment.ts';
 import { nonRootProblem } from '../../container/security-context.ts';
 import { serviceEnvironment } from '../../container/service-environment.ts';
@@ -44,6 +45,8 @@ export type StartFailure = Reason;
 /** The parts of a container's configuration that depend on the API and the files of the node. */
 export interface PreparedContainer {
   readonly variables: ReadonlyMap<string, string>;
+  /** The values of the Secrets of the variables. Errors must not quote them. */
+  readonly hidden: readonly string[];
   readonly mounts: readonly RuntimeMount[];
   readonly devices: ContainerConfig['devices'];
   readonly deviceAccess: DeviceAccess | undefined;
@@ -64,13 +67,21 @@ export async function prepareContainer(
   container: Container,
   image: ImageInfo,
 ): Promise<PreparedContainer | StartFailure> {
+  const hidden: string[] = [];
   const refuse = (message: string): StartFailure => ({ reason: 'CreateContainerConfigError', message });
   const nonRoot = nonRootProblem(pod, container, image);
   if (nonRoot !== undefined) return refuse(nonRoot);
   try {
-    const environment = await environmentOf(deps, pod, container, action.podIps);
+    const names = environmentSourceNames(container).secrets;
+    const secrets = await deps.objects.secrets(pod.metadata.namespace ?? '', names, objectMaxAgeMs);
+    hidden.push(...[...secrets.values()].flatMap(secretValues));
+    const environment = await environmentOf(deps, pod, container, action.podIps, secrets);
     if (environment.problem !== undefined) return refuse(environment.problem);
     const { variables } = environment;
+    // The runtime would refuse it too, but with the value in its log and in the container's status.
+    const [binary] = [...variables].find(([, value]) => value.includes('\0')) ?? [];
+    if (binary !== undefined)
+      return refuse(`the variable ${binary} has a NUL byte, which no process can take. Mount the value as a file`);
     const isolation = await deps.isolation.forContainer(pod);
     const own = await withRecursiveReadOnly(
       deps,
@@ -89,14 +100,19 @@ export async function prepareContainer(
     const all = [...own, ...provided.filter(({ containerPath }) => !taken.has(containerPath))];
     const mounts = deps.settings.seLinux ? await withLabels(deps, pod, container, all) : all;
     const deviceAccess = await deps.devices.prepare(pod, container);
-    return { variables, messagePath, mounts, devices, deviceAccess, isolation };
+    return { variables, hidden, messagePath, mounts, devices, deviceAccess, isolation };
   } catch (error) {
+    const message = hideSecrets(messageOf(error), hidden);
     // The cause can name files of the node, so only the log shows it.
     if (error instanceof Error && error.cause !== undefined) {
-      const details = { container: container.name, pod: describePod(pod), error: messageOf(error.cause) };
-      deps.logger.log('warn', messageOf(error), details);
+      const details = {
+        container: container.name,
+        pod: describePod(pod),
+        error: hideSecrets(messageOf(error.cause), hidden),
+      };
+      deps.logger.log('warn', message, details);
     }
-    return refuse(messageOf(error));
+    return refuse(message);
   }
 }
 
@@ -125,14 +141,11 @@ async function environmentOf(
   pod: Pod,
   container: Container,
   podIps: readonly string[],
+  secrets: ReadonlyMap<string, Secret>,
 ): Promise<Environment> {
   const { objects, services, node } = deps;
   const namespace = pod.metadata.namespace ?? '';
-  const names = environmentSourceNames(container);
-  const [configMaps, secrets] = await Promise.all([
-    objects.configMaps(namespace, names.configMaps, objectMaxAgeMs),
-    objects.secrets(namespace, names.secrets, objectMaxAgeMs),
-  ]);
+  const configMaps = await objects.configMaps(namespace, environmentSourceNames(container).configMaps, objectMaxAgeMs);
   const serviceVariables = serviceEnvironment(services.list(), namespace, pod.spec.enableServiceLinks ?? true);
   const sources = { configMaps, secrets, serviceVariables, files: await readEnvFiles(deps, pod, container) };
   return resolveEnvironment(pod, container, sources, downwardFacts(node, podIps));

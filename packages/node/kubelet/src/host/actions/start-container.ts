@@ -1,6 +1,6 @@
 import { boundedSeconds } from '@trireme/api-machinery';
 import { unlessAborted } from '@trireme/async';
-import { fullImageName, messageOf } from '@trireme/base';
+import { fullImageName, hideSecrets, messageOf } from '@trireme/base';
 import type { EventRecorder } from '@trireme/client';
 import type { CancelSignal, ImageInfo, Time } from '@trireme/ports';
 import type { Container, ImageVolumeSource, Pod } from '@trireme/schema/types/core/v1';
@@ -111,13 +111,13 @@ async function createAndStart(
   try {
     containerId = await createContainer(deps, input, container, image, { ...prepared, mounts });
   } catch (error) {
-    return { reason: 'CreateContainerError', message: messageOf(error) };
+    return { reason: 'CreateContainerError', message: hideSecrets(messageOf(error), prepared.hidden) };
   }
   event('Normal', 'Created', `Created container: ${container.name}`);
   try {
     await runtime.startContainer(containerId);
   } catch (error) {
-    return { reason: 'RunContainerError', message: messageOf(error) };
+    return { reason: 'RunContainerError', message: hideSecrets(messageOf(error), prepared.hidden) };
   }
   event('Normal', 'Started', `Started container ${container.name}`);
   await linkLog(deps, pod, action, containerId);
@@ -129,7 +129,7 @@ async function createAndStart(
   if (problem === undefined || signal.aborted) return undefined;
   const graceSeconds = boundedSeconds(pod.spec.terminationGracePeriodSeconds ?? 30);
   await unlessAborted(runtime.stopContainer(containerId, graceSeconds), signal);
-  return { reason: 'PostStartHookError', message: problem };
+  return { reason: 'PostStartHookError', message: hideSecrets(problem, prepared.hidden) };
 }
 
 /** Log collectors find the log by this link. The container runs also without the link. */
@@ -151,7 +151,7 @@ function createContainer(
   { pod, observed, action }: StartInput,
   container: Container,
   image: ImageInfo,
-  { isolation, ...prepared }: PreparedContainer,
+  { isolation, hidden: _hidden, ...prepared }: PreparedContainer,
 ): Promise<string> {
   const targetContainerId = targetIdOf(pod, observed, action.name);
   const { restartCount, round, sandboxId } = action;

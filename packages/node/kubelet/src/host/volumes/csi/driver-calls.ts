@@ -1,4 +1,4 @@
-import { fromBase64, fromUtf8 } from '@trireme/base';
+import { fromBase64, fromUtf8, rethrowWithout } from '@trireme/base';
 import type { Pod, SecretReference } from '@trireme/schema/types/core/v1';
 import type { CSIDriver } from '@trireme/schema/types/storage/v1';
 import type { ObjectReader } from '../../object-reader.ts';
@@ -21,7 +21,7 @@ export interface DriverTask {
   readonly publishContext: Strings;
 }
 
-/** Calls drivers with the secrets, tokens and facts about the pod that they need. */
+/** Calls drivers with the secrets, tokens and facts about the pod that they need. Errors quote no secret or token. */
 export interface DriverCalls {
   stage(task: DriverTask): Promise<void>;
   publish(task: DriverTask, targetPath: string): Promise<void>;
@@ -32,6 +32,8 @@ export interface DriverCallsDeps {
   readonly objects: Pick<ObjectReader, 'secrets'>;
   readonly tokens: TokenSource;
 }
+
+const tokensKey = 'csi.storage.k8s.io/serviceAccount.tokens';
 
 export function createDriverCalls({ objects, tokens }: DriverCallsDeps): DriverCalls {
   const secretOf = async (field: string, reference: SecretReference | undefined): Promise<Strings> => {
@@ -44,16 +46,13 @@ export function createDriverCalls({ objects, tokens }: DriverCallsDeps): DriverC
   };
 
   /** Tokens of the pod's service account, as the settings of the driver demand them. */
-  const tokensFor = async ({ pod, settings }: DriverTask): Promise<Strings> => {
-    const wishes = settings?.spec.tokenRequests ?? [];
-    if (wishes.length === 0) return {};
-    const issued = wishes.map(async (wish) => {
-      const { token, expirationTimestamp } = await tokens.token(pod, wish);
-      return [wish.audience, { token, expirationTimestamp }] as const;
-    });
-    const byAudience = Object.fromEntries(await Promise.all(issued));
-    return { 'csi.storage.k8s.io/serviceAccount.tokens': JSON.stringify(byAudience) };
-  };
+  const tokensFor = ({ pod, settings }: DriverTask) =>
+    Promise.all(
+      (settings?.spec.tokenRequests ?? []).map(async (wish) => ({
+        ...(await tokens.token(pod, wish)),
+        audience: wish.audience,
+      })),
+    );
 
   const commonOf = ({ pod, volume, driver, stagingTargetPath }: DriverTask) => ({
     volumeId: volume.handle,
@@ -65,29 +64,40 @@ export function createDriverCalls({ objects, tokens }: DriverCallsDeps): DriverC
     async stage(task) {
       const { volume, driver, publishContext } = task;
       const secrets = await secretOf('NodeStageSecretRef', volume.secrets.stage);
-      await driver.stage({ ...commonOf(task), publishContext, secrets, volumeContext: volume.attributes });
+      await driver
+        .stage({ ...commonOf(task), publishContext, secrets, volumeContext: volume.attributes })
+        .catch(rethrowWithout(Object.values(secrets)));
     },
     async publish(task, targetPath) {
       const { pod, volume, driver, settings, publishContext } = task;
       const secrets = await secretOf('NodePublishSecretRef', volume.secrets.publish);
-      const tokenEntry = await tokensFor(task);
+      const issued = await tokensFor(task);
+      const byAudience = issued.map(({ audience, token, expirationTimestamp }) => [
+        audience,
+        { token, expirationTimestamp },
+      ]);
+      const tokenEntry = issued.length > 0 && { [tokensKey]: JSON.stringify(Object.fromEntries(byAudience)) };
       const areSecret = settings?.spec.serviceAccountTokenInSecrets ?? false;
-      await driver.publish({
-        ...commonOf(task),
-        targetPath,
-        publishContext,
-        readonly: volume.readonly,
-        secrets: { ...secrets, ...(areSecret && tokenEntry) },
-        volumeContext: {
-          ...volume.attributes,
-          ...(settings?.spec.podInfoOnMount && podInfo(pod, volume)),
-          ...(!areSecret && tokenEntry),
-        },
-      });
+      await driver
+        .publish({
+          ...commonOf(task),
+          targetPath,
+          publishContext,
+          readonly: volume.readonly,
+          secrets: { ...secrets, ...(areSecret && tokenEntry) },
+          volumeContext: {
+            ...volume.attributes,
+            ...(settings?.spec.podInfoOnMount && podInfo(pod, volume)),
+            ...(!areSecret && tokenEntry),
+          },
+        })
+        .catch(rethrowWithout([...Object.values(secrets), ...issued.map(({ token }) => token)]));
     },
     async expand(task, volumePath, requiredBytes) {
       const secrets = await secretOf('NodeExpandSecretRef', task.volume.secrets.expand);
-      await task.driver.expand({ ...commonOf(task), volumePath, requiredBytes, secrets });
+      await task.driver
+        .expand({ ...commonOf(task), volumePath, requiredBytes, secrets })
+        .catch(rethrowWithout(Object.values(secrets)));
     },
   };
 }

@@ -1,5 +1,5 @@
 import { KeyedMutex } from '@trireme/async';
-import { bareHost, emptyBytes, fromBase64, fromUtf8, hostPort, isIpv6, utf8 } from '@trireme/base';
+import { bareHost, emptyBytes, fromBase64, fromUtf8, hostPort, isIpv6, rethrowWithout, utf8 } from '@trireme/base';
 import type { NodeFiles, Time } from '@trireme/ports';
 import type { ISCSIPersistentVolumeSource, Pod } from '@trireme/schema/types/core/v1';
 import { type PodPaths, podsDirectory, volumesDirectory } from '../../../pod-paths.ts';
@@ -59,12 +59,13 @@ export function createIscsiVolumes(deps: IscsiVolumesDeps, mounter: Mounter): Is
   const connect = async ({ pod, source, path }: IscsiMount, target: IscsiTarget): Promise<string> => {
     // If iscsiadm is missing, fail before writing the record. The record would require a logout, which would fail too.
     await mounter.run('iscsiadm', ['--version']);
-    const settings = await chapSettings(deps, pod, source);
+    const login = await chapLogin(deps, pod, source);
+    const settings = source.chapAuthSession ? { 'node.session.auth.authmethod': 'CHAP', ...login } : {};
     const isOpen = await sessions.isOpen(target);
     const isOwn = !isOpen || (await usersOf(deps, target)).some((user) => user.isOwn);
     const record: SessionRecord = { ...target, isOwn };
     await files.writeFile(`${path.slice(0, path.lastIndexOf('/'))}/${recordName}`, utf8(JSON.stringify(record)));
-    if (!isOpen) await sessions.logIn(target, settings);
+    if (!isOpen) await sessions.logIn(target, settings).catch(rethrowWithout(Object.values(login)));
     return sessions.deviceOf(target, source.lun ?? 0);
   };
 
@@ -107,7 +108,7 @@ function targetOf({ targetPortal, iqn, iscsiInterface, initiatorName }: ISCSIPer
   return { portal, iqn, iface };
 }
 
-async function chapSettings(
+async function chapLogin(
   { objects }: IscsiVolumesDeps,
   pod: Pod,
   { chapAuthSession, secretRef }: ISCSIPersistentVolumeSource,
@@ -122,7 +123,7 @@ async function chapSettings(
   // iscsiadm stores each setting as a line of a file.
   const [wrong] = given.find(([, value]) => /\p{Cc}/u.test(value)) ?? [];
   if (wrong) throw new Error(`${wrong} of secret "${name}" has a line break or another control character. Remove it`);
-  return { 'node.session.auth.authmethod': 'CHAP', ...Object.fromEntries(given) };
+  return Object.fromEntries(given);
 }
 
 /** The records of all volumes on this node that use the target. */
