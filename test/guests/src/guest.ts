@@ -34,7 +34,7 @@ export interface Guest {
 export const limitMs = 15 * minuteMs;
 
 /** Returns a guest that is off. */
-export function createGuest(plan: RunPlan, name: string, card: Card): Guest {
+export function createGuest(plan: RunPlan, name: string, card: Card, processor: number): Guest {
   const disks = { system: join(plan.scratch, `${name}.system`), data: join(plan.scratch, `${name}.data`) };
   const journalFile = join(plan.logs, `${name}.log`);
   let journalStart = 0;
@@ -68,7 +68,9 @@ export function createGuest(plan: RunPlan, name: string, card: Card): Guest {
       const options = [...kernelOptions(plan, name, card), `ubda=${disks.system}`, `ubdb=${disks.data}`];
       const output = openSync(journalFile, 'a');
       // Each process of the guest is a process here. In a PID namespace, they all end with the kernel.
-      keeper = spawn('unshare', ['--pid', '--fork', '--kill-child', join(plan.kernel, 'linux'), ...options], {
+      // Each of its system calls switches between two of them, which is twice as fast on one processor.
+      const kernel = ['taskset', '--cpu-list', String(processor), join(plan.kernel, 'linux'), ...options];
+      keeper = spawn('unshare', ['--pid', '--fork', '--kill-child', ...kernel], {
         env: { ...process.env, TMPDIR: plan.memory },
         stdio: ['ignore', output, output],
       });

@@ -34,7 +34,10 @@ export interface Stage {
 export async function createRig(plan: RunPlan): Promise<Rig> {
   const cards = [1, 2, 3].map(cardOf);
   const router = await createNetwork(cards, plan.scratch);
-  const guests = cards.map((card, index) => createGuest(plan, `m${index + 1}`, card));
+  const processors = allowedProcessors();
+  // With two processors, the guest with the database has its own.
+  const processorOf = (index: number): number => processors[Math.floor((index * processors.length) / 3)] ?? 0;
+  const guests = cards.map((card, index) => createGuest(plan, `m${index + 1}`, card, processorOf(index)));
   const [m1, m2, m3] = guests as [Guest, Guest, Guest];
   const named = (name: string) => guests.find((guest) => guest.name === name) as Guest;
   const boot = async (...some: readonly Guest[]): Promise<void> => {
@@ -59,6 +62,14 @@ export async function createRig(plan: RunPlan): Promise<Rig> {
       }),
     untilAllReady: () => eventually('all members and nodes are ready', () => versionsIfReady(m2), limitMs),
   };
+}
+
+function allowedProcessors(): readonly number[] {
+  const [, list = '0'] = /^Cpus_allowed_list:\s*(.*)$/m.exec(readFileSync('/proc/self/status', 'utf8')) ?? [];
+  return list.split(',').flatMap((range) => {
+    const [first = 0, last = first] = range.split('-').map(Number);
+    return Array.from({ length: last - first + 1 }, (_, offset) => first + offset);
+  });
 }
 
 interface Part {
