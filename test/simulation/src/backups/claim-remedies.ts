@@ -27,6 +27,17 @@ export async function acceptVolume(cluster: Cluster, workload: Workload, isEmpty
   cluster.world.note(isEmpty ? 'volumes given up' : 'volumes accepted', name);
 }
 
+/** Deletes the directories that a finding names as data without a PersistentVolume. */
+export async function deleteStrays({ world, volumes }: Cluster, finding: string): Promise<void> {
+  const [, node, paths = ''] = /node (\w+) has data that no PersistentVolume names: (.*?)\. /.exec(finding) ?? [];
+  const machine = world.machines.find(({ name, isOn }) => isOn && name === node);
+  for (const [path, name = ''] of machine ? paths.matchAll(/\/\S+\/(pvc-\w+)/g) : []) {
+    for (const suffix of ['', '.identity']) await machine?.disk.files.remove(path + suffix);
+    volumes.delete(name);
+    world.note('stray directories deleted', path);
+  }
+}
+
 /** Scales the workload to 0, and waits until its pod has ended. */
 async function stopWorkload(cluster: Cluster, workload: Workload): Promise<void> {
   workload.state = 'stopped';

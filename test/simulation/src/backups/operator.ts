@@ -1,7 +1,7 @@
 import { saveClaim } from '@trireme/backup';
 import { messageOf } from '@trireme/base';
 import type { Judgement } from '@trireme/status/judge';
-import { acceptVolume, restoreLatestCopy, volumeOf } from './claim-remedies.ts';
+import { acceptVolume, deleteStrays, restoreLatestCopy, volumeOf } from './claim-remedies.ts';
 import { type Cluster, claimName, connect, serverFor, type Workload } from './cluster.ts';
 import { unreachable } from './machine.ts';
 import { repositoryUrl } from './repository.ts';
@@ -88,6 +88,7 @@ export async function attend(cluster: Cluster, operator: Operator, { findings }:
     );
   for (const machine of world.machines) if (machine.isOn && !machine.disk.record) await attempt(join(cluster, machine));
   for (const { message } of findings.filter(({ level }) => level !== 'note')) {
+    await deleteStrays(cluster, message);
     const remedy = remedies.find(({ printed }) => printed.test(message));
     const namespace = remedy?.printed.exec(message)?.[1];
     const workload = workloads.find((each) => each.namespace === (namespace ?? each.namespace));

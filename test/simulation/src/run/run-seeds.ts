@@ -40,7 +40,8 @@ const youngGeneration = ['--single-threaded-gc', '--min-semi-space-size=64', '--
 export const simulationFlags: Readonly<Record<SubjectName, readonly string[]>> = {
   store: [],
   membership: [],
-  backups: youngGeneration,
+  // Each full collection also costs compiled code.
+  backups: [...youngGeneration, '--initial-old-space-size=800', '--no-flush-bytecode', '--retain-maps-for-n-gc=1000'],
   'control-plane': youngGeneration,
 };
 
