@@ -66,6 +66,9 @@ export async function runServer(given: ServerOptions): Promise<void> {
   const addresses = memberAddresses({ ...options, ...identity.record.network });
   const tasks = createProcessTasks(world);
   tasks.start('record the data', (signal) => guard.keep(peerUrl, signal));
+  member.metrics.reading('trireme_store_pause_timestamp_seconds', 'The last time without a run.', 'gauge', () =>
+    Object.entries(guard.pause() ?? {}).map(([key, ms]) => [ms / 1000, { end: key === 'fromMs' ? 'from' : 'until' }]),
+  );
   const storeFailure = untilStoreFails(member, dataDir);
   const { store, peers } = member;
   if (peers)

@@ -3,7 +3,7 @@ import { utf8 } from '@trireme/base';
 import { volumeReportOf } from '@trireme/rules/volumes';
 import { persistentvolumeclaims, persistentvolumes, pods } from '@trireme/schema/resources';
 import type { PersistentVolume } from '@trireme/schema/types/core/v1';
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished } from 'vitest';
 import type { FetchAnswer, VolumeSource } from '../src/host/index.ts';
 import { container, createTestNode } from './test-node.ts';
 
@@ -335,4 +335,45 @@ it('names a directory with data whose PersistentVolume a restore has taken back'
   await db.files.remove(`${directory}/pvc-lost`);
   await db.time.advance(90_000);
   expect(db.volumeKeeper?.strays()).toEqual([]);
+});
+
+/** Resolves to the function that puts the files back. */
+async function snapshotOf({ files }: Database): Promise<() => Promise<void>> {
+  const saved = [`${directory}/disk.age`, `${path}.identity`].map((file) => [file, files.text(file) ?? ''] as const);
+  return async () => {
+    for (const [file, text] of saved) await files.writeFile(file, utf8(text));
+  };
+}
+
+async function restartOn(db: Database, putBack: () => Promise<void>): Promise<void> {
+  await db.kubelet.stop();
+  await putBack();
+  const kubelet = db.restarted();
+  onTestFinished(() => kubelet.stop());
+  void kubelet.start();
+}
+
+it.each([true, false])('reports a snapshot of its disk that was put back (the kubelet restarts: %s)', async (again) => {
+  const db = await usedDatabase();
+  await db.starts();
+  await db.time.advance(180_000);
+  const putBack = await snapshotOf(db);
+  await db.time.advance(180_000);
+  expect(db.reason()).toBeUndefined();
+  await (again ? restartOn(db, putBack) : putBack());
+  await db.time.advance(150_000);
+  expect([db.reason(), await db.starts()]).toEqual(['Restored', true]);
+  await db.volumeKeeper?.accept('pvc-1', { isEmpty: false });
+  await db.time.advance(300_000);
+  expect(db.reason()).toBeUndefined();
+});
+
+it('takes a copy of its disk for current if no pod has had a volume since', async () => {
+  const db = await usedDatabase();
+  await db.time.advance(120_000);
+  const putBack = await snapshotOf(db);
+  await db.time.advance(600_000);
+  await restartOn(db, putBack);
+  await db.time.advance(150_000);
+  expect(db.reason()).toBeUndefined();
 });

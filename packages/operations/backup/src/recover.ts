@@ -11,6 +11,7 @@ import { inspectAll, perform, prepareRecovery } from './engine/engine.ts';
 import { chooseSurvivor, hasNothingToDo } from './engine/plan-recovery.ts';
 import type { Destination, RecoveryRequest, Survivor } from './engine/restore-request.ts';
 import { askMs, destinationOf, machinePorts, whileStopped } from './machine-ports.ts';
+import { laterVolumes } from './restore-from-snapshot.ts';
 
 interface RecoveryDialog {
   print(text: string): void;
@@ -49,7 +50,7 @@ export async function recoverFromLastMember(
     // The question can stay open for long.
     const plan = await prepareRecovery(ports, request);
     await perform(ports, plan);
-    dialog.print(`Recovered. The former data is kept in ${plan.kept}.`);
+    dialog.print(`Recovered. The former data is kept in ${plan.kept}.\n${laterVolumes}`);
     return { givenUp: log.addresses.map(({ name }) => name).filter(Boolean), isStarted: isService };
   }).finally(() => isService && systemctl('start', unitName));
 }

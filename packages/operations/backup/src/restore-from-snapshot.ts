@@ -75,11 +75,14 @@ function readGivenSecrets(file: string): ClusterSecrets {
 export function clusterText({ name, directory = '' }: Target, { keyName, kept }: Restored): string {
   const key = keyName ? `Its Secrets are encrypted with the key ${keyName}, which ${name} has.\n` : '';
   const former = kept ? `; what they had is kept in ${join(directory, 'members', '*', kept)}` : '';
-  return `${key}All members of ${name} are restored${former}. Now start it: ./trireme up --name ${name}`;
+  return `${laterVolumes}\n${key}All members of ${name} are restored${former}. Now start it: ./trireme up --name ${name}`;
 }
 
-const goneBack =
-  'Join tokens, users and nodes that you revoked after this state are valid again: revoke them again. The data in volumes has not gone back.';
+/** No record of such a volume is left, so this is the only time to say it. */
+export const laterVolumes =
+  'The cluster does not know of volumes that were first used after this state. If their disk is there, ./trireme status names them. If it is lost and they have no copy, their claims start empty.';
+
+const goneBack = `Join tokens, users and nodes that you revoked after this state are valid again: revoke them again. The data in volumes has not gone back.\n${laterVolumes}`;
 
 export function serverText({ directory = '' }: Target, { kept }: Restored): string {
   const former = kept ? ` What it had is kept in ${join(directory, kept)}.` : '';

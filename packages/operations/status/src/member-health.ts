@@ -16,6 +16,8 @@ export interface MemberHealth {
   readonly alarms: readonly string[];
   /** When the leader's data last replaced the member's. */
   readonly repairedAtMs?: number | undefined;
+  /** The last long time of which the member's data knows nothing. */
+  readonly pause?: { readonly fromMs: number; readonly untilMs: number } | undefined;
   readonly cas: readonly Expiry[];
   readonly certificates: readonly Expiry[];
   readonly backup?: BackupHealth | undefined;
@@ -78,6 +80,9 @@ export function healthOf({ all, value }: Scrape): MemberHealth | undefined {
   const [freeBytes, sizeBytes] = [value('trireme_disk_free_bytes'), value('trireme_disk_size_bytes')];
   const [usedBytes = 0, limitBytes] = [value('trireme_store_size_bytes'), value('trireme_store_quota_bytes')];
   const etcd = etcdOf({ all, value });
+  const [from, until] = ['from', 'until'].map((end) =>
+    all('trireme_store_pause_timestamp_seconds').find(({ labels }) => labels.end === end),
+  );
   const missing = [...certificateMetrics, ...(etcd ? [] : storeMetrics)].filter((name) => value(name) === undefined);
   return {
     ...(missing.length > 0 && { missingMetrics: missing }),
@@ -99,6 +104,7 @@ export function healthOf({ all, value }: Scrape): MemberHealth | undefined {
     quota: limitBytes ? { usedBytes, limitBytes } : undefined,
     alarms: all('trireme_store_alarm').flatMap((each) => (each.value > 0 ? [each.labels.type ?? ''] : [])),
     repairedAtMs: value('trireme_store_last_repair_timestamp_seconds', 1000),
+    ...(from && until && { pause: { fromMs: from.value * 1000, untilMs: until.value * 1000 } }),
     cas: expiries('ca'),
     certificates: expiries('certificate'),
     backup: backupOf({ all, value }),

@@ -127,7 +127,7 @@ export async function isSoleWriter(backups: MemberBackups, copies: readonly Copy
   if (!best || comparePositions(best, { era: writer?.era ?? 0, revision }) <= 0) return true;
   backups.problems.set(
     'owner',
-    `another cluster that was restored or recovered from this one writes to the repository, and "latest" is its backup. Stop the cluster that you do not want, and run on the other: ./trireme backup repository resume`,
+    `another cluster that was restored or recovered from this one writes to the repository, and "latest" is its backup. Stop the cluster that you do not want, and run on the other: ./trireme backup repository resume. If the only server was put back from a snapshot, restore "latest", or run that command to keep the older data`,
   );
   return false;
 }

@@ -27,10 +27,18 @@ import { clusterMark } from '../backup/passphrase.ts';
 import type { ServerOptions } from '../server-options.ts';
 import { inspectDirectory } from './data-directory.ts';
 
+/** A time of which the data knows nothing. A snapshot of the whole machine that was put back looks the same as a machine that was off. */
+interface Pause {
+  readonly fromMs: number;
+  readonly untilMs: number;
+}
+
 /** A file in the data directory. A copy of the directory has the values of the time when it was made. */
 interface LastRun {
   readonly age?: number;
   readonly peerUrl?: string;
+  readonly atMs?: number;
+  readonly pause?: Pause | undefined;
   /** A person has chosen this data with `recover`, whatever its age. */
   readonly isRecovered?: true;
 }
@@ -39,6 +47,8 @@ type DataOptions = Pick<ServerOptions, 'dataDir' | 'join' | 'token' | 'tokenFile
 
 const everyMs = 60_000;
 const askMs = 3000;
+/** Longer than a reboot. */
+const pauseMs = 600_000;
 
 const lastRunFile = (directory: string): string => join(directory, 'last-run.json');
 const readLastRun = (directory: string): LastRun => readJsonFile<LastRun>(lastRunFile(directory)) ?? {};
@@ -83,6 +93,8 @@ export interface DataGuard {
   refuse(error: unknown): never;
   /** Notes that the member runs on this data now. Never throws. */
   record(peerUrl: string): void;
+  /** The last pause, once `record` has run. */
+  pause(): Pause | undefined;
   /** Calls `record` each minute, and a last time when the signal aborts. */
   keep(peerUrl: string, signal: CancelSignal): Promise<void>;
 }
@@ -101,13 +113,16 @@ export async function guardData(
   // The file of the token may be on the disk that was missing.
   const data = machine && memberData(options, machine.root);
   let hasFailed = false;
+  let pause: Pause | undefined;
   const record = (peerUrl: string): void => {
     try {
       if (!existsSync(memberRecordFile(directory))) return;
-      const age =
-        Math.max(readLastRun(directory).age ?? 0, (data && readDataRecord('server', data.root)?.age) ?? 0) + 1;
+      const [last, atMs] = [readLastRun(directory), time.now()];
+      const age = Math.max(last.age ?? 0, (data && readDataRecord('server', data.root)?.age) ?? 0) + 1;
+      // Only the machine's own server comes here each minute.
+      pause = data && last.atMs && atMs - last.atMs > pauseMs ? { fromMs: last.atMs, untilMs: atMs } : last.pause;
       // The directory comes first, so that it is never older than the record after a power cut.
-      writeLastRun(directory, { age, peerUrl });
+      writeLastRun(directory, { age, peerUrl, atMs, pause });
       const owner = ownerOf(directory);
       if (data && owner) recordData(data, { ...owner, age });
     } catch (error) {
@@ -118,6 +133,7 @@ export async function guardData(
   };
   return {
     record,
+    pause: () => pause,
     refuse(error) {
       if (data && ['copied', 'member-removed', 'wrong-cluster'].some((code) => hasCode(error, code)))
         recordRefusal(data, error);

@@ -73,7 +73,7 @@ export function createNodeParts(
   const supply = createDeviceSupply({ devicePlugins: ports.devicePlugins, files, time, logger }, settings);
   const claimDrivers = createClaimDriverRegistry({ claimDrivers: ports.claimDrivers, client, time, logger }, nodeName);
   const node = createLocalNode(
-    { client, runtime, gauge, time, random, logger, recorder, fencing, supply },
+    { client, runtime, gauge, time, random, logger, recorder, fencing, supply, diskAge: ports.volumeKeeper?.age },
     { settings: nodeSettings(options), statusReportMs, leaseDurationSeconds },
   );
   const metrics = registerKubeletMetrics(registry, nodeSettings(options), view);

@@ -12,6 +12,8 @@ export interface VolumeMarker {
   readonly hasFiles: boolean;
   /** The time of the copy that the node fetched by itself, until a person accepts the loss of the later writes. */
   readonly copyTakenAtMs?: number | undefined;
+  /** The node has not fetched that copy: somebody has put back its disk. */
+  readonly isOfWholeDisk?: true | undefined;
 }
 
 /** Among `formerIds`, until the identity is recorded: a person restored the directory, so it replaces any record. */

@@ -1,7 +1,7 @@
 import { humanDuration, timeText } from '@trireme/api-machinery';
 import { nodeOfVolume, restoredReason, type VolumeReport } from '@trireme/rules/volumes';
 import type { PersistentVolume } from '@trireme/schema/types/core/v1';
-import type { VolumeProblem } from './decide-volume.ts';
+import type { VolumeMarker, VolumeProblem } from './decide-volume.ts';
 
 function claimOf({ spec: { claimRef } }: PersistentVolume): string {
   return `${claimRef?.namespace}/${claimRef?.name}`;
@@ -43,17 +43,29 @@ export function unusedEvent(volume: PersistentVolume, why: string): string {
   return `The volume has no directory yet, and the repository may have data of it: ${why}. To start without that: trireme volume accept ${claimOf(volume)} --empty`;
 }
 
-export function restoredReport(volume: PersistentVolume, copyTakenAtMs: number): VolumeReport {
-  return {
-    reason: restoredReason,
-    message: `The data on ${nodeOfVolume(volume) ?? 'its node'} was missing, so the node fetched the copy of ${timeText(copyTakenAtMs)}. Later writes are lost.`,
-    remedy: `Check the application's data, and then run: trireme volume accept ${claimOf(volume)}`,
-  };
+/** Undefined unless the directory is an older copy of the volume. */
+export function restoredReport(volume: PersistentVolume, marker: VolumeMarker): VolumeReport | undefined {
+  if (marker.copyTakenAtMs === undefined) return undefined;
+  const [node, time] = [nodeOfVolume(volume) ?? 'its node', timeText(marker.copyTakenAtMs)];
+  const accept = `Check the application's data, and then run: trireme volume accept ${claimOf(volume)}`;
+  return marker.isOfWholeDisk
+    ? {
+        reason: restoredReason,
+        message: `The disk of ${node} was put back to its state of ${time}, as from a snapshot. Later writes are lost.`,
+        remedy: `To look for a newer copy: trireme backup list. ${accept}`,
+      }
+    : {
+        reason: restoredReason,
+        message: `The data on ${node} was missing, so the node fetched the copy of ${time}. Later writes are lost.`,
+        remedy: accept,
+      };
 }
 
-/** The event of a pod that starts on a fetched copy. */
-export function restoredEvent(volume: PersistentVolume, copyTakenAtMs: number, nowMs: number): string {
-  const { message, remedy } = restoredReport(volume, copyTakenAtMs);
+/** The event of a pod that starts on an older copy. */
+export function restoredEvent(volume: PersistentVolume, marker: VolumeMarker, nowMs: number): string | undefined {
+  const [report, { copyTakenAtMs = 0 }] = [restoredReport(volume, marker), marker];
+  if (!report) return undefined;
+  const { message, remedy } = report;
   const age = humanDuration(Math.max(0, nowMs - copyTakenAtMs));
   return `The claim ${claimOf(volume)} was restored from a copy that is ${age} old. ${message} ${remedy}`;
 }

@@ -49,6 +49,11 @@ const all = (change: MemberChange, rest = {}) => cluster([change, change, change
 const backups = (change: Partial<BackupHealth>) => third({ health: { backup: { ...backup, ...change } } });
 const repository = { sinceMs: 0, rehearsedMs: nowMs - 3 * dayMs, rehearsalDueMs: nowMs + 4 * dayMs };
 const copying = (change: Partial<BackupHealth>) => backups({ lastCopyMs: nowMs, repository, ...change });
+const paused = (agoMs: number): MemberChange => {
+  const ends = `{end="from"} 1\ntrireme_store_pause_timestamp_seconds{end="until"} ${(nowMs - agoMs) / 1000}`;
+  const scrape = parseScrape(`trireme_store_has_majority 1\ntrireme_store_pause_timestamp_seconds${ends}\n`);
+  return { health: { pause: healthOf(scrape)?.pause } };
+};
 const onEtcd = (isUp: boolean): MemberChange => ({
   leader: false,
   health: { fsyncMs: undefined, etcd: [{ endpoint: 'e1', isUp, isLeader: isUp }] },
@@ -66,6 +71,9 @@ const withNode = (change: Partial<NodeStatus>) => {
 it.each<[string, ClusterFacts, string, RegExp?]>([
   ['three members and a node', withNode({}), 'healthy'],
   ['one member', cluster([{}]), 'healthy', /one member/],
+  ['an only server after a pause', cluster([paused(dayMs / 2)]), 'healthy', /no writes from .* from a snapshot/],
+  ['an only server long after a pause', cluster([paused(2 * dayMs)]), 'healthy', /^[^\n]*one member[^\n]*$/],
+  ['one of three after a pause', third(paused(0)), 'healthy'],
   ['a learner', cluster([{}, { isLearner: true }]), 'healthy', /one member.*\n.*without a vote: s2/],
   ['two members', cluster([{}, {}]), 'at-risk', /Add a third/],
   ['one of three down', third(silent, 's3'), 'at-risk', /s3. One more failure costs the majority/],

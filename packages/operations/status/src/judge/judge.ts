@@ -6,7 +6,7 @@ import type { Check } from './finding.ts';
 import { checkIdentities } from './identities.ts';
 import { checkMajority } from './majority.ts';
 import { checkKeeper, checkMembers, checkNodes, checkProcesses, checkVersions } from './parts.ts';
-import { checkAlarms, checkDiskSpeed, checkFreeSpace, checkRepairs } from './storage.ts';
+import { checkAlarms, checkDiskSpeed, checkFreeSpace, checkPause, checkRepairs } from './storage.ts';
 import { checkCertificates, checkClocks } from './times.ts';
 import { checkStrayVolumes, checkVolumes } from './volumes.ts';
 
@@ -14,6 +14,7 @@ const checks: readonly Check[] = [
   checkMajority,
   checkAlarms,
   checkRepairs,
+  checkPause,
   checkIdentities,
   checkMembers,
   checkNodes,

@@ -75,3 +75,14 @@ export const checkRepairs: Check = ({ members }, nowMs) =>
       `The data of member ${name} was damaged or differed from the others', and the leader's replaced it ${spanText(ageMs)} ago. Check the disks and the memory of the servers, and keep a backup from before. The details are in: ./trireme logs server --member ${name}`,
     );
   });
+
+/** Other members would refuse a server whose whole disk is an older copy. The only server has no such witness. */
+export const checkPause: Check = ({ members: [only, ...others] }, nowMs) => {
+  const { pause, etcd } = only?.health ?? {};
+  if (!only || !pause || etcd || others.length > 0) return [];
+  if (nowMs + (only.clockOffsetMs ?? 0) - pause.untilMs > limits.repairMs) return [];
+  const [from, until] = [pause.fromMs, pause.untilMs].map((ms) => `${new Date(ms).toISOString().slice(0, 16)}Z`);
+  return findingsOf('store').note(
+    `The only server has no writes from ${from} to ${until}. If it was running then, it was put back from a snapshot, and those writes are lost, also in its volumes. To look for newer backups: ./trireme backup list`,
+  );
+};

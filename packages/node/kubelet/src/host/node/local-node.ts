@@ -1,12 +1,11 @@
-import type { ClientDeps, EventRecorder } from '@trireme/client';
+import type { EventRecorder } from '@trireme/client';
 import type { ContainerRuntime } from '@trireme/ports';
 import type { Node } from '@trireme/schema/types/core/v1';
 import type { DownwardFacts } from '../../container/downward-api.ts';
 import type { NodeSettings } from '../../node/node-status.ts';
 import type { DeviceSupply } from '../devices/device-supply.ts';
-import { createNodeLease, type NodeLease } from './node-lease.ts';
+import { createNodeLease, type NodeLease, type NodeLeaseDeps } from './node-lease.ts';
 import { createNodeRegistrar } from './node-registrar.ts';
-import type { PodFencing } from './pod-fencing.ts';
 import type { PressureGauge } from './pressure-gauge.ts';
 
 /** The node that this kubelet runs on. */
@@ -32,11 +31,10 @@ export interface LocalNodeReporter extends LocalNode {
   stop(): Promise<void>;
 }
 
-export interface LocalNodeDeps extends ClientDeps {
+export interface LocalNodeDeps extends NodeLeaseDeps {
   readonly runtime: ContainerRuntime;
   readonly gauge: PressureGauge;
   readonly recorder: EventRecorder;
-  readonly fencing: PodFencing | undefined;
   readonly supply: Pick<DeviceSupply, 'counts' | 'subscribe'>;
 }
 

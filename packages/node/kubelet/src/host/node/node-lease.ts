@@ -1,4 +1,4 @@
-import { isStatus, microTimeText } from '@trireme/api-machinery';
+import { isStatus, microTimeText, withAnnotations } from '@trireme/api-machinery';
 import { type NextRun, RetryLoop } from '@trireme/async';
 import { messageOf } from '@trireme/base';
 import type { ClientDeps } from '@trireme/client';
@@ -7,6 +7,7 @@ import { leases } from '@trireme/schema/resources';
 import type { Lease } from '@trireme/schema/types/coordination/v1';
 import type { Node } from '@trireme/schema/types/core/v1';
 import { callApi } from '../call-api.ts';
+import type { DiskAge } from '../volumes/identity/disk-age.ts';
 import type { PodFencing } from './pod-fencing.ts';
 
 /** The heartbeat of the node: a Lease that is renewed four times within its duration. */
@@ -20,7 +21,10 @@ export interface NodeLease {
 
 export interface NodeLeaseDeps extends ClientDeps {
   readonly fencing: PodFencing | undefined;
+  readonly diskAge?: Pick<DiskAge, 'share'> | undefined;
 }
+
+const diskAgeAnnotation = 'trireme.dev/disk-age';
 
 export function createNodeLease(
   deps: NodeLeaseDeps,
@@ -49,7 +53,8 @@ export function createNodeLease(
     held = undefined;
     const record = await fencing?.beforeRenewal(fencingOf(current));
     const sentAtMs = time.monotonic();
-    const next = withFencing(renewed(current), record);
+    const age = deps.diskAge?.share(current?.metadata.annotations?.[diskAgeAnnotation]);
+    const next = withFencing(withAnnotations(renewed(current), { [diskAgeAnnotation]: age }), record);
     held = await callApi(time, 'write the lease', (signal) =>
       current ? resource.update(next, { signal }) : resource.create(next, { signal }),
     );

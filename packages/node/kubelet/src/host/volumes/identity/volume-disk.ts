@@ -1,4 +1,4 @@
-import { fromUtf8, isJsonObject, utf8 } from '@trireme/base';
+import { type Bytes, fromUtf8, isJsonObject, utf8 } from '@trireme/base';
 import type { NodeFiles } from '@trireme/ports';
 import type { VolumeFacts, VolumeMarker } from '../../../volumes/decide-volume.ts';
 
@@ -61,13 +61,7 @@ export function createVolumeDisk(files: NodeFiles, { directory, podsDirectory }:
       const bytes = await files.readFile(markerPathOf(pathOf(name)), maxMarkerBytes);
       return bytes && parseMarker(fromUtf8(bytes));
     },
-    async mark(name, marker) {
-      const path = markerPathOf(pathOf(name));
-      await files.writeFile(`${path}.new`, utf8(`${JSON.stringify(marker)}\n`), { mode: 0o600 });
-      await files.sync?.(`${path}.new`);
-      await files.rename(`${path}.new`, path);
-      await files.sync?.(directory);
-    },
+    mark: (name, marker) => replaceFile(files, directory, markerPathOf(name), utf8(`${JSON.stringify(marker)}\n`)),
     isMounted: async (name) =>
       (await files.mountsBelow(podsDirectory)).some((mount) => mount.endsWith(`~local-volume/${name}`)),
     async wasSetAside(name, stamp) {
@@ -81,10 +75,21 @@ export function createVolumeDisk(files: NodeFiles, { directory, podsDirectory }:
   };
 }
 
+/** Resolves when the new content survives a power cut. */
+export async function replaceFile(files: NodeFiles, directory: string, name: string, content: Bytes): Promise<void> {
+  const path = `${directory}/${name}`;
+  await files.writeFile(`${path}.new`, content, { mode: 0o600 });
+  await files.sync?.(`${path}.new`);
+  await files.rename(`${path}.new`, path);
+  await files.sync?.(directory);
+}
+
 function parseMarker(text: string): VolumeMarker | undefined {
   try {
     const value: unknown = JSON.parse(text);
-    const { id, formerIds, stamp, parentStamp, hasFiles, copyTakenAtMs } = isJsonObject(value) ? value : {};
+    const { id, formerIds, stamp, parentStamp, hasFiles, copyTakenAtMs, isOfWholeDisk } = isJsonObject(value)
+      ? value
+      : {};
     if (typeof id !== 'string' || typeof stamp !== 'string' || typeof parentStamp !== 'string') return undefined;
     return {
       id,
@@ -93,6 +98,7 @@ function parseMarker(text: string): VolumeMarker | undefined {
       parentStamp,
       hasFiles: hasFiles !== false,
       copyTakenAtMs: typeof copyTakenAtMs === 'number' ? copyTakenAtMs : undefined,
+      isOfWholeDisk: isOfWholeDisk === true || undefined,
     };
   } catch {
     return undefined;

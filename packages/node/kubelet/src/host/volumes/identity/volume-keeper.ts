@@ -1,3 +1,4 @@
+import { timeText } from '@trireme/api-machinery';
 import { KeyedMutex } from '@trireme/async';
 import { CodedError, messageOf } from '@trireme/base';
 import type { Logger, NodeFiles } from '@trireme/ports';
@@ -6,6 +7,7 @@ import type { PersistentVolume } from '@trireme/schema/types/core/v1';
 import { anyFormerId, decideVolume, isUnused, type VolumeFacts } from '../../../volumes/decide-volume.ts';
 import { isUndeleted, type VolumeUser } from '../../../volumes/volume-history.ts';
 import { problemReport, restoredEvent, unusedEvent } from '../../../volumes/volume-reports.ts';
+import { createDiskAge, type DiskAge } from './disk-age.ts';
 import { guardOwnPath } from './guard-own-path.ts';
 import { createVolumeDisk, type VolumeDisk, type VolumePlaces } from './volume-disk.ts';
 import { createVolumeLedger, type LedgerDeps, type VolumeLedger } from './volume-ledger.ts';
@@ -25,6 +27,7 @@ export interface VolumeKeeper {
    * back their creation or their move, so that the claim now uses an empty or older volume on another node.
    */
   strays(): readonly string[];
+  readonly age: Pick<DiskAge, 'share'>;
   /** Throws unless the directory is the volume. A copy of any other directory would count as the newest. */
   requireIntact(name: string): Promise<void>;
   /** For a person's restore: the directory at `path` is about to be renamed to that of the volume. */
@@ -83,6 +86,8 @@ export function createVolumeKeeper(deps: KeeperDeps, places: VolumePlaces): Volu
   const opened = new Map<string, boolean | undefined>();
   const restored = new Set<string>();
 
+  const age = createDiskAge(deps, places.directory);
+  let wasOpened = false;
   let strays: readonly string[] = [];
 
   const recheck = (name: string): Promise<boolean> =>
@@ -105,6 +110,7 @@ export function createVolumeKeeper(deps: KeeperDeps, places: VolumePlaces): Volu
         'path' in first ? first : await openOnce(parts, name, user, await fetchCopy(parts, first.volume, user));
       if (!('path' in result)) throw new CodedError('no-volume', `the volume ${name} changed while it was fetched`);
       opened.set(name, undefined);
+      wasOpened = true;
       return result;
     },
     recheck,
@@ -119,11 +125,19 @@ export function createVolumeKeeper(deps: KeeperDeps, places: VolumePlaces): Volu
     },
     async checkAll() {
       for (const name of opened.keys()) if (!(await disk.marker(name))) opened.delete(name);
+      const isUsed = wasOpened || (await Promise.all((await disk.names()).map(disk.isMounted))).includes(true);
+      wasOpened = false;
+      await age
+        .check(isUsed, (stateAtMs) => markOlder(parts, stateAtMs))
+        .catch((error: unknown) => {
+          deps.logger.log('warn', 'recording the age of the volumes failed', { error: messageOf(error) });
+        });
       const names = await deps.copies.names();
       for (const name of names) await checkOne(name);
       strays = await findStrays(parts, new Set(names));
     },
     strays: () => strays,
+    age,
     requireIntact: (name) =>
       mutex.run(name, async () => {
         const decision = decideVolume(await ledger.facts(name, await deps.records.read(name)));
@@ -172,8 +186,7 @@ function openOnce(
       await makeVolumeDirectory(parts.files, path, user.pod.spec.securityContext?.fsGroup);
     const marker = await ledger.refresh(name, facts);
     await ledger.record(volume, marker);
-    const { copyTakenAtMs } = marker;
-    return { path, loss: copyTakenAtMs === undefined ? undefined : restoredEvent(volume, copyTakenAtMs, time.now()) };
+    return { path, loss: restoredEvent(volume, marker, time.now()) };
   });
 }
 
@@ -219,6 +232,16 @@ async function check(parts: Parts, name: string): Promise<void> {
   if (lost) await fetchCopy(parts, lost);
 }
 
+async function markOlder({ disk, mutex, logger }: Parts, stateAtMs: number): Promise<void> {
+  logger.log('warn', 'the disk of the volumes was put back to an older state', { time: timeText(stateAtMs) });
+  for (const name of await disk.names())
+    await mutex.run(name, async () => {
+      const marker = await disk.marker(name);
+      if (marker && marker.copyTakenAtMs === undefined)
+        await disk.mark(name, { ...marker, copyTakenAtMs: stateAtMs, isOfWholeDisk: true });
+    });
+}
+
 async function findStrays({ disk, records }: Parts, known: ReadonlySet<string>): Promise<readonly string[]> {
   const paths: string[] = [];
   for (const name of (await disk.names()).filter((each) => !known.has(each)))
@@ -236,7 +259,7 @@ async function accept(parts: Parts, name: string, wantsEmpty: boolean): Promise<
   if (wantsEmpty && !isEmpty)
     throw new CodedError('refused', `${path} has files, and this command deletes none. To use them, leave out --empty`);
   if (decideVolume(facts).type === 'use') {
-    const marker = facts.marker && { ...facts.marker, copyTakenAtMs: undefined };
+    const marker = facts.marker && { ...facts.marker, copyTakenAtMs: undefined, isOfWholeDisk: undefined };
     if (marker) await disk.mark(name, marker);
     return ledger.record(volume, await ledger.refresh(name, { ...facts, marker }));
   }

@@ -72,8 +72,9 @@ export function createVolumeLedger({ records, time, random }: LedgerDeps, disk: 
       return next;
     },
     async record(volume, marker) {
-      const { id, formerIds, copyTakenAtMs } = marker;
-      const report = copyTakenAtMs === undefined ? null : JSON.stringify(restoredReport(volume, copyTakenAtMs));
+      const { id, formerIds } = marker;
+      const loss = restoredReport(volume, marker);
+      const report = loss ? JSON.stringify(loss) : null;
       const isRecorded = await annotate(volume, { [volumeIdAnnotation]: id, [volumeReportAnnotation]: report });
       if (!isRecorded || !formerIds.includes(anyFormerId)) return;
       const known = [
