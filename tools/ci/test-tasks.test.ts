@@ -38,8 +38,6 @@ it('a usual run leaves out only the long files, and has no real cluster beside a
   const [computing = [], real = []] = filesOf(false);
   expect([...computing, ...real, ...find(longFiles)].sort()).toEqual(filesOf(true).flat().sort());
   expect(computing).toContain('test/simulation/src/simulate.test.ts');
-  expect(real).toEqual(
-    expect.arrayContaining(['test/machines/src/guide.test.ts', 'test/machines/src/upgrade.test.ts']),
-  );
+  expect(real).toContain('test/machines/src/upgrade.test.ts');
   expect(real.filter((file) => file.startsWith('test/simulation/'))).toEqual([]);
 });

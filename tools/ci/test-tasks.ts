@@ -42,7 +42,7 @@ export const longFiles: readonly string[] = [
   'test/ecosystem/src/{pod-traffic,programs/traefik}.test.ts',
   'test/etcd-compatibility/src/*.test.ts',
   'test/fault-injection/src/{disks,machines,members,network,processes}.test.ts',
-  'test/machines/src/!(guide|upgrade|disk-image).test.ts',
+  'test/machines/src/!(upgrade|disk-image).test.ts',
   'test/simulation/src/**/{calibrate,plant}.test.ts',
   'test/store-backup/src/*.test.ts',
   'tools/installed/*.test.ts',

@@ -1,6 +1,6 @@
 import { statusErrors, timeText } from '@trireme/api-machinery';
 import { utf8 } from '@trireme/base';
-import { volumeReportOf } from '@trireme/rules/volumes';
+import { restoreFromAnnotation, volumeReportOf } from '@trireme/rules/volumes';
 import { persistentvolumeclaims, persistentvolumes, pods } from '@trireme/schema/resources';
 import type { PersistentVolume } from '@trireme/schema/types/core/v1';
 import { expect, it, onTestFinished } from 'vitest';
@@ -335,6 +335,20 @@ it('names a directory with data whose PersistentVolume a restore has taken back'
   await db.files.remove(`${directory}/pvc-lost`);
   await db.time.advance(90_000);
   expect(db.volumeKeeper?.strays()).toEqual([]);
+});
+
+it.each([
+  [0, undefined],
+  [4, 'Restored'],
+])('fills the volume of an undeleted claim after %i hours, from a copy that is 3 hours old', async (hours, reason) => {
+  const db = await createDatabase();
+  const body = { metadata: { annotations: { [restoreFromAnnotation]: 'abc' } } };
+  await db.api.resource(persistentvolumeclaims).patch({ name: 'data', namespace: 'default' }, { type: 'merge', body });
+  await db.kubelet.stop();
+  await db.time.advance(hours * 3_600_000);
+  await restartOn(db, async () => undefined);
+  db.repository.copy = 'whole';
+  expect([await db.starts(), db.reason()]).toEqual([true, reason]);
 });
 
 /** Resolves to the function that puts the files back. */

@@ -136,6 +136,7 @@ async function keepWriting(
   for (;;) {
     const data = volumes.get(volume) ?? { writes: [], knownAt };
     volumes.set(volume, data);
+    data.usedAt ??= knownAt;
     data.writes.push(time.now());
     for (const file of dataFiles) void machine.disk.files.writeFile(`${path}/${file}`, utf8(String(time.now())));
     await sleep(time, (2 + 6 * random.float()) * minuteMs);

@@ -60,7 +60,10 @@ async function whileStopped(
   try {
     const revision = await process.serve(() => work(process));
     giveUpWrites(cluster.store, revision);
-    for (const data of cluster.volumes.values()) data.isForgotten ||= data.knownAt > revision;
+    for (const data of cluster.volumes.values()) {
+      data.isForgotten ||= data.knownAt > revision;
+      data.isUseForgotten ||= (data.usedAt ?? 0) > revision;
+    }
   } finally {
     process.end();
     await runServer(cluster, machine);

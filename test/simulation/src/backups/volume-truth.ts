@@ -15,6 +15,9 @@ export interface VolumeData {
   knownAt: number;
   /** A restore or a recovery has taken the store back to before that revision. */
   isForgotten?: boolean;
+  /** The same for its first pod. The cluster knows the data from `undelete` before that. */
+  usedAt?: number;
+  isUseForgotten?: boolean;
 }
 
 /** By the name of the volume. A volume is absent before its first pod, and after a person has given up its data. */
@@ -63,8 +66,9 @@ export function checkPodStart(world: World, truth: VolumeTruth, machine: Machine
   const saved = savedCopies(world).findLast(({ volume, write }) => volume === name && data.writes.includes(write));
   if (saved && foundMs < saved.write)
     world.fail('latest-is-newest', `${start}, with older data than the copy ${saved.id}`);
+  // The copy from `undelete` is such a volume's empty state.
+  data.hasLostWrites ||= !(data.isUseForgotten && foundMs === data.writes[0] && !lastSavedCopy(world, name));
   data.writes = [foundMs];
-  data.hasLostWrites = true;
 }
 
 /** A person has decided that the volume has the files that are in its directory now. */

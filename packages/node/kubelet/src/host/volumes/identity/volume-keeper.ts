@@ -1,4 +1,4 @@
-import { timeText } from '@trireme/api-machinery';
+import { parseTime, timeText } from '@trireme/api-machinery';
 import { KeyedMutex } from '@trireme/async';
 import { CodedError, messageOf } from '@trireme/base';
 import type { Logger, NodeFiles } from '@trireme/ports';
@@ -200,17 +200,18 @@ function fetchCopy(
   volume: PersistentVolume,
   user?: VolumeUser,
 ): Promise<FetchAnswer> {
-  const { name, annotations } = volume.metadata;
+  const { name, annotations, creationTimestamp } = volume.metadata;
   const recordedId = annotations?.[volumeIdAnnotation];
-  // `undelete` has told the person the age of this copy.
-  const isChosen = user !== undefined && isUndeleted(user) && recordedId === unusedVolumeId;
+  const isFirstUse = user !== undefined && isUndeleted(user) && recordedId === unusedVolumeId;
+  // `undelete` has told the person the age of its copy. A younger one shows a use that a restore of the store has taken back.
+  const isChosen = (takenAtMs: number): boolean => isFirstUse && takenAtMs < (parseTime(creationTimestamp) ?? 0) + 1000;
   return copies.fetch(name, (path, takenAtMs) =>
     mutex.run(name, async () => {
       const facts = await ledger.facts(name, volume);
       // The disk can have come back, or a person can have accepted an empty directory.
       if (decideVolume({ ...facts, history: 'unknown' }).type !== 'fetch')
         throw new CodedError('in-use', 'its directory appeared during the download');
-      await ledger.renew(name, path, recordedId, isChosen ? undefined : takenAtMs);
+      await ledger.renew(name, path, recordedId, isChosen(takenAtMs) ? undefined : takenAtMs);
     }),
   );
 }
