@@ -19,7 +19,7 @@ export interface ClaimStatus {
   readonly wasInUse?: boolean | undefined;
   /** Between its copies. Nodes of 0.3 do not say. */
   readonly intervalMs?: number | undefined;
-  /** Why the last attempt failed: 'failing', 'incomplete', 'too-slow' or 'not-restored'. */
+  /** Why the last attempt failed: 'failing', 'incomplete', 'too-slow' or 'not-restored'. 'mount': it has left out a mount. */
   readonly problem?: string | undefined;
 }
 

@@ -1,4 +1,4 @@
-import { type Goal, versionText } from '@trireme/upgrade-api';
+import { type Goal, isOlder, versionText } from '@trireme/upgrade-api';
 import {
   type ClusterView,
   changeTo,
@@ -45,6 +45,15 @@ export function describePlan(goal: Goal, whole: ClusterView): PlanDescription {
     ...(elsewhere ? [nextMachineText(elsewhere)] : []),
   ];
   return { steps, obstacle: healthProblem(view, version) ?? upgradeObstacle(view, goal, version, todo) };
+}
+
+/** What the release that a rollback returns to does differently without saying so. */
+export function rollbackCaution(view: ClusterView): string | undefined {
+  const version = lastTarget(view) ?? '';
+  const reverted = partsToRevert(view, version, false);
+  return !isOlder(version, '0.4.0') && reverted.some((part) => isOlder(changeTo(part, version)?.from, '0.4.0'))
+    ? 'Warning: 0.3 makes copies only if each server has the flag --backup-repository, and not after backup rotate-key. Check afterwards: ./trireme backup list'
+    : undefined;
 }
 
 function describeRollback(goal: Goal, view: ClusterView): PlanDescription {

@@ -13,6 +13,7 @@ export function copyPortsOf(world: World, process: Process): VolumeBackupDeps['c
       exists: (path) => files.namesIn(path) !== undefined,
       isEmpty: (directory) => files.namesIn(directory)?.length === 0,
       wasWrittenAfter: async () => false,
+      hasMountInside: async () => false,
       pathsIn: (directory) => (files.namesIn(directory) ?? []).map((name) => `${directory}/${name}`),
       readJson: (file) => JSON.parse(files.text(file) ?? 'null') ?? undefined,
       writeJson: (file, value) => void files.writeFile(file, utf8(JSON.stringify(value))),

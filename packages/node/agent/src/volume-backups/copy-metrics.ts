@@ -23,8 +23,8 @@ export function addCopyMetrics(metrics: Metrics, work: VolumeWork, copies: Volum
   );
   ofClaims(
     'problem',
-    '1 while the last attempt to copy a claim has failed.',
-    ({ problem }) => problem && [1, { reason: problem }],
+    '1 while the last attempt to copy a claim has failed, or has left out a mount.',
+    ({ problem, hadMount }) => (problem || hadMount ? [1, { reason: problem ?? 'mount' }] : undefined),
   );
   ofClaims('in_use', '1 if files of a claim were written during its last whole copy.', ({ wasInUse }) =>
     wasInUse ? [1] : undefined,

@@ -50,3 +50,8 @@ it.skipIf(process.platform !== 'linux')('copies the files of a volume whose dire
   await restic.saveDirectory(link, { host: 'shop', tags: {} });
   expect([saved, await systemCopyPorts.disk.wasWrittenAfter(link, Date.now() - 60_000)]).toEqual([[real], true]);
 });
+
+it.skipIf(process.platform !== 'linux')('tells a mount inside a directory from one on it', async () => {
+  const { hasMountInside } = systemCopyPorts.disk;
+  expect([await hasMountInside('/dev'), await hasMountInside('/dev/pts')]).toEqual([true, false]);
+});

@@ -1,5 +1,6 @@
 import { existsSync, mkdirSync, opendirSync, renameSync } from 'node:fs';
 import { realpath, rm } from 'node:fs/promises';
+import { mountPoints } from '@trireme/adapter-node-os';
 import { createRestic, type Repository } from '@trireme/adapter-restic';
 import { moveDurably, mustRun, pathsIn, readJsonFile, runCommand, writeFileDurably } from '@trireme/adapter-system';
 
@@ -18,6 +19,8 @@ export interface CopyDisk {
   isEmpty(directory: string): boolean;
   /** Whether a file in the directory was written after a time. False if that cannot be told. */
   wasWrittenAfter(directory: string, ms: number): Promise<boolean>;
+  /** Whether another file system is mounted inside the directory. A copy leaves it out. */
+  hasMountInside(directory: string): Promise<boolean>;
   pathsIn(directory: string): readonly string[];
   readJson<T>(file: string): T | undefined;
   /** Durably. */
@@ -42,6 +45,10 @@ export const systemCopyPorts: CopyPorts = {
     async wasWrittenAfter(directory, ms) {
       const args = ['-H', directory, '-xdev', '-type', 'f', '-newerct', `@${ms / 1000}`, '-print', '-quit'];
       return (await runCommand('find', args, { timeoutMs: 300_000 })).stdout !== '';
+    },
+    async hasMountInside(directory) {
+      const real = await realpath(directory);
+      return (await mountPoints()).some((point) => point.startsWith(`${real}/`));
     },
     pathsIn,
     readJson: readJsonFile,

@@ -13,6 +13,8 @@ export interface CopyRecord {
   readonly wasEmpty?: boolean | undefined;
   /** Files were written during the last whole copy, so it is not of one instant. */
   readonly wasInUse?: boolean | undefined;
+  /** That copy lacks a file system that is mounted inside the volume. */
+  readonly hadMount?: boolean | undefined;
   readonly problem?: CopyProblem | undefined;
 }
 

@@ -50,6 +50,7 @@ function createNode(directories: Record<string, Directory>, files: Record<string
       exists: (path) => disk.has(path),
       isEmpty: (path) => disk.get(path)?.isEmpty ?? false,
       wasWrittenAfter: async () => false,
+      hasMountInside: async () => false,
       pathsIn: (path) => [`${path}/volume`],
       readJson: <T>(file: string) => files[file] as T,
       writeJson: (file, value) => void Object.assign(files, { [file]: JSON.parse(JSON.stringify(value)) }),

@@ -108,7 +108,8 @@ export function createVolumeCopies(
       const tags = { claim, volume: name, ...(generation && { generation }), ...(wasEmpty && { empty: 'true' }) };
       await restic(work, ended).saveDirectory(pathOf(volume), { host: work.host, tags }, confirm);
       const wasInUse = await disk.wasWrittenAfter(pathOf(volume), startMs);
-      records.change(name, { savedAtMs: startMs, wasEmpty, wasInUse, problem: undefined });
+      const hadMount = await disk.hasMountInside(pathOf(volume));
+      records.change(name, { savedAtMs: startMs, wasEmpty, wasInUse, hadMount, problem: undefined });
     },
     async restore(work, volume, id, beforeSwap) {
       const record = recordAfterRestore(await snapshots(work, volume), volume, id);

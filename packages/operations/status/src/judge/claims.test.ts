@@ -61,6 +61,7 @@ it.each<[string, Case, RegExp]>([
   ['an old copy', { metrics: copied(13) }, /^warning: .* late: .* 13h.* old.*save-claim shop\/db$/],
   ['a copy from the future', { metrics: copied(-13) }, /^warning/],
   ['no copy', { metrics: copied(1000) }, /^warning: .* there is no whole copy/],
+  ['a mount inside', { metrics: problem('mount') }, /^warning: .* lack a file system that is mounted inside/],
   ['a failure', { metrics: problem('failing') }, /^warning: .* fail: .* 7h/],
   ['a failure of a later release', { metrics: problem('other') }, /^warning: .* fail/],
   ['an unreadable file', { metrics: problem('incomplete') }, /^warning: .* incomplete, as m1 cannot read/],

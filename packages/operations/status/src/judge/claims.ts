@@ -4,7 +4,9 @@ import { type Check, findingsOf, limits, namesOf, spanText } from './finding.ts'
 
 const { warning, unmeasured, note } = findingsOf('claim');
 
-type Trouble = 'failing' | 'incomplete' | 'too-slow' | 'not-restored' | 'late' | 'unknown' | 'new' | 'in-use';
+const explained = ['incomplete', 'too-slow', 'not-restored', 'mount'] as const;
+
+type Trouble = (typeof explained)[number] | 'failing' | 'late' | 'unknown' | 'new' | 'in-use';
 
 /** One finding for each kind of trouble, however many claims have it. */
 export const checkClaims: Check = (facts, nowMs) => {
@@ -38,8 +40,7 @@ function nowOn({ nodes }: ClusterFacts, { node }: ClaimStatus, nowMs: number): n
 function troubleOf(claim: ClaimStatus, intervalMs: number, nowMs: number): Trouble | undefined {
   const { report, problem, lastCopyMs = 0, createdAtMs } = claim;
   if (report === 'unknown') return 'unknown';
-  if (problem === 'incomplete' || problem === 'too-slow' || problem === 'not-restored') return problem;
-  if (problem !== undefined) return 'failing';
+  if (problem !== undefined) return explained.find((each) => each === problem) ?? 'failing';
   if (lastCopyMs === 0 && nowMs - createdAtMs <= limits.firstBackupMs) return 'new';
   if (report === 'unlisted') return 'unknown';
   // A node looks for due copies only now and then, and a copy takes time. One from the future says nothing about the present.
@@ -71,6 +72,10 @@ function findingOf(trouble: Trouble, claims: readonly ClaimStatus[], nowMs: numb
       return warning(`The copies of ${what} fail: ${age}. ${retry}`);
     case 'incomplete':
       return warning(`The copies of ${what} are incomplete, as ${nodes} cannot read all files: ${age}. ${retry}`);
+    case 'mount':
+      return warning(
+        `The copies of ${what} lack a file system that is mounted inside the volume on ${nodes}. Move its files into the volume, or give it a PersistentVolume of its own. Then run: ${saveCommand(claims)}`,
+      );
     case 'too-slow':
       return warning(
         `The copy of ${what} did not end in time: ${age}. The next attempt gets twice the time. For one without a limit: ${saveCommand(claims)}`,

@@ -12,7 +12,7 @@ import type { Target } from '@trireme/target';
 import { type Goal, isOlder, type PartPlace, upgradePaths, versionPath } from '@trireme/upgrade-api';
 import { startWorker, upgradeFiles } from '@trireme/upgrade-api/node';
 import { type ClusterView, leftBehindText, newNodeJs, unlistedNodes, withoutNodes } from '../cluster-view.ts';
-import { describePlan } from '../describe-plan.ts';
+import { describePlan, rollbackCaution } from '../describe-plan.ts';
 import type { Outcome } from '../host/drive-upgrade.ts';
 import { timed } from './api-requests.ts';
 import { type ObservedCluster, observeCluster, observeFromNode } from './driver/observe-cluster.ts';
@@ -74,6 +74,8 @@ export async function runUpgrade(target: Target, options: UpgradeOptions, say: S
     const triesWrites = api && (program || !place) && view.parts.some((part) => part.role === 'member' && part.version);
     const obstacleTo = async (next: Goal) =>
       (place ? undefined : oldDriverObstacle(view, next)) ?? (triesWrites ? findRefusedWrite(api, next) : undefined);
+    const caution = options.rollback && rollbackCaution(view);
+    if (caution) say(caution);
     if (options.dryRun) return printPlan(goal, view, await obstacleTo(goal), say);
     const earlier = await followEarlier(time, observed, goal, say);
     if (earlier.outcome) return earlier.outcome;
