@@ -66,6 +66,8 @@ run_npm_ci() {
   if ! wait "$npm_pid"; then
     npm_pid=
     grep "^npm error" "$log" | head -n 12 >&2
+    # The scripts of packages run on the pinned Node.js.
+    library_advice "$(grep -E 'loading shared libraries|GLIBC_' "$log" || true)" >&2
     fail "npm ci failed: the lines above say why (everything: $log)"
   fi
   npm_pid=

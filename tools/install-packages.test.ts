@@ -48,6 +48,7 @@ function createCheckout() {
       ? readFileSync(join(directory, 'npm.log'), 'utf8').replaceAll(/ \d+/g, '')
       : '';
   return {
+    directory,
     log,
     npmPid: () => Number(/start (\d+)\n$/.exec(readFileSync(join(directory, 'npm.log'), 'utf8'))?.[1]),
     go: () => writeFileSync(join(directory, 'go'), ''),
@@ -96,4 +97,16 @@ it('waits for an npm that outlived its shell, then installs again', async () => 
   go();
   expect(await second.done).toMatchObject(done);
   expect(log()).toBe('start\nend\nstart\nend\n');
+});
+
+it.each([
+  ['npm runs it', 'bin/npm'],
+  ['it is installed', `node_modules/${platform}/bin/node`],
+])('names the package of a library that the pinned Node.js lacks when %s', async (_, program) => {
+  const { directory, trireme, go } = createCheckout();
+  go();
+  if (program !== 'bin/npm') await trireme().done;
+  const failing = '#!/bin/sh\necho error while loading shared libraries: libatomic.so.1 >&2; exit 127\n';
+  writeFileSync(join(directory, program), failing);
+  expect(await trireme().done).toMatchObject({ code: 1, stderr: expect.stringContaining('Install libatomic1') });
 });

@@ -1,7 +1,7 @@
 import { parseCgroupMounts, parseMountPoints } from '@trireme/adapter-node-os';
 import { expect, test } from 'vitest';
-import { distributionOf, type HostFacts, missingCapabilities } from './detect-host.ts';
-import { judgeHost } from './judge-host.ts';
+import { distributionOf, distributionVersionOf, type HostFacts, missingCapabilities } from './detect-host.ts';
+import { installAdvice, judgeHost } from './judge-host.ts';
 
 const whole: HostFacts = {
   linux: true,
@@ -56,6 +56,29 @@ test.each([
     },
   ],
   [
+    'Rocky 9 without CNI plugins',
+    {
+      distribution: 'rhel' as const,
+      distributionVersion: distributionVersionOf('VERSION_ID="9.6"'),
+      cniBin: undefined,
+    },
+    { missingPackages: ['containernetworking-plugins'] },
+  ],
+  [
+    'Rocky 10 without CNI plugins',
+    {
+      distribution: 'rhel' as const,
+      distributionVersion: distributionVersionOf('VERSION_ID="10.1"'),
+      cniBin: undefined,
+    },
+    {
+      missingPackages: ['kubernetes-cni', 'iptables-nft'],
+      installAdvice: expect.stringMatching(
+        /pkgs.k8s.io.*kubernetes-cni.repo && dnf install kubernetes-cni iptables-nft$/,
+      ),
+    },
+  ],
+  [
     'Raspberry Pi OS',
     { cgroupControllers: ['cpu'], bootOptionsFile: '/boot/firmware/cmdline.txt' },
     {
@@ -82,6 +105,12 @@ test.each([
   ],
 ])('a host: %s', (_name, change, verdict) => {
   expect(judgeHost({ ...whole, ...change })).toMatchObject(verdict);
+});
+
+test('names EPEL once for the packages that RHEL has there', () => {
+  expect(installAdvice('rhel', ['restic', 'busybox']).match(/epel-release|dnf install restic busybox$/g)).toHaveLength(
+    2,
+  );
 });
 
 test.each([

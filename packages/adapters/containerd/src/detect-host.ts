@@ -18,6 +18,8 @@ export interface HostFacts {
   readonly lacks: readonly string[];
   /** Undefined for other families, and if apt-get or dnf is missing. 'rhel' includes its rebuilds, such as Rocky. */
   readonly distribution: 'debian' | 'fedora' | 'rhel' | undefined;
+  /** The major version of the distribution, if it has one. */
+  readonly distributionVersion?: number | undefined;
   /** Undefined if it is not installed. */
   readonly containerdVersion: string | undefined;
   readonly runcVersion: string | undefined;
@@ -71,6 +73,7 @@ export async function detectHost(options: { readonly probeDirectory?: string | u
     root,
     lacks: linux && root ? await missingRights(cgroups.mounts.map(({ path }) => path)) : [],
     distribution: (await locate(manager)) ? family : undefined,
+    distributionVersion: distributionVersionOf(release),
     containerdVersion: containerd,
     runcVersion: runc,
     handlers: await findRuntimeHandlers(locate),
@@ -95,6 +98,12 @@ export function distributionOf(release: string): HostFacts['distribution'] {
   if (names.includes('debian') || names.includes('ubuntu')) return 'debian';
   if (names.includes('rhel') || names.includes('centos') || names.includes('ol')) return 'rhel';
   return names.includes('fedora') ? 'fedora' : undefined;
+}
+
+/** 10 for VERSION_ID="10.1" in the text of /etc/os-release. */
+export function distributionVersionOf(release: string): number | undefined {
+  const major = /^VERSION_ID=["']?(\d+)/m.exec(release)?.[1];
+  return major === undefined ? undefined : Number(major);
 }
 
 async function readSelinux(): Promise<HostFacts['selinux']> {

@@ -19,7 +19,7 @@ export { streamImage } from './image/stream-image.ts';
 export { createTar } from './image/tar.ts';
 export { importArchive } from './import-archive.ts';
 export { importImages, releaseOfficialNames } from './import-images.ts';
-export { cgroupObstacle, type HostVerdict, judgeHost, selinuxWarning } from './judge-host.ts';
+export { cgroupObstacle, type HostVerdict, installAdvice, judgeHost, selinuxWarning } from './judge-host.ts';
 export {
   checkConfigAdditions,
   type NodeSetup,

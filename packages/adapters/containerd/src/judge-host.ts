@@ -29,11 +29,16 @@ export function judgeHost(facts: HostFacts, options: HostWishes = {}): HostVerdi
   const needsRuntime = !options.hasRuntime;
   const isDnf = facts.distribution === 'fedora' || facts.distribution === 'rhel';
   const isRhel = facts.distribution === 'rhel';
+  // RHEL 10 has no CNI plugins. The package of the Kubernetes project does not bring iptables, which host ports need.
+  const cniPackages =
+    isRhel && (facts.distributionVersion ?? 0) >= 10
+      ? ['kubernetes-cni', 'iptables-nft']
+      : ['containernetworking-plugins'];
   const missing: readonly [boolean, string][] = [
     // Docker's package containerd.io contains runc, and conflicts with the package of that name.
     [needsRuntime && facts.containerdVersion === undefined, isRhel ? 'containerd.io' : 'containerd'],
     [needsRuntime && facts.runcVersion === undefined && !(isRhel && facts.containerdVersion === undefined), 'runc'],
-    [facts.cniBin === undefined, 'containernetworking-plugins'],
+    ...cniPackages.map((name): [boolean, string] => [facts.cniBin === undefined, name]),
     [!facts.nft, 'nftables'],
     [!facts.conntrack, isDnf ? 'conntrack-tools' : 'conntrack'],
     [!facts.ip, isDnf ? 'iproute' : 'iproute2'],
@@ -60,20 +65,26 @@ export function judgeHost(facts: HostFacts, options: HostWishes = {}): HostVerdi
   };
 }
 
+const epel = 'dnf install -y https://dl.fedoraproject.org/pub/epel/epel-release-latest-$(rpm -E %rhel).noarch.rpm';
+const kubernetesRpms = 'https://pkgs.k8s.io/core:/stable:/v1.34/rpm/';
+
 /** The commands that add the repositories of the packages that RHEL and its rebuilds lack. */
 const rhelRepositories: Readonly<Record<string, string>> = {
   'containerd.io':
     'dnf install -y dnf-plugins-core && dnf config-manager --add-repo https://download.docker.com/linux/rhel/docker-ce.repo',
-  busybox: 'dnf install -y https://dl.fedoraproject.org/pub/epel/epel-release-latest-$(rpm -E %rhel).noarch.rpm',
+  'kubernetes-cni': `printf '%s\\n' '[kubernetes-cni]' name=kubernetes-cni baseurl=${kubernetesRpms} gpgcheck=1 gpgkey=${kubernetesRpms}repodata/repomd.xml.key includepkgs=kubernetes-cni >/etc/yum.repos.d/kubernetes-cni.repo`,
+  busybox: epel,
+  restic: epel,
 };
 
-function installAdvice(distribution: HostFacts['distribution'], names: readonly string[]): string {
+/** How a user installs these packages, with the repositories that they need. */
+export function installAdvice(distribution: HostFacts['distribution'], names: readonly string[]): string {
   if (distribution === undefined) return `Install what Debian calls ${names.join(', ')}`;
   if (distribution === 'debian') return `Run ./trireme install, or: apt-get install ${names.join(' ')}`;
   const install = `dnf install ${names.join(' ')}`;
   const repositories = distribution === 'rhel' ? names.flatMap((name) => getOwn(rhelRepositories, name) ?? []) : [];
   return repositories.length > 0
-    ? `Add the repositories and install: ${[...repositories, install].join(' && ')}`
+    ? `As root, add the repositories and install: ${[...new Set(repositories), install].join(' && ')}`
     : `Run ./trireme install, or: ${install}`;
 }
 

@@ -30,7 +30,9 @@ export async function prepareHost(
     await progress.stage('install restic', (note) =>
       installPackages(['restic'], note).catch((error: unknown) => {
         if (server?.backupRepository) throw error;
-        progress.line('  restic is not available. Install it before the cluster gets a repository for backups.');
+        progress.line(
+          '  restic is not available. Install it before the cluster gets a repository for backups. RHEL and its rebuilds have it in EPEL.',
+        );
       }),
     );
   if (needs.wireguard && (await runCommand('wg', ['--version'])).code !== 0)

@@ -54,7 +54,7 @@ function judgeCgroups({ host }: Measurements): Result {
 }
 
 const modulesRemedy =
-  'Reboot if the kernel was upgraded; otherwise install its modules (linux-modules-extra on Ubuntu, kernel-modules-extra with dnf)';
+  'Reboot if the kernel was upgraded; otherwise install its modules (linux-modules-extra-$(uname -r) on Ubuntu, kernel-modules-extra-$(uname -r) with dnf)';
 
 /** The consequence for each feature that a node can run without. */
 const optionalFeatures: Readonly<Record<string, string>> = {

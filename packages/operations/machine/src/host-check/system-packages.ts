@@ -3,7 +3,13 @@ import { chmodSync, copyFileSync, existsSync, mkdirSync, mkdtempSync, readdirSyn
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { detectHost, type HostVerdict, judgeHost, unpackedBusyboxPath } from '@trireme/adapter-containerd';
+import {
+  detectHost,
+  type HostVerdict,
+  installAdvice,
+  judgeHost,
+  unpackedBusyboxPath,
+} from '@trireme/adapter-containerd';
 import { commandEnvironment, mustRun, runCommand } from '@trireme/adapter-system';
 import { CodedError, messageOf } from '@trireme/base';
 
@@ -16,7 +22,7 @@ export async function checkContainerHost(hasRuntime = false): Promise<HostVerdic
 export async function installPackages(names: readonly string[], onLine: (line: string) => void): Promise<void> {
   const host = await detectHost();
   if (host.distribution === 'debian') await installWithApt(names, onLine);
-  else await installWithDnf(names, onLine, judgeHost(host, { busybox: 'optional' }).installAdvice);
+  else await installWithDnf(names, onLine, installAdvice(host.distribution, names));
   const still = (await checkContainerHost()).missingPackages.filter(
     (name) => names.includes(name) && name !== 'busybox',
   );
