@@ -276,8 +276,11 @@ describe('forms', () => {
     const watch = await test.watch(`${maps}?watch=1`, { headers: { accept: table } });
     await make('b');
     const events = await watch.take();
-    const columns = events.map(({ object }) => (object?.columnDefinitions as unknown as unknown[] | undefined)?.length);
-    expect([columns.length, (columns[0] ?? 0) > 0, columns[1]]).toEqual([2, true, 0]);
+    const [a, b] = await Promise.all(
+      ['a', 'b'].map((name) => test.ask('GET', `${maps}/${name}`, undefined, { headers: { accept: table } })),
+    );
+    expect(a?.json.columnDefinitions).toHaveLength(3);
+    expect(events.map(({ object }) => object)).toEqual([a?.json, { ...b?.json, columnDefinitions: null }]);
   });
 
   it('a table in the requested version', async () => {

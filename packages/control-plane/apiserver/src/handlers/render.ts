@@ -45,10 +45,11 @@ export function createRenderer(request: Omit<RenderOptions, 'form'>): Renderer {
     list: (items, meta) => renderList(options, items, meta),
     frame(type, stored) {
       if (!shared) {
-        // Only the first table of a watch has column definitions.
+        // Only the first table of a watch has column definitions. Clients in Go tell null from an empty list.
         const table = tableOf(options, [stored], {}, !tableHeadSent);
+        const frame = wrap(type, plain(tableHeadSent ? { ...table, columnDefinitions: null } : table));
         tableHeadSent = true;
-        return wrap(type, plain(table));
+        return frame;
       }
       return lastFrames.frame(options, type, stored, () => wrap(type, encodedObject(options, stored)));
     },
