@@ -137,6 +137,25 @@ describe('a resize of a running pod', () => {
 
   const inProgress = () => condition(node.pod('web'), 'PodResizeInProgress');
 
+  it('keeps the generation of a resize in progress while a newer one waits', async () => {
+    await start('web', { containers: [sized('500m')] });
+    runtimeError = 'device busy';
+    for (const [generation, cpu] of [
+      [2, '1'],
+      [3, '5'],
+    ] as const) {
+      const pod = node.pod('web') as Pod;
+      const [metadata, spec] = [
+        { ...pod.metadata, generation },
+        { ...pod.spec, containers: [sized(cpu)] },
+      ];
+      await node.api.resource(pods).update({ ...pod, metadata, spec });
+      await node.time.advance(1000);
+    }
+    const pending = condition(node.pod('web'), 'PodResizePending');
+    expect([inProgress()?.observedGeneration, pending?.observedGeneration]).toEqual([2, 3]);
+  });
+
   it('reports a failure until a retry succeeds', async () => {
     await start('web', { containers: [sized('500m')] });
     runtimeError = 'device busy';

@@ -39,7 +39,7 @@ function reconcileCondition(key: string, view: View, nowMs: number): Plan {
   if (condition?.status !== 'True' || condition.reason === 'TerminationByKubelet') return nothing;
   const waitMs = (parseTime(condition.lastTransitionTime) ?? 0) + timeoutMs - nowMs;
   if (waitMs > 0) return { actions: [], requeueAfterMs: waitMs };
-  const reset = { type: 'DisruptionTarget', status: 'False' };
+  const reset = { type: 'DisruptionTarget', status: 'False', observedGeneration: pod.metadata.generation };
   const conditions = setCondition(pod.status?.conditions, reset, timeText(nowMs));
   return { actions: [updateStatusAction(pods, { ...pod, status: { ...pod.status, conditions } })] };
 }

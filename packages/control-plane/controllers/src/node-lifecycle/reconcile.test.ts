@@ -202,6 +202,25 @@ describe('pods that no kubelet can delete', () => {
     expect(look([pod('p', 'gone')], 42_000, collector).requeueAfterMs).toBe(40_000);
   });
 
+  it('end with the generation that the collector saw', () => {
+    const collector = createPodGarbageCollector();
+    const orphan = pod('p', 'gone', { generation: 3 });
+    look([orphan], 0, collector);
+    expect(look([orphan], 40_000, collector).actions[0]).toMatchObject({
+      patch: {
+        status: {
+          observedGeneration: 3,
+          conditions: expect.arrayContaining([
+            expect.objectContaining({ type: 'DisruptionTarget', observedGeneration: 3 }),
+          ]),
+        },
+      },
+    });
+    expect(look([pod('p', undefined, { ...deleting, generation: 2 })]).actions[0]).toMatchObject({
+      patch: { status: { observedGeneration: 2 } },
+    });
+  });
+
   it('are checked on an existing node only if it was missing before, which resets its time', () => {
     const collector = createPodGarbageCollector();
     const keysWith = (...objects: ApiObject[]) =>

@@ -112,7 +112,7 @@ function giveUp(pod: Pod, message: string, nowMs: number, onlyIfGone: readonly G
 /** No kubelet ends a pod without a node. Its Job keeps its finalizer, and waits, until the pod has a final phase. */
 function endUnscheduled(pod: Pod): readonly Action[] {
   if (isPodTerminal(pod)) return [forceDelete(pod, [])];
-  const patch = { status: { phase: 'Failed' } };
+  const patch = { status: { phase: 'Failed', observedGeneration: pod.metadata.generation } };
   return [{ type: 'patch', ref: pods, target: targetOf(pod), subresource: 'status', patch }, forceDelete(pod, [])];
 }
 

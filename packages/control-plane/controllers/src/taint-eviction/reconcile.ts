@@ -88,9 +88,13 @@ export function markDisrupted(
   options: { readonly phase?: 'Failed' | undefined; readonly onlyIfGone?: readonly Gone[] } = {},
 ): Action {
   const { phase, onlyIfGone = [] } = options;
-  const condition: PodCondition = { type: 'DisruptionTarget', status: 'True', reason, message };
+  const observedGeneration = pod.metadata.generation;
+  const condition: PodCondition = { type: 'DisruptionTarget', status: 'True', reason, message, observedGeneration };
   const conditions = setCondition(pod.status?.conditions, condition, timeText(nowMs));
-  const status: JsonObject = { phase, conditions: conditions as unknown as readonly JsonObject[] };
+  const status: JsonObject = {
+    ...(phase && { phase, observedGeneration }),
+    conditions: conditions as unknown as readonly JsonObject[],
+  };
   return { type: 'patch', ref: pods, target: targetOf(pod), patch: { status }, subresource: 'status', onlyIfGone };
 }
 

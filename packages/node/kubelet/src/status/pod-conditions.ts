@@ -49,10 +49,12 @@ export function podConditions(input: ConditionInput): readonly PodCondition[] {
     ...disruptionVerdict(input),
     ...resizeVerdicts(input),
   ];
-  const generation = input.pod.metadata.generation;
   const own = verdicts.map((verdict): PodCondition => {
     const before = input.previous.find((condition) => condition.type === verdict.type);
     const kept = before?.status === verdict.status ? before.lastTransitionTime : undefined;
+    // While a newer resize waits, the one in progress belongs to an earlier generation.
+    const isEarlier = verdict.type === 'PodResizeInProgress' && input.pendingResize !== undefined;
+    const generation = (isEarlier && before?.observedGeneration) || input.pod.metadata.generation;
     return {
       ...withoutEmpty(verdict),
       ...(generation ? { observedGeneration: generation } : {}),

@@ -27,6 +27,18 @@ it.each([
   expect(actions.map((action) => action.type === 'event' && action.reason)).toEqual(reasons);
 });
 
+it('waits for a sidecar that restarts for its resize', () => {
+  const withSidecar = makePod(
+    { initContainers: [makeContainer('side', { restartPolicy: 'Always' })] },
+    { generation: 2 },
+  );
+  const input = makeInput(withSidecar, observation([observedContainer('side')]), {
+    ...at('Started'),
+    replaced: ['side-0'],
+  });
+  expect(resizeEvents(input, input.memory).actions).toEqual([]);
+});
+
 it('describes the resources as upstream does', () => {
   expect(resizeMessage('Pod resize Deferred', pod('2'), 'too little cpu')).toBe(
     'Pod resize Deferred: {"containers":[{"name":"app","resources":{"requests":{"cpu":"2"}}}],"generation":2,"error":"too little cpu"}',

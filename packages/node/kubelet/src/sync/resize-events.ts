@@ -1,3 +1,4 @@
+import { sidecarsOf } from '@trireme/rules/pods';
 import type { Container, Pod, ResourceRequirements } from '@trireme/schema/types/core/v1';
 import type { PodMemory } from './memory.ts';
 import { latestContainer } from './observed.ts';
@@ -20,7 +21,7 @@ export function resizeEvents(input: SyncInput, memory: PodMemory): Step {
     return step({ ...memory, resize: { phase, generation } }, [event]);
   }
   // A container that restarts for its resize has the new resources only afterwards.
-  const restarts = pod.spec.containers.some(({ name }) => {
+  const restarts = [...sidecarsOf(pod.spec), ...pod.spec.containers].some(({ name }) => {
     const latest = latestContainer(observed, name);
     return latest !== undefined && memory.replaced.includes(latest.id);
   });

@@ -62,9 +62,22 @@ function validateSpec(pod: Pod): readonly FieldError[] {
   return [...specErrors(pod.spec), ...validatePodVolumes(pod, fieldPath('spec', 'volumes'))];
 }
 
-/** A status update without a QoS class keeps the stored one. */
-function prepareForStatusUpdate(pod: Pod, old: Pod): Pod {
-  return { ...pod, status: { ...pod.status, qosClass: pod.status?.qosClass ?? old.status?.qosClass } };
+/** A status update keeps the stored QoS class and observed generations if it has none: older clients do not know these fields. */
+function prepareForStatusUpdate(pod: Pod, { status: old = {} }: Pod): Pod {
+  const { status = {} } = pod;
+  const unmatched = [...(old.conditions ?? [])];
+  const conditions = status.conditions?.map((condition) => {
+    const at = unmatched.findIndex(({ type }) => type === condition.type);
+    return withGenerationOf(at < 0 ? undefined : unmatched.splice(at, 1)[0], condition);
+  });
+  const qosClass = status.qosClass ?? old.qosClass;
+  return { ...pod, status: { ...withGenerationOf(old, status), ...(conditions && { conditions }), qosClass } };
+}
+
+function withGenerationOf<T extends Pick<PodCondition, 'observedGeneration'>>(old: T | undefined, next: T): T {
+  return next.observedGeneration || !old?.observedGeneration
+    ? next
+    : { ...next, observedGeneration: old.observedGeneration };
 }
 
 function* validateCreate({ metadata, spec }: Pod): Findings {

@@ -109,6 +109,22 @@ describe('a status update', () => {
     ['status/containerStatuses', [{ name: 'web', state: { terminated: { exitCode: 0 } } }]],
   ]);
 
+  test('keeps the observed generations that it leaves out', () => {
+    const condition = (type: string, observedGeneration?: number) => ({ type, status: 'True', observedGeneration });
+    const before = {
+      ...ended,
+      status: { observedGeneration: 3, conditions: [condition('A', 1), condition('A', 2), condition('B', 2)] },
+    };
+    const sent = {
+      ...ended,
+      status: { conditions: [condition('B', 3), condition('A'), condition('A'), condition('C')] },
+    };
+    expect(podKind.prepareForStatusUpdate?.(sent, before).status).toEqual({
+      observedGeneration: 3,
+      conditions: [condition('B', 3), condition('A', 1), condition('A', 2), condition('C')],
+    });
+  });
+
   test('cannot restart a terminated container', () => {
     const back = withChanges(ended, [['status/containerStatuses/0/state', { running: {} }]]);
     expect(podKind.validateStatusUpdate?.(back, ended).map(fieldErrorMessage)).toEqual([
