@@ -14,7 +14,7 @@ describe.skipIf(process.env.E2E_SKIP)('images from local archives', () => {
   const directory = mkdtempSync(join(tmpdir(), 'e2e-load-'));
   afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
-  it('run on every node, from both kinds of archives', async () => {
+  it('run on every node, from both kinds of archives, until they are removed', async () => {
     const [oci, docker] = archivesIn(directory, 'registry.example:5000/team/loaded:1', 'loaded:2');
     const done = await trireme(['load', oci, docker, '--name', clusterName]);
     expect([done.code, done.stdout.trim().split('\n')]).toEqual([
@@ -36,7 +36,23 @@ describe.skipIf(process.env.E2E_SKIP)('images from local archives', () => {
     const list = JSON.stringify({ apiVersion: 'v1', kind: 'List', items: pods });
     await mustKubectl(['create', '-f', '-'], { input: list });
     await mustKubectl(['wait', '--for=condition=Ready', 'pod', '-l', 'test=loaded', waitLimit]);
+    const images = (...args: readonly string[]) => trireme(['images', ...args, '--name', clusterName]);
+    const listed = async () =>
+      (await images('list')).stdout.match(/^\S*loaded:\d +node-\d/gm)?.map((row) => row.replace(/ +/, ' '));
+    expect(await images('remove', 'loaded:2')).toMatchObject({
+      code: 1,
+      stderr: expect.stringContaining('default/loaded-1-node-1'),
+    });
+    expect(await listed()).toHaveLength(4);
     await mustKubectl(['delete', 'pod', '-l', 'test=loaded']);
+    expect(await images('remove', 'loaded:2', 'registry.example:5000/team/loaded:1', '--node', 'node-1')).toMatchObject(
+      { code: 0 },
+    );
+    expect(await images('remove', 'loaded:2')).toMatchObject({
+      code: 0,
+      stdout: 'removed docker.io/library/loaded:2 from node-2\n',
+    });
+    expect(await listed()).toEqual(['registry.example:5000/team/loaded:1 node-2']);
   });
 
   it("run from a mirror on the machine's loopback, with the cluster's password", async () => {

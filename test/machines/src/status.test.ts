@@ -38,6 +38,10 @@ async function expectLogsAndImages(first: Machine, laptop: Machine, remote: (wor
   expect(await withCode(laptop, remote('load /var/lib/own.tar'))).toMatch(/add: --context.*\nexit 1/);
   await laptop.type('./trireme load /var/lib/own.tar --kubeconfig /var/lib/admin.kubeconfig');
   expect(await first.type(`${ctr} list -q`)).toContain('example.test/own:1');
+  const images = (words: string) => laptop.type(`./trireme images ${words} --kubeconfig /var/lib/admin.kubeconfig`);
+  expect(await images('list')).toContain('example.test/own:1');
+  await images('remove example.test/own:1');
+  expect(await first.type(`${ctr} list -q`)).not.toContain('example.test/own:1');
 }
 
 describe.skipIf(!canRunContainers('tests on several machines'))('three servers, a node and a laptop', () => {

@@ -14,6 +14,7 @@ import { registerEncryption } from './encryption/command.ts';
 import { registerEnvtest } from './envtest/command.ts';
 import { registerHelp } from './help/command.ts';
 import { registerHttpProxy } from './http-proxy/command.ts';
+import { registerImages } from './images/command.ts';
 import { registerInstall } from './install/command.ts';
 import { registerKubeconfig } from './kubeconfig/command.ts';
 import { registerKubectl } from './kubectl/command.ts';
@@ -49,7 +50,7 @@ import { registerWhy } from './why/command.ts';
 
 /** All subcommands by task, in the order of the help text. */
 export const commandGroups: Readonly<Record<string, readonly ((program: Command) => void)[]>> = {
-  Start: [registerSetup, registerUp, registerDown, registerKubeconfig, registerKubectl, registerLoad],
+  Start: [registerSetup, registerUp, registerDown, registerKubeconfig, registerKubectl, registerLoad, registerImages],
   Look: [registerStatus, registerDashboard, registerWhy, registerLogs, registerTop, registerCheck],
   'The past, and what if': [
     registerHistory,

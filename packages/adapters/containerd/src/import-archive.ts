@@ -14,10 +14,15 @@ export async function importArchive(paths: NodePaths, archive: Readable, names: 
   // The layers must be unpacked for the node's own snapshotter, or its containers cannot be created.
   const [, snapshotter = 'overlayfs'] =
     /^snapshotter = "(\w+)"/m.exec(await readFile(paths.containerdConfig, 'utf8').catch(() => '')) ?? [];
-  await ctr(paths, ['images', 'import', '--snapshotter', snapshotter, '-'], archive);
+  await runCtr(paths, 'load images', ['images', 'import', '--snapshotter', snapshotter, '-'], archive);
   const deadlineMs = performance.now() + limitMs;
   for (;;) {
-    const known = await ctr(paths, ['images', 'list', '--quiet', 'labels."io.cri-containerd.image"==managed']);
+    const known = await runCtr(paths, 'load images', [
+      'images',
+      'list',
+      '--quiet',
+      'labels."io.cri-containerd.image"==managed',
+    ]);
     const missing = names.filter((name) => !known.split('\n').includes(name));
     if (missing.length === 0) return;
     if (performance.now() > deadlineMs)
@@ -29,7 +34,13 @@ export async function importArchive(paths: NodePaths, archive: Readable, names: 
   }
 }
 
-async function ctr(paths: NodePaths, args: readonly string[], input?: Readable): Promise<string> {
+/** `action` begins the message of an error. */
+export async function runCtr(
+  paths: NodePaths,
+  action: string,
+  args: readonly string[],
+  input?: Readable,
+): Promise<string> {
   const child = spawn('ctr', ['--address', paths.socket, '--namespace', 'k8s.io', ...args]);
   const [output, said] = [child.stdout, child.stderr].map((stream) => stream.setEncoding('utf8').toArray());
   const end = once(child, 'close');
@@ -38,7 +49,7 @@ async function ctr(paths: NodePaths, args: readonly string[], input?: Readable):
   const [code] = (await end) as [number | null];
   const text = ((await said) ?? []).join('').trim();
   if (code !== 0)
-    throw new CodedError('import-failed', `load images on ${paths.node}: ${text || `ctr ended with ${code}`}`);
+    throw new CodedError('import-failed', `${action} on ${paths.node}: ${text || `ctr ended with ${code}`}`);
   const broken = await fed;
   if (broken instanceof Error) throw broken;
   return ((await output) ?? []).join('');

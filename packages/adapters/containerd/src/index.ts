@@ -21,6 +21,13 @@ export { importArchive } from './import-archive.ts';
 export { importImages, releaseOfficialNames } from './import-images.ts';
 export { cgroupObstacle, type HostVerdict, installAdvice, judgeHost, selinuxWarning } from './judge-host.ts';
 export {
+  type LoadedImage,
+  listLoadedImages,
+  loadImages,
+  removeLoadedImages,
+  withLoadedImagesPinned,
+} from './loaded-images.ts';
+export {
   checkConfigAdditions,
   type NodeSetup,
   nodeCommand,

@@ -10,7 +10,7 @@ export function cloudNodeOf({ cloudProvider, providerId }: AgentOptions): CloudN
   return cloudProvider && { providerId };
 }
 
-/** POST of a tar archive to /images?name=IMAGE at a kubelet imports its images. */
+/** POST of a tar archive to /images?name=IMAGE at a kubelet imports its images. DELETE removes them, and GET /images lists them. */
 export const imagesRoot = 'images';
 
 /** `up` sets it to 'wanted' for a node that needs a mount namespace. Inside that, it is 'entered'. */

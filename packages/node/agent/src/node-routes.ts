@@ -1,5 +1,5 @@
 import { Readable } from 'node:stream';
-import { importArchive, type NodePaths } from '@trireme/adapter-containerd';
+import { listLoadedImages, loadImages, type NodePaths, removeLoadedImages } from '@trireme/adapter-containerd';
 import {
   answerLogRequest,
   type LogSource,
@@ -32,12 +32,17 @@ export function nodeRoutes(
   };
   const readLog: Route = async (request) =>
     request.method === 'GET' ? answerLogRequest(logs, `/${nodeLogsRoot}/`, request, ending) : text(405, 'use GET');
-  const loadImages: Route = async ({ method, path, body }) => {
-    if (method !== 'POST') return text(405, 'use POST');
+  const images: Route = async ({ method, path, body }) => {
+    if (!['GET', 'POST', 'DELETE'].includes(method)) return text(405, 'use GET, POST or DELETE');
     if (typeof imageStore === 'string') return text(409, imageStore);
     const names = new URLSearchParams(path.split('?')[1]).getAll('name');
+    if (method === 'GET') {
+      const items = await listLoadedImages(imageStore);
+      return { status: 200, headers: { 'content-type': 'application/json' }, body: utf8(JSON.stringify({ items })) };
+    }
+    if (method === 'DELETE') return removeLoadedImages(imageStore, names).then(() => text(200, 'ok'));
     if (!body || names.length === 0) return text(400, 'send a tar archive, and each of its images as ?name=');
-    await importArchive(
+    await loadImages(
       imageStore,
       Readable.from(body instanceof Uint8Array ? [body] : body, { objectMode: false }),
       names,
@@ -46,7 +51,7 @@ export function nodeRoutes(
   };
   return new Map([
     [nodeLogsRoot, readLog],
-    [imagesRoot, loadImages],
+    [imagesRoot, images],
   ]);
 }
 

@@ -19,6 +19,7 @@ import {
   releaseOfficialNames,
   selinuxWarning,
   waitForContainerd,
+  withLoadedImagesPinned,
 } from '@trireme/adapter-containerd';
 import { type CriRuntime, createCriRuntime } from '@trireme/adapter-cri';
 import { createStorageDrivers } from '@trireme/adapter-csi';
@@ -124,7 +125,7 @@ export async function startRealRuntime(
   return {
     runtime: withStartCheck(
       world,
-      store ? withDashboardImage(runtime, store) : runtime,
+      store ? withDashboardImage(withLoadedImagesPinned(runtime), store) : runtime,
       paths.cgroupParent,
       hasPodNetwork,
     ),

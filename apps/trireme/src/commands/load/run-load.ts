@@ -7,7 +7,7 @@ import { createProgress } from '@trireme/adapter-terminal';
 import { CodedError, fullImageName, messageOf, withDefaultTag } from '@trireme/base';
 import type { ClusterOptions } from '../options/index.ts';
 import { imageNames, openArchive } from './image-archive.ts';
-import { type LoadTarget, loadTargets } from './load-targets.ts';
+import { chooseNodes } from './load-targets.ts';
 
 /** The arguments that write an image to an archive. */
 const engines: Readonly<Record<string, (image: string, file: string) => readonly string[]>> = {
@@ -27,7 +27,7 @@ export interface LoadOptions extends ClusterOptions {
 export async function runLoad(sources: readonly string[], options: LoadOptions): Promise<void> {
   const cluster = options.target();
   const { name: clusterName } = cluster;
-  const nodes = chooseNodes(clusterName, await loadTargets(cluster), options.node).filter((node) => !node.isSimulated);
+  const nodes = await chooseNodes(cluster, options.node, 'load images');
   const progress = createProgress();
   const saved: string[] = [];
   const archiveOf = async (source: string): Promise<string> => {
@@ -58,26 +58,6 @@ export async function runLoad(sources: readonly string[], options: LoadOptions):
   process.stdout.write(`${loaded.join('\n')}\n`);
   if (loaded.some((name) => name.endsWith(':latest')))
     progress.line('Pods pull images with the tag latest all the same, unless they say imagePullPolicy: IfNotPresent.');
-}
-
-function chooseNodes(
-  clusterName: string,
-  all: readonly LoadTarget[],
-  wanted: readonly string[],
-): readonly LoadTarget[] {
-  const names = all.map(({ name }) => name);
-  if (names.length === 0) throw new CodedError('no-node', `load images: cluster ${clusterName} has no nodes`);
-  const unknown = wanted.find((name) => !names.includes(name));
-  if (unknown !== undefined)
-    throw new CodedError(
-      'no-node',
-      `load images on ${unknown}: cluster ${clusterName} has the nodes ${names.join(', ')}`,
-    );
-  const chosen = wanted.length > 0 ? all.filter(({ name }) => wanted.includes(name)) : all;
-  const down = chosen.find(({ isReachable }) => !isReachable);
-  if (down)
-    throw new CodedError('no-node', `load images on ${down.name}: it is not Ready. Choose other nodes with --node`);
-  return chosen;
 }
 
 /** Writes an image of this machine's Docker or Podman to an archive. `image` has a tag, or Docker would save all its tags. */

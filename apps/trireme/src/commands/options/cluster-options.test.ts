@@ -23,6 +23,8 @@ const rows: readonly Row[] = [
   ['kubeconfig', '', 'machine'],
   ['kubeconfig', '--merge', 'machine', 'which'],
   ['load', 'shop:1', 'machine', 'which'],
+  ['images list', '', 'machine'],
+  ['images remove', 'shop:1', 'machine', 'which'],
   ['registries set', 'DIR/registries', 'machine', 'which'],
   ['registries show', '', 'machine'],
   ['registries remove', '', 'machine', 'which'],
@@ -87,7 +89,17 @@ const withoutCluster =
 /** These would start another program or keep running, so only their choice runs. */
 const stubbed = ['kubectl', 'dashboard'];
 /** These end before their first request, or read only files. */
-const offline = [...stubbed, 'down', 'logs server', 'kubeconfig', 'load', 'backup restore', 'recover'];
+const offline = [
+  ...stubbed,
+  'down',
+  'logs server',
+  'kubeconfig',
+  'load',
+  'images list',
+  'images remove',
+  'backup restore',
+  'recover',
+];
 
 const directory = mkdtempSync(join(tmpdir(), 'cluster-options-'));
 const asked = new Set<string>();
