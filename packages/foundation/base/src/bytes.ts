@@ -3,15 +3,16 @@ declare class TextEncoder {
   encode(text: string): Uint8Array<ArrayBuffer>;
 }
 declare class TextDecoder {
-  constructor(label?: string, options?: { fatal?: boolean });
+  constructor(label?: string, options?: { fatal?: boolean; ignoreBOM?: boolean });
   decode(bytes: Uint8Array): string;
 }
 
 export type Bytes = Uint8Array;
 
 const encoder = new TextEncoder();
-const decoder = new TextDecoder();
-const strictDecoder = new TextDecoder('utf-8', { fatal: true });
+// Without `ignoreBOM`, a decoder drops a byte order mark at the start, and so changes a value that begins with one.
+const decoder = new TextDecoder('utf-8', { ignoreBOM: true });
+const strictDecoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
 
 export const emptyBytes: Bytes = new Uint8Array(0);
 
@@ -34,7 +35,7 @@ export function utf8Length(text: string): number {
   return /[\u0080-\uffff]/.test(text) ? encoder.encode(text).length : text.length;
 }
 
-/** Decodes UTF-8; bytes that are not UTF-8 become U+FFFD. */
+/** Decodes UTF-8; bytes that are not UTF-8 become U+FFFD. Keeps a byte order mark: for a file that a person wrote, use `decodeText`. */
 export function fromUtf8(bytes: Bytes): string {
   return decoder.decode(bytes);
 }

@@ -43,7 +43,8 @@ const isLetter = (character = ''): boolean => /[A-Za-z\d]/.test(character);
 
 function formsOf(value: string): readonly string[] {
   if (value.length < shortestLength) return [];
-  const parts = new Set([value, ...value.split(/\p{Cc}/u).map((line) => line.trim())]);
+  // Each program spells control characters and invalid bytes in its own way.
+  const parts = new Set([value, ...value.split(/[\p{Cc}\ufffd]/u).map((line) => line.trim())]);
   const quoted = (part: string): string => JSON.stringify(part).slice(1, -1);
   const inUrl = (part: string): string => encodeURIComponent(part.replace(/\p{Cs}/gu, ''));
   return [...[...parts].flatMap((part) => [part, quoted(part), inUrl(part)]), toBase64(utf8(value))].filter(

@@ -14,6 +14,15 @@ export { type AsyncQueue, createAsyncQueue } from './async-queue.ts';
 export { type BackoffLimits, backoffMs } from './backoff.ts';
 export { ByteArena } from './byte-arena.ts';
 export {
+  byteString,
+  bytesOfString,
+  fitsInHeader,
+  fromHeaderValue,
+  rawBytes,
+  rawText,
+  toHeaderValue,
+} from './byte-texts.ts';
+export {
   type Bytes,
   compareBytes,
   concatBytes,

@@ -97,3 +97,8 @@ test('the scanner and the engine accept the same texts', () => {
     { numRuns: 2000 },
   );
 });
+
+test('reads half a surrogate pair as U+FFFD, as Go does', () => {
+  const text = String.raw`["\ud800", "\uDC00\ud83d\ude00", "\\ud800"]`;
+  expect(parseJson(text).value).toEqual(['\ufffd', '\ufffd\u{1f600}', String.raw`\ud800`]);
+});

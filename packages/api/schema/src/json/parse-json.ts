@@ -24,7 +24,7 @@ export interface ParsedJson {
  */
 export function parseJson(input: Bytes | string, options: ParseJsonOptions = {}): ParsedJson {
   const { findDuplicates = false, maxDepth = 1000 } = options;
-  const text = typeof input === 'string' ? input : fromUtf8(input);
+  const text = withoutLoneSurrogates(typeof input === 'string' ? input : fromUtf8(input).replace(/^\ufeff/, ''));
   const shape = findDuplicates || text.length > 2 * maxDepth ? shapeOf(text) : undefined;
   if (shape && shape.depth > maxDepth) scanJson(text, maxDepth);
   let value: JsonValue;
@@ -37,6 +37,14 @@ export function parseJson(input: Bytes | string, options: ParseJsonOptions = {})
   }
   const repeated = findDuplicates && shape !== undefined && countKeys(value) !== shape.keys;
   return { value, duplicates: repeated ? scanJson(text, maxDepth) : [] };
+}
+
+const escapes = /\\(?:ud[89ab][\da-f]{2}\\ud[c-f][\da-f]{2}|(ud[89a-f][\da-f]{2})|\\)/gi;
+
+/** As in Go, the escape of half a pair stands for U+FFFD. No encoding can carry such a half, and `encodeURIComponent` throws for it. */
+function withoutLoneSurrogates(text: string): string {
+  if (!text.includes('\\ud') && !text.includes('\\uD')) return text;
+  return text.replaceAll(escapes, (found, half?: string) => (half?.startsWith('u') ? '\\ufffd' : found));
 }
 
 interface Shape {
