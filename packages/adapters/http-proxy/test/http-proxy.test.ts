@@ -195,6 +195,21 @@ describe('endpoints', () => {
     expect(answer).toContain('content-length: 2\r\n');
   });
 
+  it.each([
+    ['lines without CR', 'HTTP/1.1 200 OK\nContent-Length: 2\n\nok'],
+    ['a name that is no token', 'HTTP/1.1 200 OK\r\nX-Time(ms): 1\r\nContent-Length: 2\r\n\r\nok'],
+  ])('an answer with %s is passed on, and ends its connection', async (_, text) => {
+    let connections = 0;
+    const script = await startRawEndpoint((socket) => {
+      connections++;
+      socket.on('data', () => socket.write(text));
+    });
+    proxy.setEndpoints(script.port);
+    const statuses = [(await ask('/')).status, (await ask('/')).status];
+    script.close();
+    expect([statuses, connections]).toEqual([[200, 200], 2]);
+  });
+
   it('no endpoint: 503', async () => {
     proxy.setEndpoints();
     expect((await ask('/')).status).toBe(503);

@@ -65,6 +65,8 @@ function openRequest(options: ClientExchangeOptions, request: HttpRequest): Clie
     hostname: bareHost(url.hostname),
     port: url.port || (url.protocol === 'https:' ? 443 : 80),
     path: pathAt(url, request),
+    // Node's default is 16 KiB, and Go's client takes much more.
+    maxHeaderSize: 1 << 20,
     headers: nodeHeaders({ ...options.headers, ...lengthHeader(request) }),
   };
   if (url.protocol === 'http:') return requestHttp(settings);

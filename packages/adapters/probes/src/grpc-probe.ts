@@ -8,6 +8,8 @@ const statusNames = ['UNKNOWN', 'SERVING', 'NOT_SERVING', 'SERVICE_UNKNOWN'];
 /** A gRPC message follows one byte of flags and four bytes of length. */
 const frameHeadBytes = 5;
 const statusTag = 0x08;
+/** As in Go's gRPC client. */
+const maxAnswerBytes = 4 << 20;
 
 /** Calls grpc.health.v1.Health/Check without TLS. */
 export function probeGrpc(target: ProbeTarget & { readonly service: string }): Promise<ProbeOutcome> {
@@ -58,7 +60,12 @@ function check(
   };
   stream.on('response', takeStatus);
   stream.on('trailers', takeStatus);
-  stream.on('data', (part: Buffer) => parts.push(part));
+  let sizeBytes = 0;
+  stream.on('data', (part: Buffer) => {
+    sizeBytes += part.length;
+    if (sizeBytes <= maxAnswerBytes) parts.push(part);
+    else finish('failure', `error: health rpc probe failed: the answer is larger than ${maxAnswerBytes} bytes`);
+  });
   stream.on('error', (error) => finish('failure', `error: health rpc probe failed: ${error.message}`));
   stream.on('end', () => {
     if (code === '12') {

@@ -18,6 +18,7 @@ export interface ProbeTarget {
 
 export interface HttpProbe extends ProbeTarget {
   readonly scheme: 'http' | 'https';
+  /** With the query. It is sent as it is, also with `//` or `..`, and never chooses the server. */
   readonly path: string;
   /** Sent in this order. Names can repeat. */
   readonly headers: readonly { readonly name: string; readonly value: string }[];
@@ -29,4 +30,8 @@ export interface ProbeOutcome {
   readonly output: string;
   /** Set for a success that may not be what the user meant: a redirect that was not followed. */
   readonly warning?: string | undefined;
+  /** The status of the last HTTP answer. Absent if the request failed. */
+  readonly status?: number | undefined;
+  /** True if the server answered a request for HTTPS without TLS. */
+  readonly lacksTls?: boolean | undefined;
 }

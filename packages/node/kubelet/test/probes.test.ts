@@ -28,3 +28,17 @@ it('warns of a redirect that a probe does not follow, and keeps the container', 
   );
   expect(node.pod('web')?.status?.containerStatuses).toMatchObject([{ restartCount: 0, ready: true }]);
 });
+
+it('replaces variables in the command of a probe', async () => {
+  const node = await createTestNode();
+  let words: readonly string[] = [];
+  const exec = async ({ command }: ExecSession): Promise<number> => {
+    words = command;
+    return 0;
+  };
+  node.runtime.registerImage('example/app:1', { exec });
+  const readinessProbe = { exec: { command: ['check', '$(PORT)', '$(date)', '$$(PORT)'] } };
+  await node.run('web', { containers: [container('app', { env: [{ name: 'PORT', value: '80' }], readinessProbe })] });
+  await node.time.advanceUntil(() => words.length > 0, 20_000, 'the probe has run');
+  expect(words).toEqual(['check', '80', '$(date)', '$(PORT)']);
+});

@@ -1,5 +1,6 @@
 /**
- * A strict parser of HTTP/1.1 (RFC 9112), without I/O. It refuses every message that two servers could frame differently.
+ * A strict parser of HTTP/1.1 (RFC 9112), without I/O. It refuses every message that two servers could frame differently. Only
+ * `parseLooseHead` forgives some faults of answers.
  *
  * @example
  * const found = new HeadReader(plainBytes, { maxBytes: 65_536 }).read(chunk);
@@ -18,3 +19,4 @@ export {
   type ResponseHead,
   responseFraming,
 } from './parse-head.ts';
+export { parseLooseHead } from './parse-loose-head.ts';

@@ -45,20 +45,23 @@ export async function askOutside(
   const headers = ['host', authority, ...fields.flat()];
   const servername = isIP(name) ? '' : name;
   return await new Promise((resolve, reject) => {
-    request({ host, port, method, path: target, headers, servername, signal }, (answer) => {
-      // A short body is read, so that the connection can be used again.
-      let bodyBytes = 0;
-      answer.on('error', () => undefined);
-      answer.on('data', ({ length }: Buffer) => {
-        bodyBytes += length;
-        if (bodyBytes > limits.authBodyBytes) answer.destroy();
-      });
-      if (!answer.complete) answer.setTimeout(limits.connectMs, () => answer.destroy());
-      const received: Fields = Object.entries(answer.headersDistinct).flatMap(([field, values = []]) =>
-        values.map((value) => [field, value] as const),
-      );
-      resolve({ status: answer.statusCode ?? 502, fields: received });
-    })
+    request(
+      { host, port, method, path: target, headers, servername, signal, maxHeaderSize: limits.headBytes },
+      (answer) => {
+        // A short body is read, so that the connection can be used again.
+        let bodyBytes = 0;
+        answer.on('error', () => undefined);
+        answer.on('data', ({ length }: Buffer) => {
+          bodyBytes += length;
+          if (bodyBytes > limits.authBodyBytes) answer.destroy();
+        });
+        if (!answer.complete) answer.setTimeout(limits.connectMs, () => answer.destroy());
+        const received: Fields = Object.entries(answer.headersDistinct).flatMap(([field, values = []]) =>
+          values.map((value) => [field, value] as const),
+        );
+        resolve({ status: answer.statusCode ?? 502, fields: received });
+      },
+    )
       .on('error', reject)
       .end();
   });

@@ -4,7 +4,7 @@ import type { ConnectionOptions } from 'node:tls';
 import { connect as connectTls } from 'node:tls';
 import { messageOf } from '@trireme/base';
 import type { HttpEndpoint } from '@trireme/http-routing';
-import { BodyReader, fieldLines, HeadReader, parseResponseHead, type ResponseHead } from '@trireme/http1';
+import { BodyReader, fieldLines, HeadReader, parseLooseHead, type ResponseHead } from '@trireme/http1';
 import { buffers } from '../buffers.ts';
 import type { Deadlines, Limited } from '../deadlines.ts';
 import { limits } from '../limits.ts';
@@ -31,7 +31,7 @@ export class Http1BackendConnection implements BackendStream, Limited {
   readonly #socket: Socket;
   readonly #owner: Http1ConnectionOwner;
   readonly #writer: SocketWriter;
-  readonly #heads = new HeadReader(buffers, { maxBytes: limits.headBytes });
+  readonly #heads = new HeadReader(buffers, { maxBytes: limits.headBytes, allowsBareLf: true });
   #isConnected = false;
   #listener: BackendListener | undefined;
   #request: BackendRequest | undefined;
@@ -133,7 +133,7 @@ export class Http1BackendConnection implements BackendStream, Limited {
     const found = this.#heads.read(chunk);
     if (!found) return undefined;
     const { method = '', upgrade } = this.#request ?? {};
-    const head = parseResponseHead(found.text, method);
+    const head = parseLooseHead(found.text, method, 'nginx');
     if (head.status === 101) {
       if (upgrade === undefined) throw new Error('the endpoint switched to another protocol unasked');
       this.#handOver(head, found.rest);
@@ -141,7 +141,8 @@ export class Http1BackendConnection implements BackendStream, Limited {
     }
     // Informational answers are not passed on.
     if (head.status < 200) return found.rest;
-    this.#head = head;
+    // A line end inside a value could have ended this head early, and the rest would become the answer to another client.
+    this.#head = found.hasBareLf ? { ...head, keepsAlive: false } : head;
     const { framing } = head;
     if (framing.type !== 'none')
       this.#body = new BodyReader(buffers, framing, (bytes) => this.#listener?.onAnswerBody(bytes));

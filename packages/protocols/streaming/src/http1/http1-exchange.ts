@@ -1,5 +1,5 @@
 import { type Bytes, createDeferred, emptyBytes, getOwn, messageOf, setOwn } from '@trireme/base';
-import { BodyReader, HeadReader, parseResponseHead, plainBytes, type ResponseHead } from '@trireme/http1';
+import { BodyReader, HeadReader, parseLooseHead, plainBytes, type ResponseHead } from '@trireme/http1';
 import type { ByteStream, Headers, HttpRequest, HttpResponse } from '@trireme/ports';
 import { bodyHeaders, encodeChunk, encodeRequestHead, HttpMessageError, lastChunk } from './encode-request.ts';
 
@@ -82,7 +82,7 @@ async function readHead(incoming: AsyncIterator<Bytes>, method: string): Promise
     rest = found?.rest ?? emptyBytes;
     if (!found) continue;
     try {
-      const head = parseResponseHead(found.text, method);
+      const head = parseLooseHead(found.text, method, 'go');
       // The final response follows 100 Continue and 103 Early Hints.
       if (head.status >= 200 || head.status === 101) return { head, rest };
     } catch (error) {

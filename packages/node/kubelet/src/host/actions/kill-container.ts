@@ -1,6 +1,5 @@
 import { unlessAborted, withTimeout } from '@trireme/async';
 import { hasCode, messageOf } from '@trireme/base';
-import type { EventRecorder } from '@trireme/client';
 import type { CancelSignal, Time } from '@trireme/ports';
 import type { Pod } from '@trireme/schema/types/core/v1';
 import { containerReference, findContainer } from '../../identity.ts';
@@ -9,7 +8,6 @@ import { type HookDeps, runHook } from './lifecycle-hook.ts';
 
 export interface KillDeps extends HookDeps {
   readonly time: Time;
-  readonly recorder: EventRecorder;
 }
 
 export interface KillInput {
@@ -59,7 +57,7 @@ async function preStop(
   const hook = container?.lifecycle?.preStop;
   if (!container || !hook || gracePeriodSeconds <= 0) return;
   const timeoutMs = gracePeriodSeconds * 1000;
-  const result = runHook(deps, hook, { containerId, container, podIp }, timeoutMs, signal);
+  const result = runHook(deps, hook, { pod, containerId, container, podIp }, timeoutMs, signal);
   // The hook itself can go on after the limit or an abort.
   const ended = unlessAborted(result.catch(messageOf), signal);
   const problem = await withTimeout(deps.time, timeoutMs, ended, () => 'it did not end within the grace period');

@@ -1,16 +1,28 @@
 import { boundedSeconds } from '@trireme/api-machinery';
-import { fromUtf8, messageOf } from '@trireme/base';
-import { type CancelSignal, type ContainerRuntime, type Prober, sleep, type Timers } from '@trireme/ports';
-import type { Container, LifecycleHandler } from '@trireme/schema/types/core/v1';
+import { fromUtf8, hostPort, messageOf } from '@trireme/base';
+import { kubernetesMinor } from '@trireme/base/kubernetes-release';
+import type { EventRecorder } from '@trireme/client';
+import {
+  type CancelSignal,
+  type ContainerRuntime,
+  type HttpProbe,
+  type Prober,
+  sleep,
+  type Timers,
+} from '@trireme/ports';
+import type { Container, LifecycleHandler, Pod } from '@trireme/schema/types/core/v1';
+import { containerReference } from '../../identity.ts';
 import { httpProbeOf, portNumber } from '../probes/probe-target.ts';
 
 export interface HookDeps {
   readonly runtime: ContainerRuntime;
   readonly prober: Prober;
   readonly time: Timers;
+  readonly recorder: EventRecorder;
 }
 
 export interface HookTarget {
+  readonly pod: Pod;
   readonly containerId: string;
   readonly container: Container;
   readonly podIp: string;
@@ -18,9 +30,9 @@ export interface HookTarget {
 
 /** Runs a postStart or preStop handler. Resolves to the reason of its failure, or undefined. */
 export async function runHook(
-  { runtime, prober, time }: HookDeps,
+  { runtime, prober, time, recorder }: HookDeps,
   handler: LifecycleHandler,
-  { containerId, container, podIp }: HookTarget,
+  { pod, containerId, container, podIp }: HookTarget,
   timeoutMs: number,
   signal: CancelSignal,
 ): Promise<string | undefined> {
@@ -32,8 +44,9 @@ export async function runHook(
   if (handler.httpGet) {
     const request = httpProbeOf(handler.httpGet, container, podIp, timeoutMs);
     if (!request) return `port "${handler.httpGet.port}" is not a port of the container`;
-    const outcome = await prober.http({ ...request, signal });
-    return outcome.result === 'success' ? undefined : outcome.output;
+    const onFallback = (message: string): void =>
+      recorder.event(containerReference(pod, container.name), 'Warning', 'LifecycleHTTPFallback', message);
+    return sendRequest(prober, { ...request, signal }, onFallback);
   }
   if (handler.tcpSocket) {
     const port = portNumber(handler.tcpSocket.port, container);
@@ -41,6 +54,26 @@ export async function runHook(
     const outcome = await prober.tcp({ host: handler.tcpSocket.host || podIp, port, timeoutMs, signal });
     return outcome.result === 'success' ? undefined : outcome.output;
   }
+  return undefined;
+}
+
+/** As upstream, any answer counts, whatever its status is, and a server without TLS is asked again without credentials. */
+async function sendRequest(
+  prober: Prober,
+  request: HttpProbe,
+  onFallback: (message: string) => void,
+): Promise<string | undefined> {
+  const hasAgent = request.headers.some(({ name }) => name.toLowerCase() === 'user-agent');
+  const agent = { name: 'User-Agent', value: `kube-lifecycle/1.${kubernetesMinor}` };
+  const headers = hasAgent ? request.headers : [...request.headers, agent];
+  const outcome = await prober.http({ ...request, headers });
+  if (outcome.result === 'success' || outcome.status !== undefined) return undefined;
+  if (!outcome.lacksTls) return outcome.output;
+  const harmless = headers.filter(({ name }) => name.toLowerCase() !== 'authorization');
+  if ((await prober.http({ ...request, scheme: 'http', headers: harmless })).status === undefined)
+    return outcome.output;
+  const address = hostPort(request.host, request.port);
+  onFallback(`request to HTTPS lifecycle hook ${address} got HTTP response, retry with HTTP succeeded`);
   return undefined;
 }
 

@@ -1,7 +1,6 @@
 import { boundedSeconds } from '@trireme/api-machinery';
 import { unlessAborted } from '@trireme/async';
 import { fullImageName, hideSecrets, messageOf } from '@trireme/base';
-import type { EventRecorder } from '@trireme/client';
 import type { CancelSignal, ImageInfo, Time } from '@trireme/ports';
 import type { Container, ImageVolumeSource, Pod } from '@trireme/schema/types/core/v1';
 import { containerConfig } from '../../container/container-config.ts';
@@ -21,7 +20,6 @@ import { failedPull, readPullSecrets } from './pull-secrets.ts';
 export interface StartDeps extends HookDeps, PrepareDeps {
   readonly time: Time;
   readonly images: ImagePuller;
-  readonly recorder: EventRecorder;
 }
 
 export interface StartInput {
@@ -123,7 +121,7 @@ async function createAndStart(
   await linkLog(deps, pod, action, containerId);
   const hook = container.lifecycle?.postStart;
   if (!hook) return undefined;
-  const target = { containerId, container, podIp: action.podIps[0] ?? '' };
+  const target = { pod, containerId, container, podIp: action.podIps[0] ?? '' };
   // After an abort the next sync stops the container, which also ends the hook.
   const problem = await unlessAborted(runHook(deps, hook, target, postStartTimeoutMs, signal), signal);
   if (problem === undefined || signal.aborted) return undefined;

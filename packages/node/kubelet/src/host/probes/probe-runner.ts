@@ -2,6 +2,7 @@ import { fromUtf8, hasCode, messageOf } from '@trireme/base';
 import type { EventRecorder } from '@trireme/client';
 import type { ContainerRuntime, ProbeOutcome, Prober, Time, Timer } from '@trireme/ports';
 import type { Container, Pod, Probe } from '@trireme/schema/types/core/v1';
+import { expand } from '../../container/expansion.ts';
 import { containerReference, podContainers, podUid } from '../../identity.ts';
 import type { ObservedContainer, ObservedPod } from '../../sync/observed.ts';
 import {
@@ -206,9 +207,12 @@ const maxOutputChars = 10_240;
 async function runExec(
   runtime: ContainerRuntime,
   { observed, container }: Subject,
-  command: readonly string[],
+  words: readonly string[],
   timeoutMs: number,
 ): Promise<Outcome> {
+  // As upstream, only values that stand in the pod count. A variable with `valueFrom` is empty.
+  const values = new Map(container.env?.map(({ name, value = '' }) => [name, value]));
+  const command = words.map((word) => expand(word, (name) => values.get(name)));
   const seconds = Math.max(1, Math.ceil(timeoutMs / 1000));
   try {
     const { exitCode, stdout, stderr } = await runtime.execSync(observed.id, command, seconds);

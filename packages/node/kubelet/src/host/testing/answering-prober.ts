@@ -18,9 +18,10 @@ export function createAnsweringProber(answer: Answer): Prober {
       const found = answer(host, port, path);
       const refused = `Get "${scheme}://${host}:${port}${path}": dial tcp ${host}:${port}: connect: connection refused`;
       if (!found) return { result: 'failure', output: refused };
-      const warning = found.status >= 300 ? `Probe terminated redirects, Response body: ${found.body}` : undefined;
-      if (found.status >= 200 && found.status < 400) return { result: 'success', output: found.body, warning };
-      return { result: 'failure', output: `HTTP probe failed with statuscode: ${found.status}` };
+      const { status, body } = found;
+      const warning = status >= 300 ? `Probe terminated redirects, Response body: ${body}` : undefined;
+      if (status >= 200 && status < 400) return { result: 'success', output: body, warning, status };
+      return { result: 'failure', output: `HTTP probe failed with statuscode: ${status}`, status };
     },
     tcp: async ({ host, port }) => connect(host, port),
     grpc: async ({ host, port }) => connect(host, port),
