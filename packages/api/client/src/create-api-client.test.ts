@@ -34,6 +34,12 @@ const status = (code: number, reason: string): Uint8Array<ArrayBuffer> =>
     JSON.stringify({ apiVersion: 'v1', kind: 'Status', metadata: {}, status: 'Failure', reason, code, message: 'no' }),
   );
 
+it.each(['', '.', '..'])('sends no request for the name %j, whose path is not that of one object', async (name) => {
+  const { client, requests } = setup({});
+  await expect(client.resource(pods).delete({ name, namespace: 'ns' })).rejects.toThrow('not found');
+  expect(requests).toEqual([]);
+});
+
 describe('requests', () => {
   const cases: readonly [string, (client: ApiClient) => Promise<unknown>, string, string][] = [
     ['get', (c) => c.resource(pods).get({ name: 'a', namespace: 'ns' }), 'GET', '/api/v1/namespaces/ns/pods/a'],

@@ -1,5 +1,5 @@
 import { isStatus, StatusError } from '@trireme/api-machinery';
-import { type Bytes, concatBytes, fromUtf8, isJsonObject } from '@trireme/base';
+import { type Bytes, concatBytes, fromUtf8, isJsonObject, toHeaderValue } from '@trireme/base';
 import type { Body, HttpTransport } from '@trireme/ports';
 import { type ApiObject, apiVersionOf, type ObjectList, parseExactJson, type ResourceRef } from '@trireme/schema';
 import type { Status } from '@trireme/schema/types/meta/v1';
@@ -167,7 +167,8 @@ function parseEvent<T extends ApiObject>(line: string, path: string): WatchEvent
 /** A client that shares the connections of `client` and acts as another user, which `client` must be allowed to impersonate. */
 export function actingAs(client: ApiClient, userName: string, options: ApiClientOptions): ApiClient {
   const transport: HttpTransport = {
-    request: (request) => client.raw({ ...request, headers: { ...request.headers, 'impersonate-user': userName } }),
+    request: (request) =>
+      client.raw({ ...request, headers: { ...request.headers, 'impersonate-user': toHeaderValue(userName) } }),
   };
   return createApiClient(transport, options);
 }

@@ -14,9 +14,9 @@ export async function proxyToServer(
   { isAvailable, connect }: RemoteGroupVersion,
 ): Promise<HttpResponse> {
   if (!isAvailable) return respondText(503, 'service unavailable\n');
-  const headers = { ...forwardedHeaders(request.headers, peer, info.path), ...userHeaders(user) };
   let response: HttpResponse;
   try {
+    const headers = { ...forwardedHeaders(request.headers, peer, info.path), ...userHeaders(user) };
     response = await connect().request({ ...request, headers, headerValues: undefined });
   } catch (error) {
     return respondText(503, `error trying to reach service: ${messageOf(error)}\n`);

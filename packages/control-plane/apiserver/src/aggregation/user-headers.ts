@@ -1,3 +1,4 @@
+import { fitsInHeader, toHeaderValue } from '@trireme/base';
 import type { Headers } from '@trireme/ports';
 import type { UserInfo } from '../auth/user-info.ts';
 
@@ -21,7 +22,9 @@ export function userHeaders({ name, uid, groups, extra = {} }: UserInfo): Header
     ...Object.entries(extra).map(([key, values]) => [userHeaderNames.extraPrefix + escaped(key), values] as const),
   ];
   const given = all.filter(([, values]) => values.length > 0);
-  return Object.fromEntries(given.map(([header, values]) => [header.toLowerCase(), values.map(inOneLine).join('\n')]));
+  return Object.fromEntries(
+    given.map(([header, values]) => [header.toLowerCase(), values.map(headerValue).join('\n')]),
+  );
 }
 
 /** Encodes the characters that a header name cannot have, and '%' itself. */
@@ -29,7 +32,8 @@ function escaped(key: string): string {
   return encodeURIComponent(key).replace(/[()]/g, (char) => `%${char.charCodeAt(0).toString(16)}`);
 }
 
-/** A name with a line break must not become a further header. */
-function inOneLine(text: string): string {
-  return text.replace(/[\r\n]/g, ' ');
+/** Throws as Go's client does. Without its control characters, a name could be that of another user. */
+function headerValue(text: string): string {
+  if (!fitsInHeader(text)) throw new Error('net/http: invalid header field value: the user has a control character');
+  return toHeaderValue(text);
 }

@@ -1,12 +1,13 @@
+import { fromHeaderValue, getOwn } from '@trireme/base';
 import type { HttpRequest } from '@trireme/ports';
 
 export type WithHeaders = Pick<HttpRequest, 'headers' | 'headerValues'>;
 
 /** The values of a header that may be repeated. A value can have commas: 'CN=ops,DC=example' is one group. */
 export function valuesOf({ headers, headerValues }: WithHeaders, name: string): readonly string[] {
-  const joined = headers[name];
+  const joined = getOwn(headers, name);
   if (joined === undefined) return [];
-  return (headerValues?.(name) ?? joined.split('\n')).filter((value) => value !== '');
+  return (headerValues?.(name) ?? joined.split('\n')).filter((value) => value !== '').map(fromHeaderValue);
 }
 
 /** The extra fields of a user, from all headers with the prefix. `prefix` is in lower case. */

@@ -1,4 +1,5 @@
 import { dnsSubdomainErrors, statusErrors } from '@trireme/api-machinery';
+import { fromHeaderValue } from '@trireme/base';
 import { type Attributes, type Authorizer, forbidden, type ResourceAttributes } from '../authz/authorizer.ts';
 import { extraOf, valuesOf, type WithHeaders } from './identity-headers.ts';
 import { authenticatedGroup, mastersGroup, type UserInfo } from './user-info.ts';
@@ -56,9 +57,9 @@ export async function impersonate(
 function wantedUser(received: WithHeaders): UserInfo | undefined {
   const { headers } = received;
   if (!Object.keys(headers).some((header) => header.startsWith('impersonate-'))) return undefined;
-  const name = headers['impersonate-user'];
+  const name = fromHeaderValue(headers['impersonate-user'] ?? '');
   const groups = valuesOf(received, 'impersonate-group');
-  const uid = headers['impersonate-uid'];
+  const uid = headers['impersonate-uid'] && fromHeaderValue(headers['impersonate-uid']);
   const extra = extraOf(received, 'impersonate-extra-');
   if (name) return { name, groups, uid, extra };
   const parts = [groups.length > 0 && 'groups', uid && 'a uid', Object.keys(extra).length > 0 && 'extra fields'];

@@ -1,4 +1,4 @@
-import { type Bytes, type JsonObject, utf8 } from '@trireme/base';
+import { type Bytes, type JsonObject, toHeaderValue, utf8 } from '@trireme/base';
 import type { Headers, HttpResponse } from '@trireme/ports';
 import { encodeProtobuf, formatJson, type TypeTable } from '@trireme/schema';
 import type { Status } from '@trireme/schema/types/meta/v1';
@@ -49,14 +49,7 @@ export function warningHeader(warnings: readonly string[]): Headers {
 }
 
 function escapeWarning(text: string): string {
-  let safe = '';
-  for (const char of text) {
-    const code = char.codePointAt(0) ?? 0;
-    if (code < 32 || code === 127) safe += ' ';
-    else if (code > 126) safe += '?';
-    else safe += char === '"' || char === '\\' ? `\\${char}` : char;
-  }
-  return safe;
+  return toHeaderValue(text.replaceAll(/\p{Cc}/gu, ' ').replaceAll(/["\\]/g, '\\$&'));
 }
 
 const plainOutput: Output = { form: 'json', as: 'object', pretty: false };

@@ -42,8 +42,9 @@ export function createRemoteServers(deps: RemoteServersDeps): RemoteServers {
   };
   return {
     connect(config) {
-      const { caBundle, insecure, clientCertificate } = config;
-      const key = JSON.stringify([originOf(config), caBundle, insecure, clientCertificate]);
+      const { service, caBundle, insecure, clientCertificate } = config;
+      // A URL, or a Service with a dot in its name, can have the origin of another Service.
+      const key = JSON.stringify([originOf(config), service?.name, caBundle, insecure, clientCertificate]);
       const found = kept.get(key);
       kept.delete(key);
       const transport = found ?? open(config);

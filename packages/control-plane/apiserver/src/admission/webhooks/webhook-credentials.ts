@@ -14,7 +14,10 @@ export function credentialsFor(
   { named, current }: WebhookUsers,
   address: WebhookAddress,
 ): WebhookCredentials | undefined {
-  const { hostname, port } = new URL(originOf(address));
+  // The call of a webhook with an invalid address fails later, where its failurePolicy applies.
+  const url = URL.parse(address.service ? originOf(address) : (address.url ?? ''));
+  if (!url) return undefined;
+  const { hostname, port } = url;
   const targets = port === '' ? [`${hostname}:443`, hostname] : [`${hostname}:${port}`];
   const name = [...targets.flatMap(patternsOf), '*'].find((each) => named.has(each));
   return name === undefined ? current : named.get(name);

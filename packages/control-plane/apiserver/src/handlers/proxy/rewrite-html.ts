@@ -1,4 +1,4 @@
-import { type Bytes, concatBytes, emptyBytes, getOwn } from '@trireme/base';
+import { type Bytes, byteString, bytesOfString, concatBytes, emptyBytes, getOwn } from '@trireme/base';
 
 /** Attributes that contain a link (HTML 4 and the living standard), by element. */
 const linkAttributes: Readonly<Record<string, readonly string[]>> = {
@@ -82,9 +82,10 @@ function createScanner(rewrite: (link: string) => string): {
     push(bytes) {
       pending = pending.length === 0 ? bytes : concatBytes([pending, bytes]);
       const given: Bytes[] = [];
-      let text = textOf(pending);
+      // This preserves text in every encoding that extends ASCII.
+      let text = byteString(pending);
       for (let step = text === '' ? undefined : next(text); step; step = text === '' ? undefined : next(text)) {
-        given.push(step.changed === undefined ? pending.subarray(0, step.size) : bytesOf(step.changed));
+        given.push(step.changed === undefined ? pending.subarray(0, step.size) : bytesOfString(step.changed));
         pending = pending.subarray(step.size);
         text = text.slice(step.size);
       }
@@ -155,15 +156,4 @@ function rewriteTag(text: string, { name, size, values }: Tag, rewrite: (link: s
     at = value.end;
   }
   return out + text.slice(at, size);
-}
-
-/** Decodes each byte as one character. This preserves text in every encoding that extends ASCII. */
-function textOf(bytes: Bytes): string {
-  let text = '';
-  for (let at = 0; at < bytes.length; at += 4096) text += String.fromCharCode(...bytes.subarray(at, at + 4096));
-  return text;
-}
-
-function bytesOf(text: string): Bytes {
-  return Uint8Array.from(text, (character) => character.charCodeAt(0));
 }
