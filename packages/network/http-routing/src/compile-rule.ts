@@ -40,10 +40,14 @@ export function compileRule(rule: HttpRule): CompiledRule {
       matchesPath(request.path) &&
       (method === undefined || method === request.method) &&
       values.every((matches) => matches(request)),
-    changePath: (text, { type, path: target }) =>
-      type === 'groups'
-        ? withGroups(escapePath(target), regex?.groupsOf(canonicalPath(text)) ?? [])
-        : changePath(text, { type, path: escapePath(target) }, rule.match),
+    changePath(text, { type, path: target }) {
+      const changed =
+        type === 'groups'
+          ? withGroups(escapePath(target), regex?.groupsOf(canonicalPath(text)) ?? [])
+          : changePath(text, { type, path: escapePath(target) }, rule.match);
+      // Without the slash, the text would continue the host of a redirect, or name a host in the request line.
+      return changed.startsWith('/') ? changed : `/${changed}`;
+    },
   };
 }
 
@@ -154,7 +158,7 @@ function changePath(path: string, change: PathChange, { path: match }: HttpMatch
   const segments = match?.type === 'prefix' ? match.path.split('/').filter((part) => part !== '').length : 0;
   let rest = path;
   for (let skipped = 0; skipped < segments; skipped++) rest = rest.replace(/^\/+[^/]*/, '');
-  return `${withoutSlash(change.path)}${rest}` || '/';
+  return `${withoutSlash(change.path)}${rest}`;
 }
 
 /** The characters that a group must not bring into a path, and into a query, where they would add parameters. */
@@ -162,11 +166,10 @@ const unsafeInPath = /[^\w\-.~!$&'()*+,;=:@/%]/g;
 const unsafeInQuery = /[^\w\-.~!$'()*,:@/%]/g;
 
 function withGroups(target: string, groups: readonly string[]): string {
-  const changed = target.replaceAll(/\$([1-9])/g, (_, digit: string, at: number) => {
+  return target.replaceAll(/\$([1-9])/g, (_, digit: string, at: number) => {
     const text = groups[Number(digit) - 1] ?? '';
     return text.replaceAll(target.lastIndexOf('?', at) < 0 ? unsafeInPath : unsafeInQuery, encodeURIComponent);
   });
-  return changed.startsWith('/') ? changed : `/${changed}`;
 }
 
 /** The value of the first cookie with this name. */
