@@ -1,3 +1,4 @@
+import { grpcCodes, hasGrpcCode } from '@trireme/adapter-grpc';
 import type { ContainerRuntime } from '@trireme/ports';
 import { type CriCalls, defaultTimeoutMs } from './calls.ts';
 import { containerConfigMessage, resourcesMessage, sandboxConfigMessage } from './from-port.ts';
@@ -30,10 +31,18 @@ export function containerCalls(calls: CriCalls): Part {
   };
   return {
     async createContainer(sandboxId, config, sandbox) {
-      const { containerId } = await calls.runtime<{ readonly containerId: string }>('CreateContainer', {
-        podSandboxId: sandboxId,
-        config: containerConfigMessage(config),
-        sandboxConfig: sandboxConfigMessage(sandbox),
+      const create = (envs: typeof config.envs) =>
+        calls.runtime<{ readonly containerId: string }>('CreateContainer', {
+          podSandboxId: sandboxId,
+          config: containerConfigMessage({ ...config, envs }),
+          sandboxConfig: sandboxConfigMessage(sandbox),
+        });
+      const { containerId } = await create(config.envs).catch((error: Error) => {
+        // In older definitions of CRI a value is a string, and some runtimes cannot decode a call with other bytes than UTF-8. The
+        // other runtimes replace these bytes themselves, when they write the variables as JSON.
+        const hasBytes = config.envs.some(({ value }) => !value.isWellFormed());
+        if (!hasBytes || !hasGrpcCode(error.cause, grpcCodes.internal)) throw error;
+        return create(config.envs.map(({ key, value }) => ({ key, value: value.toWellFormed() })));
       });
       sandboxOf.set(containerId, sandboxId);
       return containerId;

@@ -242,3 +242,17 @@ test('returns undefined for a missing image, and the user of an image', async ()
     username: undefined,
   });
 });
+
+test('sends the bytes of a variable, and replaces them for a runtime that takes only UTF-8', async () => {
+  const sent: string[] = [];
+  const { runtime } = await setup({
+    CreateContainer: (request) => {
+      const { envs } = request.config as { readonly envs: readonly { readonly value: Uint8Array }[] };
+      const isFirst = sent.push(Buffer.from(envs[0]?.value ?? []).toString('hex')) === 1;
+      return isFirst ? fail(status.INTERNAL, 'string field contains invalid UTF-8')() : { containerId: 'c' };
+    },
+  });
+  const config = { ...containerConfig('app'), envs: [{ key: 'KEY', value: '\ufeffa\udce9' }] };
+  expect(await runtime.createContainer('sb', config, sandboxConfig('web'))).toBe('c');
+  expect(sent).toEqual(['efbbbf61e9', 'efbbbf61efbfbd']);
+});

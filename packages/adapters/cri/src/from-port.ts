@@ -1,4 +1,4 @@
-import { utf8 } from '@trireme/base';
+import { rawBytes } from '@trireme/base';
 import type {
   ContainerConfig,
   ContainerSecurityContext,
@@ -143,7 +143,7 @@ export function containerConfigMessage(config: ContainerConfig): object {
     command: config.command,
     args: config.args,
     workingDir: config.workingDir,
-    envs: config.envs.map(({ key, value }) => ({ key, value: utf8(value) })),
+    envs: config.envs.map(({ key, value }) => ({ key, value: rawBytes(value) })),
     mounts: config.mounts.map(mountMessage),
     devices: config.devices,
     cdiDevices: config.cdiDevices?.map((name) => ({ name })),

@@ -12,6 +12,7 @@ export const grpcCodes = {
   aborted: 10,
   outOfRange: 11,
   unimplemented: 12,
+  internal: 13,
   unavailable: 14,
 } as const;
 

@@ -1,6 +1,6 @@
-import { readFile, realpath, rm, stat } from 'node:fs/promises';
+import { readFile, realpath, stat } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
-import { mustRun, runCommand } from '@trireme/adapter-system';
+import { mustRun, removeRecursively, runCommand } from '@trireme/adapter-system';
 import { CodedError } from '@trireme/base';
 import { isMissing } from './files-error.ts';
 
@@ -39,7 +39,7 @@ export async function removeDirectory(directory: string): Promise<void> {
       'still-mounted',
       `remove ${directory}: unmount what is mounted there first: ${mounted.join(', ')}`,
     );
-  await rm(directory, { recursive: true, force: true });
+  await removeRecursively(directory);
 }
 
 /** Unmounts everything at and below the directory, newest first. */

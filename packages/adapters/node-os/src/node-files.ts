@@ -3,7 +3,6 @@ import {
   appendFile,
   chmod,
   chown,
-  lchown,
   lstat,
   mkdir,
   open,
@@ -21,7 +20,8 @@ import { dirname, resolve } from 'node:path';
 import { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { createGunzip, createGzip } from 'node:zlib';
-import { runCommand } from '@trireme/adapter-system';
+import { removeRecursively, runCommand } from '@trireme/adapter-system';
+import { bytesOfString, rawText } from '@trireme/base';
 import type { DiskSpace } from '@trireme/ports';
 import { type FileAccess, type Logger, type NodeFiles, NodeFilesError, silentLogger } from '@trireme/ports';
 import { bindDirectory, unbindDirectory } from './bind-directory.ts';
@@ -30,7 +30,8 @@ import { processCount, removeCgroup, setCgroup } from './cgroups.ts';
 import { attempt, attemptPresent } from './files-error.ts';
 import { mountedBelow } from './mounts.ts';
 import { openNodeFile, statOf } from './open-file.ts';
-import { pinBelow } from './pin-below.ts';
+import { osPath } from './os-path.ts';
+import { pinBelow, withPinned } from './pin-below.ts';
 import { createTmpfsMounter } from './tmpfs.ts';
 
 export interface NodeFilesOptions {
@@ -44,16 +45,16 @@ export function createNodeFiles(options: NodeFilesOptions = {}): NodeFiles {
   return {
     makeDirectory: (path, access = {}) =>
       attempt('make directory', path, async () => {
-        await mkdir(path, { recursive: true });
+        await mkdir(osPath(path), { recursive: true });
         await grant(path, access);
       }),
     readFile: (path, limitBytes) => attemptPresent('read', path, () => readUpTo(path, limitBytes)),
     writeFile: (path, content, access = {}) =>
       attempt('write', path, async () => {
-        await mkdir(dirname(path), { recursive: true });
+        await mkdir(osPath(dirname(path)), { recursive: true });
         await replace(path, async (fresh) => {
           // Other users cannot open the file before it has its owner and mode.
-          const file = await open(fresh, 'wx', 0o600);
+          const file = await open(osPath(fresh), 'wx', 0o600);
           try {
             await file.writeFile(content);
           } finally {
@@ -64,35 +65,40 @@ export function createNodeFiles(options: NodeFilesOptions = {}): NodeFiles {
       }),
     appendFile: (path, content) =>
       attempt('append to', path, async () => {
-        await mkdir(dirname(path), { recursive: true });
-        await appendFile(path, content);
+        await mkdir(osPath(dirname(path)), { recursive: true });
+        await appendFile(osPath(path), content);
       }),
     symlink: (target, path) =>
       attempt('link', path, async () => {
-        await mkdir(dirname(path), { recursive: true });
-        await replace(path, (fresh) => symlink(target, fresh));
+        await mkdir(osPath(dirname(path)), { recursive: true });
+        await replace(path, (fresh) => symlink(osPath(target), osPath(fresh)));
       }),
     readLink: (path) =>
       attemptPresent('read link', path, async () =>
-        (await lstat(path)).isSymbolicLink() ? await readlink(path) : undefined,
+        (await lstat(osPath(path))).isSymbolicLink() ? rawText(await readlink(osPath(path), 'buffer')) : undefined,
       ),
-    realPath: (path) => attemptPresent('resolve', path, () => realpath(path)),
+    realPath: (path) => attemptPresent('resolve', path, async () => rawText(await realpath(osPath(path), 'buffer'))),
     grant: (path, access) =>
-      attempt('grant', path, async () => {
-        if (!(await lstat(path)).isSymbolicLink()) return grant(path, access);
-        if (isRoot) await lchown(path, access.uid ?? -1, access.gid ?? -1);
-      }),
-    rename: (from, to) => attempt('rename', from, () => rename(from, to)),
+      attempt('grant', path, () =>
+        withPinned(path, (pinned, stats) =>
+          grant(pinned, stats.isSymbolicLink() ? { ...access, mode: undefined } : access),
+        ),
+      ),
+    inDirectory: (path, use) =>
+      attempt('open', path, () =>
+        withPinned(path, async (pinned, stats) => (stats.isDirectory() ? use(pinned) : undefined)),
+      ),
+    rename: (from, to) => attempt('rename', from, () => rename(osPath(from), osPath(to))),
     sync: (path) => attempt('sync', path, () => sync(path)),
     list: async (path, limit) => ((await attemptPresent('list', path, () => namesIn(path, limit))) ?? []).sort(),
-    stat: (path) => attemptPresent('stat', path, async () => statOf(await lstat(path))),
+    stat: (path) => attemptPresent('stat', path, async () => statOf(await lstat(osPath(path)))),
     remove: (path) =>
       attempt('remove', path, async () => {
         const [mounted] = await mountedBelow(resolve(path));
         if (mounted) {
           throw new NodeFilesError('busy', `remove ${path}: something is mounted at ${mounted}; unmount it first`);
         }
-        await rm(path, { recursive: true, force: true });
+        await removeRecursively(osPath(path));
       }),
     usedBytes: (path) => usedBytes(path),
     compress: (path) => attempt('compress', path, () => compressFile(path)),
@@ -120,8 +126,8 @@ let made = 0;
 
 async function grant(path: string, { mode, uid, gid }: FileAccess): Promise<void> {
   // Only root can change owners. chown precedes chmod, because it clears the setgid bit.
-  if (isRoot && (uid !== undefined || gid !== undefined)) await chown(path, uid ?? -1, gid ?? -1);
-  if (mode !== undefined) await chmod(path, mode);
+  if (isRoot && (uid !== undefined || gid !== undefined)) await chown(osPath(path), uid ?? -1, gid ?? -1);
+  if (mode !== undefined) await chmod(osPath(path), mode);
 }
 
 async function replace(path: string, make: (temporaryPath: string) => Promise<void>): Promise<void> {
@@ -129,15 +135,15 @@ async function replace(path: string, make: (temporaryPath: string) => Promise<vo
   const fresh = `${dirname(path)}/.${process.pid}-${++made}.tmp`;
   try {
     await make(fresh);
-    await rename(fresh, path);
+    await rename(osPath(fresh), osPath(path));
   } catch (error) {
-    await unlink(fresh).catch(() => undefined);
+    await unlink(osPath(fresh)).catch(() => undefined);
     throw error;
   }
 }
 
 async function sync(path: string): Promise<void> {
-  const file = await open(path, 'r');
+  const file = await open(osPath(path), 'r');
   try {
     await file.sync();
   } finally {
@@ -146,14 +152,15 @@ async function sync(path: string): Promise<void> {
 }
 
 async function namesIn(path: string, limit: number | undefined): Promise<string[]> {
-  if (limit === undefined) return readdir(path);
+  if (limit === undefined) return (await readdir(osPath(path), 'buffer')).map(rawText);
   const names: string[] = [];
-  for await (const { name } of await opendir(path)) if (names.push(name) >= limit) break;
+  for await (const { name } of await opendir(osPath(path), { encoding: 'latin1' }))
+    if (names.push(rawText(bytesOfString(name))) >= limit) break;
   return names;
 }
 
 async function readUpTo(path: string, limitBytes: number): Promise<Uint8Array> {
-  const file = await open(path, 'r');
+  const file = await open(osPath(path), 'r');
   try {
     const { size } = await file.stat();
     const buffer = new Uint8Array(Math.min(limitBytes, Math.max(size, 65_536)));

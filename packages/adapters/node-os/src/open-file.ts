@@ -1,9 +1,10 @@
 import type { Stats } from 'node:fs';
 import { open } from 'node:fs/promises';
 import type { FileStat, NodeFile } from '@trireme/ports';
+import { osPath } from './os-path.ts';
 
 export async function openNodeFile(path: string): Promise<NodeFile> {
-  const file = await open(path, 'r');
+  const file = await open(osPath(path), 'r');
   return {
     identity: identityOf(await file.stat()),
     size: async () => (await file.stat()).size,

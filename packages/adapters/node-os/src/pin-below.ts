@@ -1,11 +1,12 @@
-import { constants } from 'node:fs';
+import { constants, type Stats } from 'node:fs';
 import { chmod, type FileHandle, lstat, mkdir, open, rmdir, unlink, writeFile } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { runCommand } from '@trireme/adapter-system';
 import { NodeFilesError } from '@trireme/ports';
-import { isErrno } from './files-error.ts';
+import { isErrno, isMissing } from './files-error.ts';
 import { mountedBelow } from './mounts.ts';
 import { statOf } from './open-file.ts';
+import { osPath } from './os-path.ts';
 
 /** O_PATH of open(2), which Node does not define: opens a file without access to its content. */
 const oPath = 0o10000000;
@@ -21,7 +22,7 @@ const handlePath = (handle: FileHandle, name = ''): string =>
  * handle.
  */
 export async function openBelow(root: string, path: string): Promise<FileHandle> {
-  let handle = await open(root, flags | constants.O_DIRECTORY);
+  let handle = await open(osPath(root), flags | constants.O_DIRECTORY);
   try {
     const mode = (await handle.stat()).mode & 0o7777;
     for (const part of path.split('/').filter((name) => name !== '')) {
@@ -38,7 +39,7 @@ export async function openBelow(root: string, path: string): Promise<FileHandle>
 
 async function openPart(parent: FileHandle, name: string, mode: number): Promise<FileHandle> {
   if (name === '..' || name === '.') throw new NodeFilesError('failed', `"${name}" is no name below a directory`);
-  const path = handlePath(parent, name);
+  const path = osPath(handlePath(parent, name));
   let handle: FileHandle;
   try {
     handle = await open(path, flags);
@@ -52,6 +53,22 @@ async function openPart(parent: FileHandle, name: string, mode: number): Promise
   if (!(await handle.stat()).isSymbolicLink()) return handle;
   await handle.close();
   throw new NodeFilesError('failed', `"${name}" is a link`);
+}
+
+/**
+ * Opens the entry at `path` without following a link, and calls `use` with a path that keeps naming this entry. Does nothing if
+ * the entry is missing.
+ */
+export async function withPinned(path: string, use: (pinned: string, stats: Stats) => Promise<void>): Promise<void> {
+  const handle = await open(osPath(path), flags).catch((error: unknown) => {
+    if (!isMissing(error)) throw error;
+  });
+  if (!handle) return;
+  try {
+    await use(handlePath(handle), await handle.stat());
+  } finally {
+    await handle.close();
+  }
 }
 
 /** Binds `path` below `root` to `target`, and returns `target`. Without root it cannot mount, and returns the path itself. */

@@ -43,6 +43,7 @@ export {
 } from './network/addresses.ts';
 export { checkRanges } from './network/check-ranges.ts';
 export { createProcessTasks, type ProcessTasks } from './process-tasks.ts';
+export { removeRecursively } from './remove-recursively.ts';
 export { type CommandOptions, type CommandResult, commandEnvironment, mustRun, runCommand } from './run-command.ts';
 export { saveMemoryAtRest } from './save-memory-at-rest.ts';
 export { startUserProgram } from './start-user-program.ts';

@@ -202,6 +202,7 @@ export interface ContainerConfig {
   readonly command: readonly string[];
   readonly args: readonly string[];
   readonly workingDir: string;
+  /** A value can hold any bytes: see `rawText`. */
   readonly envs: readonly { readonly key: string; readonly value: string }[];
   readonly mounts: readonly RuntimeMount[];
   readonly devices: readonly {

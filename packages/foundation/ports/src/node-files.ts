@@ -5,7 +5,8 @@ import type { CgroupUsage } from './cgroup-usage.ts';
 /**
  * The file system of a node, as the kubelet uses it for pod directories, volumes and logs. Paths are absolute and use '/'. A
  * missing file is no error: reads return `undefined` and removals do nothing. All other failures are a `NodeFilesError` that
- * names the path. Implemented on Linux and in memory.
+ * names the path. Implemented on Linux and in memory. Paths and names are raw texts (see `rawText`), so a name that is not UTF-8
+ * works as all others do.
  */
 export interface NodeFiles {
   /** Creates a directory and its parents. Sets mode and owner of the directory, also if it exists. */
@@ -23,6 +24,11 @@ export interface NodeFiles {
   realPath(path: string): Promise<string | undefined>;
   /** Sets mode and owner of an existing file or directory. Of a symbolic link, only the owner. Absent if unsupported. */
   grant?(path: string, access: FileAccess): Promise<void>;
+  /**
+   * Opens a directory, and calls `use` with a path below which its entries are found, even if a container replaces the directory
+   * with a link meanwhile. Does nothing if `path` is no directory. Absent if the platform cannot do that.
+   */
+  inDirectory?(path: string, use: (pinned: string) => Promise<void>): Promise<void>;
   rename(from: string, to: string): Promise<void>;
   /** Replaces a file by a gzip file with the suffix '.gz'. Absent if the platform cannot compress. */
   compress?(path: string): Promise<void>;

@@ -1,8 +1,16 @@
 import { existsSync, mkdirSync, opendirSync, renameSync } from 'node:fs';
-import { realpath, rm } from 'node:fs/promises';
+import { realpath } from 'node:fs/promises';
 import { mountPoints } from '@trireme/adapter-node-os';
 import { createRestic, type Repository } from '@trireme/adapter-restic';
-import { moveDurably, mustRun, pathsIn, readJsonFile, runCommand, writeFileDurably } from '@trireme/adapter-system';
+import {
+  moveDurably,
+  mustRun,
+  pathsIn,
+  readJsonFile,
+  removeRecursively,
+  runCommand,
+  writeFileDurably,
+} from '@trireme/adapter-system';
 
 /** The disk of the node and the program restic, as the copies of volumes need them. */
 export interface CopyPorts {
@@ -54,7 +62,7 @@ export const systemCopyPorts: CopyPorts = {
     readJson: readJsonFile,
     writeJson: (file, value) => writeFileDurably(file, JSON.stringify(value), 0o600),
     makeDirectory: (path) => void mkdirSync(path, { recursive: true, mode: 0o700 }),
-    remove: (path) => rm(path, { recursive: true, force: true }),
+    remove: removeRecursively,
     async settle(directory) {
       await digHoles(directory);
       // restic does not wait for the disk, and after a power cut the volume would have its name without its data.

@@ -1,4 +1,4 @@
-import { fromBase64, fromUtf8, getOwn } from '@trireme/base';
+import { fromBase64, getOwn, rawText } from '@trireme/base';
 import type { ConfigMap, Container, EnvVar, FileKeySelector, Pod, Secret } from '@trireme/schema/types/core/v1';
 import { findContainer } from '../identity.ts';
 import { type DownwardFacts, fieldValue, resourceFieldValue } from './downward-api.ts';
@@ -135,7 +135,7 @@ function secretValues(ref: Named, sources: EnvironmentSources): ReadonlyMap<stri
 }
 
 function decode(base64: string): string {
-  return fromUtf8(fromBase64(base64) ?? new Uint8Array(0));
+  return rawText(fromBase64(base64) ?? new Uint8Array(0));
 }
 
 /** One entry of an env file: a blank line, a comment, or NAME='value'. Upstream reads "NAME= ..." as an empty value. */

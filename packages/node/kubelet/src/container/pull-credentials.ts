@@ -1,4 +1,4 @@
-import { fromBase64, fromUtf8, isJsonObject, parseImageReference } from '@trireme/base';
+import { decodeText, fromBase64, fromUtf8, isJsonObject, parseImageReference } from '@trireme/base';
 import { compilePattern } from '@trireme/patterns';
 import type { ImageAuth } from '@trireme/ports';
 import type { Secret } from '@trireme/schema/types/core/v1';
@@ -28,7 +28,7 @@ function entriesOf(secret: Secret): Readonly<Record<string, unknown>> {
   const current = secret.data?.['.dockerconfigjson'];
   const legacy = secret.data?.['.dockercfg'];
   try {
-    const parsed: unknown = JSON.parse(fromUtf8(fromBase64(current ?? legacy ?? '') ?? new Uint8Array(0)));
+    const parsed: unknown = JSON.parse(decodeText(fromBase64(current ?? legacy ?? '') ?? new Uint8Array(0)));
     const entries = current !== undefined && isJsonObject(parsed) ? parsed.auths : parsed;
     return isJsonObject(entries) ? entries : {};
   } catch {

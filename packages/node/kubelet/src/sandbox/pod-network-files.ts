@@ -46,7 +46,7 @@ function wantedDns(pod: Pod, cluster: ClusterDns): DnsSettings {
   if (!config) return base;
   const asked = new Map((config.options ?? []).map((option) => [option.name ?? '', option.value]));
   const kept = base.options.filter((option) => !asked.has(option.split(':')[0] as string));
-  const added = [...asked].map(([name, value]) => (value === undefined ? name : `${name}:${value}`));
+  const added = [...asked].map(([name, value]) => (value ? `${name}:${value}` : name));
   return {
     servers: unique([...base.servers, ...(config.nameservers ?? [])]),
     searches: unique([...base.searches, ...(config.searches ?? [])]),

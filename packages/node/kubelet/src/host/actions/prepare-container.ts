@@ -1,4 +1,4 @@
-import { fromUtf8, hideSecrets, messageOf, utf8 } from '@trireme/base';
+import { hideSecrets, messageOf, normalPath, rawBytes, rawText, utf8 } from '@trireme/base';
 import type { Lister } from '@trireme/client';
 import type { ContainerConfig, DeviceAccess, ImageInfo, Logger, NodeFiles, RuntimeMount } from '@trireme/ports';
 import { secretValues } from '@trireme/rules/pods';
@@ -94,9 +94,9 @@ export async function prepareContainer(
     const messagePath = await makeContainerFiles(deps, pod, container, action.restartCount);
     const provided = [
       mountOf(hostsPath, '/etc/hosts'),
-      mountOf(messagePath, container.terminationMessagePath ?? '/dev/termination-log'),
+      mountOf(messagePath, normalPath(container.terminationMessagePath || '/dev/termination-log')),
     ];
-    const taken = new Set(own.map(({ containerPath }) => containerPath));
+    const taken = new Set(own.map(({ containerPath }) => normalPath(containerPath)));
     const all = [...own, ...provided.filter(({ containerPath }) => !taken.has(containerPath))];
     const mounts = deps.settings.seLinux ? await withLabels(deps, pod, container, all) : all;
     const deviceAccess = await deps.devices.prepare(pod, container);
@@ -164,7 +164,7 @@ async function readEnvFiles({ files, settings }: PrepareDeps, pod: Pod, { name, 
     const path = await resolveSubPath(files, { directory, subPath, target, isWritten: true });
     const isFile = path !== undefined && (await files.stat(path))?.type === 'file';
     const content = isFile ? await files.readFile(path, maxEnvFileBytes) : undefined;
-    if (content) contents.set(ref, fromUtf8(content));
+    if (content) contents.set(ref, rawText(content));
   }
   return contents;
 }
@@ -194,10 +194,10 @@ async function withRecursiveReadOnly(
 async function writeHosts({ files, settings }: PrepareDeps, pod: Pod, podIps: readonly string[]): Promise<string> {
   const path = hostsFilePath(settings, podUid(pod));
   const nodeHosts = pod.spec.hostNetwork ? await files.readFile('/etc/hosts', maxHostsBytes) : undefined;
-  const hosts = hostsFile(pod, podIps, settings.clusterDns.domain, nodeHosts ? fromUtf8(nodeHosts) : '');
+  const hosts = hostsFile(pod, podIps, settings.clusterDns.domain, nodeHosts ? rawText(nodeHosts) : '');
   const present = await files.readFile(path, maxHostsBytes);
   // Writing replaces the file, and running containers would keep the old one.
-  if (!present || fromUtf8(present) !== hosts) await files.writeFile(path, utf8(hosts), { mode: 0o644 });
+  if (!present || rawText(present) !== hosts) await files.writeFile(path, rawBytes(hosts), { mode: 0o644 });
   return path;
 }
 

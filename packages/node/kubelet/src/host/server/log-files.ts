@@ -46,7 +46,7 @@ function toDirectory(name: string): HttpResponse {
 function listing(names: readonly string[]): HttpResponse {
   const links = names.map((name) => {
     const text = name.replace(/[&<>"]/g, (character) => `&#${character.charCodeAt(0)};`);
-    return `<a href="./${encodeURIComponent(name).replace('%2F', '/')}">${text}</a>\n`;
+    return `<a href="./${encodeURIComponent(name.toWellFormed()).replace('%2F', '/')}">${text}</a>\n`;
   });
   const headers = { 'content-type': 'text/html; charset=utf-8' };
   return { status: 200, headers, body: utf8(`<!doctype html>\n<pre>\n${links.join('')}</pre>\n`) };

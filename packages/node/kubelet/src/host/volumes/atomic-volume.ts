@@ -1,4 +1,4 @@
-import { equalBytes } from '@trireme/base';
+import { equalBytes, normalPath } from '@trireme/base';
 import type { NodeFiles } from '@trireme/ports';
 import type { VolumeFile } from '../../volumes/volume-content.ts';
 
@@ -12,10 +12,12 @@ const dataLink = '..data';
 export async function writeAtomicVolume(
   files: NodeFiles,
   directory: string,
-  content: ReadonlyMap<string, VolumeFile>,
+  given: ReadonlyMap<string, VolumeFile>,
   options: { readonly nowMs: number; readonly gid: number | undefined },
 ): Promise<boolean> {
-  const old = await files.readLink(`${directory}/${dataLink}`);
+  const content = new Map([...given].map(([path, file]) => [plainPath(path), file]));
+  // A container that could write the volume may have changed the link. The old files are removed below.
+  const old = /^\.\.[\d_.]*\d$/.exec((await files.readLink(`${directory}/${dataLink}`)) ?? '')?.[0];
   if (old !== undefined && (await isSame(files, `${directory}/${old}`, content))) return false;
   const fresh = await freshName(files, directory, options.nowMs);
   await files.makeDirectory(`${directory}/${fresh}`, { mode: 0o755, gid: options.gid });
@@ -29,6 +31,14 @@ export async function writeAtomicVolume(
   await linkNames(files, directory, content);
   if (old !== undefined) await files.remove(`${directory}/${old}`);
   return true;
+}
+
+/** './a//b/' becomes 'a/b'. The API accepts such paths, and also some that name the volume itself or its hidden entries. */
+function plainPath(path: string): string {
+  const plain = normalPath(path).slice(1);
+  if (plain === '' || plain.startsWith('..') || path.split('/').includes('..'))
+    throw new Error(`invalid path: must name a file in the volume, and must not start with '..': ${path}`);
+  return plain;
 }
 
 /** An unused name: '..2026_01_01_00_00_00.000000001'. */

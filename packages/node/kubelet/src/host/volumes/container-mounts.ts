@@ -36,11 +36,11 @@ export async function mountsOf(
     const directory = volumeDirectory(paths, podUid(pod), volume);
     const target = subPathDirectory(paths, podUid(pod), volume.name, container.name, index);
     const source = volume.persistentVolumeClaim ?? volume.nfs ?? volume.iscsi;
-    const isReadOnly = source?.readOnly || (mount.readOnly ?? isWrittenByKubelet(volume));
+    // The kubelet follows the links in the volumes that it writes, so a container must never change them.
+    const isReadOnly = Boolean(source?.readOnly || mount.readOnly) || isWrittenByKubelet(volume);
     mounts.push({
       containerPath: absolute(mount.mountPath),
       hostPath: await hostPathOf(files, { directory, volume, mount, target }, container.name, variables),
-      // The next refresh would discard what a container writes there.
       readonly: isReadOnly,
       propagation: propagations[mount.mountPropagation ?? 'None'],
     });
@@ -64,8 +64,21 @@ export async function devicesOf(
   return Promise.all(devices);
 }
 
+/** Throws upstream's errors. The API cannot check the values of variables. */
 function subPathOf({ subPath = '', subPathExpr }: VolumeMount, variables: ReadonlyMap<string, string>): string {
-  return subPathExpr ? expand(subPathExpr, (name) => variables.get(name)) : subPath;
+  const missing = new Set<string>();
+  const lookup = (name: string): string | undefined => {
+    // An empty value would mount the parent directory, with the files of all other values.
+    if (!variables.get(name)) missing.add(name);
+    return variables.get(name);
+  };
+  const path = subPathExpr ? expand(subPathExpr, lookup) : subPath;
+  if (missing.size > 0) throw failed(`missing value for ${[...missing].sort().join(', ')}`);
+  // The messages show the expression, because a value can come from a Secret.
+  const shown = subPathExpr || subPath;
+  if (path.startsWith('/')) throw failed(`error SubPath \`${shown}\` must not be an absolute path`);
+  if (path.split('/').includes('..')) throw failed(`unable to provision SubPath \`${shown}\`: must not contain '..'`);
+  return path;
 }
 
 function absolute(path: string): string {

@@ -22,5 +22,9 @@ async function shareTree(files: NodeFiles, path: string, gid: number): Promise<v
   const mode = stat.mode | (isDirectory ? directoryRights : fileRights);
   if (stat.gid !== gid || mode !== stat.mode) await files.grant?.(path, { gid, mode });
   if (!isDirectory) return;
-  for (const name of await files.list(path)) await shareTree(files, `${path}/${name}`, gid);
+  const shareEntries = async (directory: string): Promise<void> => {
+    for (const name of await files.list(directory)) await shareTree(files, `${directory}/${name}`, gid);
+  };
+  // Another pod with this volume could turn the directory into a link, and get the files of the node.
+  await (files.inDirectory ? files.inDirectory(path, shareEntries) : shareEntries(path));
 }

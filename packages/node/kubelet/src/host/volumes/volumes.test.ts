@@ -15,6 +15,30 @@ import { checkHostPath } from './host-path.ts';
 import { createTokenSource } from './token-source.ts';
 
 describe('writeAtomicVolume', () => {
+  const oneFile = (path: string) => new Map([[path, { mode: 0o644, content: utf8('text') }]]);
+  const options = { nowMs: 0, gid: undefined };
+
+  it.each(['./a/b', 'a//b', 'a/./b/'])('writes the item %s once', async (path) => {
+    const files = createMemoryNodeFiles();
+    await writeAtomicVolume(files, '/v', oneFile(path), options);
+    expect(files.text('/v/a/b')).toBe('text');
+    expect(await writeAtomicVolume(files, '/v', oneFile(path), options)).toBe(false);
+  });
+
+  it.each(['.', './..data', 'a/../../b'])('refuses the item %s', async (path) => {
+    await expect(writeAtomicVolume(createMemoryNodeFiles(), '/v', oneFile(path), options)).rejects.toThrow(
+      'invalid path',
+    );
+  });
+
+  it('removes nothing that a changed link names', async () => {
+    const files = createMemoryNodeFiles();
+    await files.writeFile('/etc/shadow', utf8('secret'));
+    await files.symlink('../etc', '/v/..data');
+    await writeAtomicVolume(files, '/v', oneFile('a'), options);
+    expect([files.text('/etc/shadow'), files.text('/v/a')]).toEqual(['secret', 'text']);
+  });
+
   const name = fc.constantFrom('a', 'b', 'c', 'dir/x', 'dir/y', 'other/deep/z');
   const content = fc.dictionary(name, fc.string({ maxLength: 5 }), { maxKeys: 6 });
 
@@ -62,7 +86,13 @@ describe('mountsOf', () => {
     const app = makeContainer('app', { volumeMounts: [{ name: 'd', mountPath: '/data', ...mount }] });
     const pod = makePod({ containers: [app], volumes: [{ name: 'd', emptyDir: {} }] });
     try {
-      const [found] = await mountsOf(files, paths, pod, app, new Map([['POD', 'web']]));
+      const [found] = await mountsOf(
+        files,
+        paths,
+        pod,
+        app,
+        new Map(Object.entries({ POD: 'web', EMPTY: '', UP: '..' })),
+      );
       return found;
     } finally {
       expect(await files.list('/etc'), 'nothing is made outside the volume').toEqual(['shadow']);
@@ -78,7 +108,19 @@ describe('mountsOf', () => {
   for (const [name, mount, hostPath] of rows) {
     it(`mounts ${name}`, async () => expect((await resolve(mount))?.hostPath).toBe(hostPath));
   }
-  for (const subPath of ['out', 'out/shadow', '../../x', '/etc', 'out/new']) {
+  it.each([
+    ['$(EMPTY)', 'missing value for EMPTY'],
+    ['a/$(TENANT)/$(EMPTY)', 'missing value for EMPTY, TENANT'],
+    ['there/$(UP)', "unable to provision SubPath `there/$(UP)`: must not contain '..'"],
+    ['/$(POD)', 'error SubPath `/$(POD)` must not be an absolute path'],
+  ])('refuses the expression %s, also for an image', async (subPathExpr, message) => {
+    await expect(resolve({ subPathExpr })).rejects.toThrow(message);
+    const app = makeContainer('app', { volumeMounts: [{ name: 'd', mountPath: '/data', subPathExpr }] });
+    const pod = makePod({ containers: [app], volumes: [{ name: 'd', image: { reference: 'data' } }] });
+    const variables = new Map(Object.entries({ POD: 'web', UP: '..' }));
+    await expect(mountsOf(createMemoryNodeFiles(), paths, pod, app, variables)).rejects.toThrow(message);
+  });
+  for (const subPath of ['out', 'out/shadow', 'out/new']) {
     it(`refuses ${subPath}`, async () => {
       await expect(resolve({ subPath })).rejects.toThrow(
         'failed to prepare subPath for volumeMount "d" of container "app"',
@@ -116,6 +158,11 @@ describe('mountsOf with subPaths of volumes that the kubelet writes', () => {
     const content = new Map(keys.map((key): [string, VolumeFile] => [key, { mode: 0o644, content: utf8(key) }]));
     return writeAtomicVolume(files, volume, content, { nowMs, gid: undefined });
   };
+
+  it('mounts read-only, whatever the pod says', async () => {
+    const writing = makeContainer('app', { volumeMounts: [{ name: 'conf', mountPath: '/conf', readOnly: false }] });
+    expect(await mountsOf(createMemoryNodeFiles(), paths, pod, writing, new Map())).toMatchObject([{ readonly: true }]);
+  });
 
   it('mounts an empty directory for a missing key, and the file when it exists', async () => {
     const files = createMemoryNodeFiles();
