@@ -22,6 +22,7 @@ export {
 } from './memory-disk.ts';
 export { createMemoryKv, type MemoryKv, type MemoryKvOptions } from './memory-kv.ts';
 export { type NodeFilesCase, nodeFilesSuite } from './node-files-suite.ts';
+export { oddTexts, type TextPlace, textPlaces, withTextAt } from './odd-texts.ts';
 export { createPeerNetwork, type PeerNetwork, type PeerNetworkOptions } from './peer-network.ts';
 export { containerConfig, sandboxConfig } from './runtime-configs.ts';
 export { createSeededRandom, type SeededRandom } from './seeded-random.ts';
