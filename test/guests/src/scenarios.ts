@@ -31,7 +31,9 @@ function guideStages(rig: Rig): readonly Stage[] {
     },
   }));
   const nothingIsLeft = async (): Promise<void> => {
-    const list = 'ls -d /opt/trireme /var/lib/trireme /etc/trireme /etc/systemd/system/trireme*; pgrep -a containerd';
+    const files = '/opt/trireme /var/lib/trireme /etc/trireme /etc/systemd/system/trireme*';
+    // Debian's own containerd stays. The brackets keep the pattern from matching this command.
+    const list = `ls -d ${files}; sudo nft list tables; pgrep -af '/tri[r]eme/|shim-ru[n]c'`;
     for (const guest of rig.guests) deepEqual([guest.name, (await guest.run(list)).stdout], [guest.name, '']);
   };
   return [...sections, { name: 'nothing is left', run: nothingIsLeft }];
