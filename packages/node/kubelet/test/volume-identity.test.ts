@@ -255,6 +255,7 @@ it.each<[Database['repository']['copy'], number, boolean, string | undefined]>([
     db.repository.copy = copy;
     await db.time.advance(minutes * 60_000);
     expect([await db.starts(), db.files.text(`${path}/rows`)]).toEqual([starts, rows]);
+    expect(db.reason() === 'Missing').toBe(!starts);
   },
 );
 

@@ -38,9 +38,13 @@ export function problemReport(reason: VolumeProblem, volume: PersistentVolume, p
   }
 }
 
-/** The event of a pod that waits for the repository, although no record shows a use of its volume. */
-export function unusedEvent(volume: PersistentVolume, why: string): string {
-  return `The volume has no directory yet, and the repository may have data of it: ${why}. To start without that: trireme volume accept ${claimOf(volume)} --empty`;
+/** A pod waits for the repository, although no record shows a use of its volume. */
+export function unusedReport(volume: PersistentVolume, why: string): VolumeReport {
+  return {
+    reason: 'Missing',
+    message: `The volume has no directory yet, and the repository may have data of it: ${why}.`,
+    remedy: `To bring back a copy: trireme backup restore-claim ${claimOf(volume)}. To start without that: trireme volume accept ${claimOf(volume)} --empty`,
+  };
 }
 
 /** Undefined unless the directory is an older copy of the volume. */

@@ -6,7 +6,7 @@ import { unusedVolumeId, volumeIdAnnotation } from '@trireme/rules/volumes';
 import type { PersistentVolume } from '@trireme/schema/types/core/v1';
 import { anyFormerId, decideVolume, isUnused, type VolumeFacts } from '../../../volumes/decide-volume.ts';
 import { isUndeleted, type VolumeUser } from '../../../volumes/volume-history.ts';
-import { problemReport, restoredEvent, unusedEvent } from '../../../volumes/volume-reports.ts';
+import { problemReport, restoredEvent, unusedReport } from '../../../volumes/volume-reports.ts';
 import { createDiskAge, type DiskAge } from './disk-age.ts';
 import { guardOwnPath } from './guard-own-path.ts';
 import { createVolumeDisk, type VolumeDisk, type VolumePlaces } from './volume-disk.ts';
@@ -173,13 +173,12 @@ function openOnce(
     const decision = decideVolume(facts);
     const path = disk.pathOf(name);
     if (decision.type === 'fetch') return { volume };
-    if (decision.type === 'wait' && answer && isUnused(facts))
-      throw new CodedError('no-volume', unusedEvent(volume, answer.why));
     if (decision.type === 'wait') {
-      const report = problemReport(decision.problem, volume, path);
+      const unused = answer && isUnused(facts) ? unusedReport(volume, answer.why) : undefined;
+      const report = unused ?? problemReport(decision.problem, volume, path);
       // The event must name the cause also if this write fails.
       await ledger.report(volume, report).catch(() => undefined);
-      const backup = answer ? ` Backup: ${answer.why}.` : '';
+      const backup = answer && !unused ? ` Backup: ${answer.why}.` : '';
       throw new CodedError('no-volume', `${report.message}${backup} ${report.remedy}`);
     }
     if (decision.type === 'create')
