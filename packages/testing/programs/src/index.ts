@@ -15,6 +15,7 @@ export { type EtcdProcess, startEtcd } from './etcd.ts';
 export { eventually, hangMs, waitFor, waitLimit } from './eventually.ts';
 export { freePorts } from './free-ports.ts';
 export { canRunContainers, hasPrograms } from './has-programs.ts';
+export { installLocked } from './install-locked.ts';
 export { hasCommit, releasedProgram } from './released-program.ts';
 export { type Done, type Running, type RunOptions, run, start } from './run.ts';
 export { canUseS3, s3Credentials, s3ServerArgs } from './s3-server.ts';

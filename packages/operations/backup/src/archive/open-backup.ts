@@ -105,7 +105,8 @@ async function decrypt(handle: FileHandle, { file, passphrase }: BackupSource): 
   });
 }
 
-async function readEntries(
+/** Reads the decrypted tar file, and passes the snapshot to `keep`. */
+export async function readEntries(
   file: string,
   tar: ReadableStream<Bytes>,
   keep: (piece: Bytes) => Promise<void>,
