@@ -46,14 +46,25 @@ export function requestHead(fields: readonly HeaderField[]): RequestHead | undef
   for (; at < fields.length; at++) {
     const { name, value } = fields[at] as HeaderField;
     if (name.charCodeAt(0) !== 58) break;
-    if (!isRequestPseudo(name) || pseudo[name] !== undefined) return undefined;
+    if (!isRequestPseudo(name) || pseudo[name] !== undefined || !isValue(value)) return undefined;
     pseudo[name] = value;
   }
   const regular = fields.slice(at);
   for (const field of regular) if (!isRegular(field)) return undefined;
   const { ':method': method, ':path': path, ':scheme': scheme, ':authority': authority } = pseudo;
-  if (!method || !path || !scheme) return undefined;
+  if (!method || !path || !scheme || !hasOneLength(regular)) return undefined;
   return new Head({ method, path, scheme, authority }, regular);
+}
+
+/** Another server could read the body with another length than this one. */
+function hasOneLength(fields: readonly HeaderField[]): boolean {
+  let found: string | undefined;
+  for (const { name, value } of fields) {
+    if (name !== 'content-length') continue;
+    found ??= value;
+    if (value !== found || !/^\d{1,15}$/.test(value)) return false;
+  }
+  return true;
 }
 
 /** Checks the header section after a body. */

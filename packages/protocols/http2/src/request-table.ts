@@ -227,7 +227,8 @@ export class RequestTable implements StreamOwner {
     if (this.#open.size >= maxConcurrentStreams) this.reset(id, errorCodes.refusedStream);
     else if (this.outbox.heldBytes > maxHeldBytes) this.reset(id, errorCodes.enhanceYourCalm);
     else if (tooLarge) this.#answerTooLarge(id, endsStream);
-    else if (!head) this.reset(id, errorCodes.protocolError);
+    else if (!head || (endsStream && !new AnnouncedLength(head).take(0, true)))
+      this.reset(id, errorCodes.protocolError);
     else {
       const window = new ReceiveWindow(streamWindowBytes, (bytes) => this.outbox.push(windowUpdateFrame(id, bytes)));
       const stream = new ServerStream(id, head, window, this);

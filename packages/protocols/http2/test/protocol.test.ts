@@ -178,7 +178,8 @@ describe('a connection', () => {
   });
 });
 
-const ofTenBytes = headersFrame(1, { block: Buffer.concat([requestBlock, encodeHeaders([['content-length', '10']])]) });
+const tenBytesBlock = Buffer.concat([requestBlock, encodeHeaders([['content-length', '10']])]);
+const ofTenBytes = headersFrame(1, { block: tenBytesBlock });
 
 describe('a request is refused', () => {
   it.each([
@@ -200,6 +201,7 @@ describe('a request is refused', () => {
       'protocolError',
     ],
     ['that is shorter than announced', Buffer.concat([ofTenBytes, dataFrame(1, 9, true)]), 'protocolError'],
+    ['that announces a body and has none', headersFrame(1, { block: tenBytesBlock, end: true }), 'protocolError'],
     ['that begins again', Buffer.concat([headersFrame(1, { end: true }), headersFrame(1)]), 'streamClosed'],
     ['whose window grows by nothing', Buffer.concat([headersFrame(1), windowUpdateFrame(1, 0)]), 'protocolError'],
     [
