@@ -1,6 +1,6 @@
 import { concatBytes } from '@trireme/base';
 import * as packet from 'dns-packet';
-import { type Answer, type DnsRecord, type ResponseCode, responseCodes } from './records.ts';
+import { type Answer, type DnsRecord, fitsMessage, type ResponseCode, responseCodes } from './records.ts';
 
 // dns-packet needs Node's Buffer, whose types this package does not load.
 declare const Buffer: { from(memory: ArrayBufferLike, offset: number, length: number): Uint8Array };
@@ -158,7 +158,9 @@ export function decodeAnswers(message: Uint8Array): readonly DnsRecord[] {
   try {
     const { answers } = packet.decode(Buffer.from(message.buffer, message.byteOffset, message.byteLength));
     return answers.flatMap(({ name, type, ttl = 0, data }): DnsRecord[] =>
-      (type === 'A' || type === 'AAAA' || type === 'CNAME') && typeof data === 'string'
+      (type === 'A' || type === 'AAAA' || type === 'CNAME') &&
+      typeof data === 'string' &&
+      [name, data].every(fitsMessage)
         ? [{ name, ttl, type, data }]
         : [],
     );

@@ -1,3 +1,5 @@
+import { utf8 } from '@trireme/base';
+
 export interface SrvData {
   readonly priority: number;
   readonly weight: number;
@@ -46,4 +48,9 @@ export interface Answer {
 /** An answer without records. */
 export function refusal(code: ResponseCode): Answer {
   return { code, authoritative: false, answers: [], authorities: [], additionals: [] };
+}
+
+/** False for a name that a message cannot hold (RFC 1035, 2.3.4). Such a name would damage the records after it too. */
+export function fitsMessage(name: string): boolean {
+  return utf8(name).length <= 253 && name.split('.').every((label) => label !== '' && utf8(label).length <= 63);
 }

@@ -1,6 +1,6 @@
 import { addressOfLabel, parseReverseName, type ReverseName } from './addresses.ts';
 import { maxAliases, rewriteOf, zoneOf } from './custom-dns.ts';
-import { type Answer, type DnsRecord, refusal } from './records.ts';
+import { type Answer, type DnsRecord, fitsMessage, refusal } from './records.ts';
 import type { DnsEndpoint, DnsService, DnsView } from './view.ts';
 import { addressRecord, type Host, hostRecords, type ResolveOptions, soa } from './zone-records.ts';
 
@@ -44,6 +44,8 @@ export function resolve(question: Question, view: DnsView, options: ResolveOptio
       return aliases === 0 ? undefined : { answer: positive(records), leadsTo: name };
     }
     if (finding.found !== 'alias') return { answer: conclude(finding, { ...question, name }, records, view, options) };
+    // The API accepts labels of any length in an external name.
+    if (!fitsMessage(finding.target)) break;
     records.push({ name, ttl: ttlSeconds, type: 'CNAME', data: finding.target });
     if (question.type === 'CNAME') return { answer: positive(records) };
     name = finding.target;
