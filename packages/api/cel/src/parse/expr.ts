@@ -90,3 +90,16 @@ export function partsOf(expr: Expr): readonly Expr[] {
       return [expr.range, expr.init, expr.condition, expr.step, expr.result];
   }
 }
+
+/** Whether the tree has more levels or more parts than allowed. Does not recurse, and stops at the limit. */
+export function exceeds(
+  expr: Expr,
+  { levels = Infinity, parts = Infinity }: { readonly levels?: number; readonly parts?: number },
+): boolean {
+  let level = [expr];
+  for (let depth = 1, count = 1; level.length > 0; depth++, count += level.length) {
+    if (depth > levels || count > parts) return true;
+    level = level.flatMap(partsOf);
+  }
+  return false;
+}

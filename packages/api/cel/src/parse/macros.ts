@@ -1,4 +1,4 @@
-import type { Expr, Fold } from './expr.ts';
+import { type Expr, exceeds, type Fold } from './expr.ts';
 
 /** No expression can refer to this name. */
 const accumulator = '@result';
@@ -134,8 +134,12 @@ const mapOptional =
     if (variable?.kind !== 'ident') {
       return { error: `${name}() variable name must be a simple identifier`, at: variable?.at ?? at };
     }
-    const mapped = wrap(at, bind(at, variable.name, method(at, 'value', target), body as Expr));
-    return call(at, '_?_:_', method(at, 'hasValue', target), mapped, call(at, 'optional.none'));
+    const expand = (optional: Expr): Expr => {
+      const mapped = wrap(at, bind(at, variable.name, method(at, 'value', optional), body as Expr));
+      return call(at, '_?_:_', method(at, 'hasValue', optional), mapped, call(at, 'optional.none'));
+    };
+    // Upstream's costs count the target twice. A large one gets a name, or each call of a chain would double the tree.
+    return exceeds(target, { parts: 100 }) ? bind(at, '@target', target, expand(ident(at, '@target'))) : expand(target);
   };
 
 const sortBy: Macro = ({ at, target, args }) => {

@@ -1,5 +1,5 @@
 import { reservedWords } from '../types/escape-name.ts';
-import type { Expr, ListItem, MapEntry, StructField } from './expr.ts';
+import { type Expr, exceeds, type ListItem, type MapEntry, type StructField } from './expr.ts';
 import type { Issue } from './issue.ts';
 import { expandBind, findMacro, type MacroResult } from './macros.ts';
 import { readLiteral } from './read-literal.ts';
@@ -7,6 +7,8 @@ import { ParsingStopped, TokenReader } from './token-reader.ts';
 import { endOfInput, type Token } from './tokens.ts';
 
 const maxDepth = 250;
+/** Chains in parentheses add up, and later steps recurse. Leaves room for `maxDepth` nested macros. */
+const maxLevels = 4 * maxDepth;
 const maxCodePoints = 100_000;
 
 type Rule = 'expression' | 'relation' | 'calculation' | 'member';
@@ -54,6 +56,7 @@ class Parser {
   parse(): Expr {
     const expr = this.#expression();
     this.#tokens.expect(endOfInput);
+    if (exceeds(expr, { levels: maxLevels })) this.#stopAtDepth();
     return expr;
   }
 
@@ -66,7 +69,10 @@ class Parser {
   }
 
   #enter(rule: Rule): void {
-    if (++this.#depths[rule] <= maxDepth) return;
+    if (++this.#depths[rule] > maxDepth) this.#stopAtDepth();
+  }
+
+  #stopAtDepth(): never {
     this.#issues.push({ at: -1, message: `expression recursion limit exceeded: ${maxDepth}` });
     throw new ParsingStopped();
   }

@@ -91,3 +91,17 @@ it('reads undefined as an empty optional', () => {
     expect.objectContaining({ value: 3n }),
   ]);
 });
+
+describe('long chains', () => {
+  const environment = createCelEnvironment({ variables: {} });
+
+  it('refuses chains in parentheses that add up to a deep tree', () => {
+    const source = `${'('.repeat(50)}1${`${'+1'.repeat(150)})`.repeat(50)}`;
+    expect(environment.compile(source)).toMatchObject({ error: expect.stringContaining('recursion limit exceeded') });
+  });
+
+  it('does not double the work with each optMap', () => {
+    const program = environment.compile(`optional.of(0)${'.optMap(x, x + 1)'.repeat(40)}.value()`);
+    expect('error' in program ? program : program.evaluate({})).toMatchObject({ value: 40n });
+  });
+});
