@@ -33,7 +33,7 @@ export { parseTime } from './decode/go-time.ts';
 export { exactInteger, formatJson, parseExactJson } from './json/exact-json.ts';
 export { formatJsonPath, type JsonPath } from './json/json-path.ts';
 export { JsonSyntaxError } from './json/json-scanner.ts';
-export { parseJson } from './json/parse-json.ts';
+export { maxJsonDepth, parseJson } from './json/parse-json.ts';
 export { quoteGo } from './json/quote.ts';
 export { type ApiObject, type GroupVersionKind, type ObjectList, parseGvk } from './object.ts';
 export { contentHash } from './openapi/content-hash.ts';
@@ -42,6 +42,7 @@ export { encodeOpenApiV2, openApiV2ProtobufAccept, openApiV2ProtobufContentType 
 export { protobufListFrame, protobufListItem } from './protobuf/list-pieces.ts';
 export { decodeProtobuf, encodeProtobuf, hasProtobuf, protobufMediaType } from './protobuf/protobuf.ts';
 export { createWatchFrameReader, encodeWatchFrame } from './protobuf/watch-frame.ts';
+export { ReportLimit } from './report-limit.ts';
 export { apiVersionOf, isKind, type ResourceRef } from './resource-ref.ts';
 export { builtinResources, type ServedResource } from './served.ts';
 export { formatSharingParts, parseSharingParts, shareSpec } from './share-parts.ts';

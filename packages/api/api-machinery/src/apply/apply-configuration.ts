@@ -1,6 +1,6 @@
 import { compareText, equalJson, isJsonObject, type JsonObject, type Pausable } from '@trireme/base';
 import type { ApiObject } from '@trireme/schema';
-import { parseExactJson } from '@trireme/schema';
+import { parseJson, ReportLimit } from '@trireme/schema';
 import type { StatusCause } from '@trireme/schema/types/meta/v1';
 import { goQuote } from '../errors/go-quote.ts';
 import type { StatusError } from '../errors/status-error.ts';
@@ -17,6 +17,7 @@ import {
   subtractFieldSets,
   subtractFieldSetsDeep,
   unionFieldSets,
+  unionOfAll,
 } from './field-set.ts';
 import { fieldPathText } from './fields-v1.ts';
 import type { Managed } from './managers.ts';
@@ -146,7 +147,7 @@ function prune(merged: JsonObject, managers: Managers, last: FieldSet, shape: Sh
 
   const pruned = without(lastNamed);
   // Removing a parent also removed its children. Restore the children that a manager owns.
-  const owned = [...managers.values()].reduce((set, managed) => unionFieldSets(set, managed.set), emptyFieldSet);
+  const owned = unionOfAll([...managers.values()].map(({ set }) => set));
   const keep = unionFieldSets(setOf(pruned), named(owned));
   const restored = without(subtractFieldSets(all, keep));
   // Also keep fields without a manager, except those that the applier itself owned.
@@ -168,10 +169,22 @@ function ownerText({ manager, operation, apiVersion, subresource }: Managed): st
   return operation === 'Update' ? `${named} using ${apiVersion}` : named;
 }
 
+function fieldTexts(set: FieldSet, owner: string, limit: ReportLimit): readonly string[] {
+  const texts: string[] = [];
+  for (const path of fieldPathsOf(set)) {
+    if (limit.isReached) break;
+    limit.count([owner, ...path]);
+    texts.push(fieldPathText(path));
+  }
+  return texts;
+}
+
 /** The Status 409 of server-side apply, with a cause for each field. */
 function conflictError(conflicts: readonly Conflict[]): StatusError {
+  const limit = new ReportLimit();
   const found = conflicts
-    .map(({ owner, set }) => ({ owner: ownerText(owner), fields: [...fieldPathsOf(set)].map(fieldPathText) }))
+    .map(({ owner, set }) => ({ owner: ownerText(owner), fields: fieldTexts(set, ownerText(owner), limit) }))
+    .filter(({ fields }) => fields.length > 0)
     .sort((a, b) => compareText(a.owner, b.owner));
   const causes: readonly StatusCause[] = found.flatMap(({ owner, fields }) =>
     fields.map((field) => ({ reason: 'FieldManagerConflict', message: `conflict with ${owner}`, field })),
@@ -190,7 +203,7 @@ function lastAppliedOf(live: ApiObject): JsonObject | undefined {
   const text = live.metadata.annotations?.[lastAppliedAnnotation];
   if (text === undefined) return undefined;
   try {
-    const value = parseExactJson(text);
+    const { value } = parseJson(text);
     return isJsonObject(value) && value.apiVersion === live.apiVersion ? value : undefined;
   } catch {
     return undefined;

@@ -347,3 +347,31 @@ describe('rejected configurations', () => {
     expect(refusal(() => checkConfiguration(config, expected, shape)).message).toBe(message),
   );
 });
+
+describe('large and deep input', () => {
+  const deep = `${'['.repeat(20_000)}${']'.repeat(20_000)}`;
+  const longName = 'c'.repeat(200_000);
+  const env = (value: string | number): JsonObject[] =>
+    Array.from({ length: 100 }, (_, i) => ({ name: `V${i}`, value }));
+
+  test('a deep last-applied configuration explains no conflict', () => {
+    const text = `{"apiVersion":"apps/v1","spec":{"replicas":1},"a":${'{"a":'.repeat(20_000)}1${'}'.repeat(20_001)}`;
+    const annotations = { 'kubectl.kubernetes.io/last-applied-configuration': text };
+    const live = apply(undefined, deployment({ replicas: 1 }, { annotations }));
+    expect(refusal(() => apply(live, deployment({ replicas: 2 }), 'kubectl')).status.code).toBe(409);
+  });
+
+  test('managed fields with a deep key are invalid', () => {
+    const sent = { manager: 'x', operation: 'Apply', apiVersion: 'apps/v1', fieldsType: 'FieldsV1' };
+    const managedFields = [{ ...sent, fieldsV1: { [`v:${deep}`]: {} } }];
+    expect(entry(trackUpdate(undefined, deployment({}, { managedFields }), by('a')), 'x')).toBeUndefined();
+  });
+
+  test('errors below a long key do not repeat it without limit', () => {
+    const config = (value: string | number): ApiObject => deployment(template({ name: longName, env: env(value) }));
+    const kind = { group: 'apps', version: 'v1', kind: 'Deployment' };
+    expect(refusal(() => checkConfiguration(config(1), kind, shape)).message.length).toBeLessThan(2_000_000);
+    const conflict = refusal(() => apply(apply(undefined, config('a')), config('b'), 'b'));
+    expect(conflict.message.length).toBeLessThan(2_000_000);
+  });
+});

@@ -58,6 +58,13 @@ export function unionFieldSets(a: FieldSet, b: FieldSet): FieldSet {
   return { member: a.member || b.member, children };
 }
 
+/** Joins halves, because each union copies its first set: one after another would take quadratic time. */
+export function unionOfAll(sets: readonly FieldSet[]): FieldSet {
+  if (sets.length <= 1) return sets[0] ?? emptyFieldSet;
+  const half = sets.length >> 1;
+  return unionFieldSets(unionOfAll(sets.slice(0, half)), unionOfAll(sets.slice(half)));
+}
+
 export function intersectFieldSets(a: FieldSet, b: FieldSet): FieldSet {
   if (a === b) return a;
   const children: [string, FieldSet][] = [];
@@ -72,9 +79,11 @@ export function intersectFieldSets(a: FieldSet, b: FieldSet): FieldSet {
 export function subtractFieldSets(a: FieldSet, b: FieldSet): FieldSet {
   if (a === b) return emptyFieldSet;
   let children: Map<string, FieldSet> | undefined;
-  for (const [element, other] of b.children) {
+  // One large set may be subtracted from the small sets of many managers.
+  for (const element of (a.children.size < b.children.size ? a : b).children.keys()) {
     const child = a.children.get(element);
-    const left = child && subtractFieldSets(child, other);
+    const other = b.children.get(element);
+    const left = child && other && subtractFieldSets(child, other);
     if (!left || left === child) continue;
     children ??= new Map(a.children);
     if (isEmptyFieldSet(left)) children.delete(element);

@@ -1,5 +1,5 @@
 import { CodedError, isJsonObject, type JsonObject, type JsonValue, remember } from '@trireme/base';
-import { formatJson, parseExactJson } from '@trireme/schema';
+import { formatJson, parseExactJson, parseJson } from '@trireme/schema';
 import { emptyFieldSet, type FieldSet, leafFieldSet, sortedChildren } from './field-set.ts';
 
 /** The path element of a list item with these keys. Sorts the keys, so that equal keys give equal texts. */
@@ -18,9 +18,9 @@ function malformed(element: string): never {
   throw new CodedError('invalid-fields', `parse FieldsV1: ${JSON.stringify(element)} is no path element`);
 }
 
-function parseJson(text: string, element: string): JsonValue {
+function valueIn(text: string, element: string): JsonValue {
   try {
-    return parseExactJson(text);
+    return parseJson(text).value;
   } catch {
     return malformed(element);
   }
@@ -30,11 +30,11 @@ function canonical(element: string): string {
   const text = element.slice(2);
   switch (element.slice(0, 2)) {
     case 'k:': {
-      const key = parseJson(text, element);
+      const key = valueIn(text, element);
       return isJsonObject(key) ? keyElement(key as Record<string, JsonValue>) : malformed(element);
     }
     case 'v:':
-      return valueElement(parseJson(text, element));
+      return valueElement(valueIn(text, element));
     case 'i:':
       return /^\d+$/.test(text) ? element : malformed(element);
     default:

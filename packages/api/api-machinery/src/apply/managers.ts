@@ -1,6 +1,6 @@
 import { compareText } from '@trireme/base';
 import type { ManagedFieldsEntry } from '@trireme/schema/types/meta/v1';
-import { equalFieldSets, type FieldSet, isEmptyFieldSet, unionFieldSets } from './field-set.ts';
+import { equalFieldSets, type FieldSet, isEmptyFieldSet, unionOfAll } from './field-set.ts';
 import { formatFieldsV1, parseFieldsV1 } from './fields-v1.ts';
 
 /** The fields that a manager owns through one operation: an entry of managedFields, decoded. */
@@ -79,20 +79,18 @@ function capUpdaters(all: readonly Managed[]): readonly Managed[] {
   const updaters = all.filter(({ operation }) => operation === 'Update');
   if (updaters.length <= maxUpdateManagers) return all;
   const oldest = updaters.toSorted(byOrder).slice(0, updaters.length - maxUpdateManagers + 1);
-  const merged = new Map<string, Managed>();
-  for (const { apiVersion, set, time } of oldest) {
-    const ancient = merged.get(apiVersion);
-    const next: Managed = {
+  const merged = [...Map.groupBy(oldest, ({ apiVersion }) => apiVersion)].map(
+    ([apiVersion, group]): Managed => ({
       manager: ancientManager,
       operation: 'Update',
       apiVersion,
       subresource: '',
-      time,
-      set: ancient ? unionFieldSets(ancient.set, set) : set,
-    };
-    merged.set(apiVersion, next);
-  }
-  return [...all.filter((managed) => !oldest.includes(managed)), ...merged.values()];
+      time: group.at(-1)?.time,
+      set: unionOfAll(group.map(({ set }) => set)),
+    }),
+  );
+  const gone = new Set(oldest);
+  return [...all.filter((managed) => !gone.has(managed)), ...merged];
 }
 
 /** The value of metadata.managedFields; undefined if there are no managers. */

@@ -46,12 +46,13 @@ function mergedOrder(live: readonly string[], applied: readonly string[]): reado
 function mergeLists(live: View, applied: View, shape: Shape): readonly JsonValue[] {
   const items = live.kind === 'list' ? live.items : [];
   const elements = elementsOf(items, shape);
+  const under = childrenOf(live, shape);
   const over = childrenOf(applied, shape);
   return mergedOrder(elements, [...over.keys()]).flatMap((place) => {
     if ('live' in place) return [items[place.live] as JsonValue];
-    const at = elements.indexOf(place.applied);
+    const same = under.get(place.applied);
     // If live items repeat, there is no single item to merge with, so the configuration replaces all of them.
-    const old = at >= 0 && elements.indexOf(place.applied, at + 1) < 0 ? items[at] : undefined;
+    const old = same?.length === 1 ? same[0] : undefined;
     const item = mergeValues(old, over.get(place.applied)?.[0], shapeBelow(shape, place.applied));
     return item === undefined ? [] : [item];
   });

@@ -1,5 +1,5 @@
 import { isJsonObject, isShared, type JsonValue, rememberShared } from '@trireme/base';
-import { isNumber } from '@trireme/schema';
+import { isNumber, ReportLimit } from '@trireme/schema';
 import { goPrint, goSyntax } from '../errors/go-print.ts';
 import { goQuote } from '../errors/go-quote.ts';
 import { fieldPathText } from './fields-v1.ts';
@@ -39,6 +39,13 @@ function problemsOf(value: JsonValue, shape: Shape, path: readonly string[]): re
   }
 }
 
+/** Adds the problems of a child. Returns false if there is no room for more. */
+function add(found: string[], limit: ReportLimit, problems: readonly string[]): boolean {
+  for (const problem of problems) found.push(problem);
+  limit.count(problems);
+  return !limit.isReached;
+}
+
 function expected(what: string, value: JsonValue, path: readonly string[]): string {
   return problemOf(`expected ${what}, got &{${goPrint(value)}}`, path);
 }
@@ -47,7 +54,10 @@ function leafProblems(value: JsonValue, content: Content, path: readonly string[
   if (content.kind === 'fields') return typedProblems(value, content.of, path);
   if (content.kind === 'scalar') return scalarProblems(value, content.scalar, path);
   if (!Array.isArray(value)) return [expected('list', value, path)];
-  return value.flatMap((item, i) => typedProblems(item, content.element, [...path, `i:${i}`]));
+  const found: string[] = [];
+  const limit = new ReportLimit();
+  value.every((item, i) => add(found, limit, typedProblems(item, content.element, [...path, `i:${i}`])));
+  return found;
 }
 
 function scalarProblems(
@@ -81,24 +91,27 @@ function fieldProblems(
   path: readonly string[],
 ): readonly string[] {
   const found: string[] = [];
+  const limit = new ReportLimit();
   for (const [name, child] of Object.entries(value)) {
     const at = [...path, `f:${name}`];
     const below = shape.kind === 'struct' ? (shape.field(name) ?? shape.undeclared) : shape.element;
     if (!below) return [...found, problemOf('field not declared in schema', at)];
-    found.push(...typedProblems(child, below, at));
+    if (!add(found, limit, typedProblems(child, below, at))) break;
   }
   return found;
 }
 
 function keyedProblems(items: readonly JsonValue[], shape: Keyed, path: readonly string[]): readonly string[] {
   const found: string[] = [];
+  const limit = new ReportLimit();
   const seen = new Set<string>();
   for (const [i, item] of items.entries()) {
     const element = itemElement(item, shape);
     if (element === undefined) return [...found, problemOf(`element ${i}: ${keyProblem(item, shape)}`, path)];
-    if (seen.has(element)) found.push(problemOf(`duplicate entries for key ${fieldPathText([element])}`, path));
+    if (seen.has(element))
+      add(found, limit, [problemOf(`duplicate entries for key ${fieldPathText([element])}`, path)]);
     seen.add(element);
-    found.push(...typedProblems(item, shape.element, [...path, element]));
+    if (!add(found, limit, typedProblems(item, shape.element, [...path, element]))) break;
   }
   return found;
 }

@@ -63,13 +63,14 @@ const noChildren: ReadonlyMap<string, readonly JsonValue[]> = new Map();
 /** Path elements of field names. The same text each time, because a Map finds known text faster than new text. */
 const fieldElements = new Map<string, string>();
 const mostFieldElements = 10_000;
+const longestKeptName = 100;
 
 function fieldElement(name: string): string {
   const known = fieldElements.get(name);
   if (known !== undefined) return known;
   const element = `f:${name}`;
   // Keys of maps are not limited.
-  if (fieldElements.size < mostFieldElements) fieldElements.set(name, element);
+  if (fieldElements.size < mostFieldElements && name.length <= longestKeptName) fieldElements.set(name, element);
   return element;
 }
 
@@ -79,7 +80,7 @@ function fieldElement(name: string): string {
  */
 export function childrenOf(view: View, shape: Shape, except?: View): ReadonlyMap<string, readonly JsonValue[]> {
   if (view.kind === 'leaf') return noChildren;
-  const children = new Map<string, readonly JsonValue[]>();
+  const children = new Map<string, JsonValue[]>();
   if (view.kind === 'map') {
     const others = except?.kind === 'map' ? except.entries : undefined;
     for (const name of view.names) {
@@ -90,7 +91,8 @@ export function childrenOf(view: View, shape: Shape, except?: View): ReadonlyMap
     for (const [i, element] of elementsOf(view.items, shape).entries()) {
       const item = view.items[i] as JsonValue;
       const others = children.get(element);
-      children.set(element, others ? [...others, item] : [item]);
+      if (others) others.push(item);
+      else children.set(element, [item]);
     }
   }
   return children;

@@ -1,8 +1,9 @@
-import { equalJson, isJsonObject, type JsonValue } from '@trireme/base';
-import { formatJson, jsonKind } from '@trireme/schema';
+import { cloneJson, equalJson, isJsonObject, type JsonValue } from '@trireme/base';
+import { formatJson, jsonKind, maxJsonDepth } from '@trireme/schema';
+import { goPrint } from '../errors/go-print.ts';
 import { statusErrors } from '../errors/status-errors.ts';
-import { editAt, PointerError, parsePointer, valueAt } from './json-pointer.ts';
-import { patchNotApplicable } from './patch-error.ts';
+import { Draft, PointerError, parsePointer } from './json-pointer.ts';
+import { patchNotApplicable, withinPatchLimit } from './patch-error.ts';
 
 /** Limits the work that a small patch can cause. */
 export const maxJsonPatchOperations = 10_000;
@@ -23,7 +24,14 @@ function decode(patch: unknown): readonly { readonly [key: string]: unknown }[] 
     const message = `The allowed maximum operations in a JSON patch is ${maxJsonPatchOperations}, got ${patch.length}`;
     throw statusErrors.requestEntityTooLarge(message);
   }
+  if (isTooDeep(patch)) throw statusErrors.badRequest('error decoding patch: exceeded max depth');
   return patch;
+}
+
+/** Operations can put deep values into each other, and so nest deeper than any request. */
+function isTooDeep(value: JsonValue | undefined, levels = maxJsonDepth): boolean {
+  if (typeof value !== 'object' || value === null) return false;
+  return levels === 0 || Object.values(value).some((child) => isTooDeep(child, levels - 1));
 }
 
 function pointerIn(operation: { readonly [key: string]: unknown }, field: 'path' | 'from'): readonly string[] {
@@ -40,33 +48,35 @@ function valueIn(operation: { readonly [key: string]: unknown }): JsonValue {
 
 class FailedTest extends PointerError {}
 
-function createStep(): (document: JsonValue, operation: { readonly [key: string]: unknown }) => JsonValue {
+function createStep(draft: Draft): (operation: { readonly [key: string]: unknown }) => void {
   let copied = 0;
-  return (document, operation) => {
+  return (operation) => {
     const path = pointerIn(operation, 'path');
     switch (operation.op) {
       case 'add':
-        return editAt(document, path, { insert: valueIn(operation) });
+        return draft.edit(path, { insert: valueIn(operation) });
       case 'replace':
-        return editAt(document, path, { set: valueIn(operation) });
+        return draft.edit(path, { set: valueIn(operation) });
       case 'remove':
-        return editAt(document, path, { remove: true });
+        return draft.edit(path, { remove: true });
       case 'test':
-        if (equalJson(valueAt(document, path), valueIn(operation))) return document;
+        if (equalJson(draft.valueAt(path), valueIn(operation))) return;
         throw new FailedTest('the tested value differs');
       case 'move': {
         const from = pointerIn(operation, 'from');
-        const value = valueAt(document, from);
-        return editAt(editAt(document, from, { remove: true }), path, { insert: value });
+        const value = draft.valueAt(from);
+        draft.edit(from, { remove: true });
+        return draft.edit(path, { insert: value });
       }
       case 'copy': {
-        const value = valueAt(document, pointerIn(operation, 'from'));
+        const value = draft.valueAt(pointerIn(operation, 'from'));
+        if (isTooDeep(value)) throw new PointerError('the copied value exceeds the max depth');
         copied += formatJson(value).length;
         if (copied > maxJsonPatchCopySize) throw new PointerError('copies exceed the size that a patch may make');
-        return editAt(document, path, { insert: value });
+        return draft.edit(path, { insert: cloneJson(value) });
       }
       default:
-        throw new PointerError(`unexpected kind of operation: ${String(operation.op)}`);
+        throw new PointerError(`unexpected kind of operation: ${goPrint(operation.op)}`);
     }
   };
 }
@@ -76,14 +86,19 @@ function createStep(): (document: JsonValue, operation: { readonly [key: string]
  * an operation fails. The `cause` of a `test` that fails has the code 'test-failed'.
  */
 export function applyJsonPatch(document: JsonValue, patch: unknown): JsonValue {
-  const run = createStep();
-  return decode(patch).reduce<JsonValue>((current, operation, i) => {
-    try {
-      return run(current, operation);
-    } catch (error) {
-      if (!(error instanceof PointerError)) throw error;
-      const why = `operation ${i} (${String(operation.op)} ${String(operation.path)}): ${error.message}`;
-      throw patchNotApplicable(why, error instanceof FailedTest ? 'test-failed' : 'not-applicable');
+  const draft = new Draft(document);
+  const run = createStep(draft);
+  withinPatchLimit(() => {
+    for (const [i, operation] of decode(patch).entries()) {
+      try {
+        run(operation);
+      } catch (error) {
+        if (!(error instanceof PointerError)) throw error;
+        const why = `operation ${i} (${goPrint(operation.op)} ${goPrint(operation.path)}): ${error.message}`;
+        throw patchNotApplicable(why, error instanceof FailedTest ? 'test-failed' : 'not-applicable');
+      }
     }
-  }, document);
+  });
+  if (isTooDeep(draft.root)) throw patchNotApplicable('the result exceeds the max depth');
+  return draft.root;
 }

@@ -1,4 +1,4 @@
-import { isJsonObject, type JsonObject, type JsonValue } from '@trireme/base';
+import { countSteps, isJsonObject, type JsonValue, setOwn } from '@trireme/base';
 
 /** Parses a JSON Pointer (RFC 6901): '/spec/a~1b' gives ['spec', 'a/b']. Undefined if the text is no pointer. */
 export function parsePointer(text: string): readonly string[] | undefined {
@@ -27,27 +27,27 @@ function indexOf(token: string, length: number, size: number): number {
   return index;
 }
 
-function editList(list: readonly JsonValue[], token: string, edit: Edit): readonly JsonValue[] {
-  if ('insert' in edit) {
-    const index = token === '-' ? list.length : indexOf(token, list.length, list.length + 1);
-    return list.toSpliced(index, 0, edit.insert);
-  }
-  const index = indexOf(token, list.length, list.length);
-  return 'set' in edit ? list.with(index, edit.set) : list.toSpliced(index, 1);
-}
+/** The engine moves about this many items of a list in the time of one step. */
+const movesPerStep = 500;
 
-/** A copy of an object with one key set. Safe for the key '__proto__'. */
-function withKey(object: JsonObject, key: string, value: JsonValue): JsonObject {
-  return Object.fromEntries([...Object.entries(object).filter(([name]) => name !== key), [key, value]]);
+function editList(list: JsonValue[], token: string, edit: Edit): void {
+  const isInsert = 'insert' in edit;
+  const index = isInsert && token === '-' ? list.length : indexOf(token, list.length, list.length + (isInsert ? 1 : 0));
+  if ('set' in edit) {
+    list[index] = edit.set;
+    return;
+  }
+  countSteps((list.length - index) / movesPerStep);
+  if (isInsert) list.splice(index, 0, edit.insert);
+  else list.splice(index, 1);
 }
 
 /** As upstream, but unlike the RFC, `set` may add a missing key. */
-function editObject(object: JsonObject, key: string, edit: Edit): JsonObject {
-  if ('insert' in edit) return withKey(object, key, edit.insert);
-  if ('set' in edit) return withKey(object, key, edit.set);
-  if (!Object.hasOwn(object, key)) throw new PointerError(`there is no key '${key}'`);
-  const { [key]: _removed, ...rest } = object;
-  return rest;
+function editObject(object: Record<string, JsonValue>, key: string, edit: Edit): void {
+  if ('insert' in edit) setOwn(object, key, edit.insert);
+  else if ('set' in edit) setOwn(object, key, edit.set);
+  else if (Object.hasOwn(object, key)) delete object[key];
+  else throw new PointerError(`there is no key '${key}'`);
 }
 
 /** The child of a value. Throws PointerError if it does not exist. */
@@ -57,30 +57,57 @@ function step(value: JsonValue, token: string): JsonValue {
   throw new PointerError(`there is nothing at '${token}'`);
 }
 
-/**
- * The value at a pointer; null if only the last key is missing. Throws PointerError if a value before it is missing.
- */
-export function valueAt(root: JsonValue, pointer: readonly string[]): JsonValue {
-  const last = pointer.at(-1);
-  if (last === undefined) return root;
-  const parent = pointer.slice(0, -1).reduce(step, root);
-  return isJsonObject(parent) && !Object.hasOwn(parent, last) ? null : step(parent, last);
+/** Changes `parent` in place. */
+function editChild(parent: JsonValue, token: string, edit: Edit): void {
+  if (Array.isArray(parent)) editList(parent, token, edit);
+  else if (isJsonObject(parent)) editObject(parent as Record<string, JsonValue>, token, edit);
+  else throw new PointerError(`'${token}' cannot be a child of a scalar`);
 }
 
-/** The document with one edit. Shares unchanged values with the original. */
-export function editAt(root: JsonValue, pointer: readonly string[], edit: Edit): JsonValue {
-  const [token, ...rest] = pointer;
-  if (token === undefined) {
-    if ('set' in edit && typeof edit.set === 'object' && edit.set !== null) return edit.set;
-    throw new PointerError('the whole document can only be replaced, by an object or a list');
+/**
+ * A document with a series of edits. It shares unchanged values with the original, and copies each changed object or list once,
+ * so an edit takes the time of its pointer, whatever the size of the document.
+ */
+export class Draft {
+  root: JsonValue;
+  /** The copies, which edits change in place. Each stands in only one place of the document. */
+  private readonly copies = new Set<JsonValue>();
+
+  constructor(root: JsonValue) {
+    this.root = root;
   }
-  if (rest.length > 0) {
-    const child = editAt(step(root, token), rest, edit);
-    return Array.isArray(root)
-      ? editList(root, token, { set: child })
-      : editObject(root as JsonObject, token, { set: child });
+
+  /** The value at a pointer; null if only the last key is missing. Throws PointerError if a value before it is missing. */
+  valueAt(pointer: readonly string[]): JsonValue {
+    const last = pointer.at(-1);
+    if (last === undefined) return this.root;
+    const parent = pointer.slice(0, -1).reduce(step, this.root);
+    return isJsonObject(parent) && !Object.hasOwn(parent, last) ? null : step(parent, last);
   }
-  if (Array.isArray(root)) return editList(root, token, edit);
-  if (isJsonObject(root)) return editObject(root, token, edit);
-  throw new PointerError(`'${token}' cannot be a child of a scalar`);
+
+  /** The new value must not be a part of this document: remove it first, or clone it. */
+  edit(pointer: readonly string[], edit: Edit): void {
+    const last = pointer.at(-1);
+    if (last === undefined) {
+      if (!('set' in edit) || typeof edit.set !== 'object' || edit.set === null)
+        throw new PointerError('the whole document can only be replaced, by an object or a list');
+      this.root = edit.set;
+      return;
+    }
+    this.root = this.writable(this.root);
+    let parent = this.root;
+    for (const token of pointer.slice(0, -1)) {
+      const child = this.writable(step(parent, token));
+      editChild(parent, token, { set: child });
+      parent = child;
+    }
+    editChild(parent, last, edit);
+  }
+
+  private writable(value: JsonValue): JsonValue {
+    if (typeof value !== 'object' || value === null || this.copies.has(value)) return value;
+    const copy = Array.isArray(value) ? [...value] : { ...value };
+    this.copies.add(copy);
+    return copy;
+  }
 }

@@ -1,19 +1,28 @@
-import { equalJson, isJsonObject, type JsonValue } from '@trireme/base';
+import { countSteps, isJsonObject, type JsonValue } from '@trireme/base';
 import { formatJson } from '@trireme/schema';
 
 type List = readonly JsonValue[];
 
 /** The value that identifies a list element: the value of its merge key, or the element itself if it is a scalar. */
-export function identityOf(item: JsonValue, mergeKey: string | undefined): JsonValue | undefined {
+function identityOf(item: JsonValue, mergeKey: string | undefined): JsonValue | undefined {
   return mergeKey !== undefined && isJsonObject(item) ? item[mergeKey] : item;
 }
 
-/** Returns a function that finds the position of an element in `order`, or -1. Keys are JSON, so 1 and '1' differ. */
-function positionsIn(order: List, mergeKey: string | undefined): (item: JsonValue) => number {
-  const keyOf = (item: JsonValue): string => formatJson(identityOf(item, mergeKey)) ?? '';
+/** The identity of an element as JSON, so 1 and '1' differ. '' if the element lacks its merge key. */
+export function keyText(item: JsonValue, mergeKey: string | undefined): string {
+  const text = formatJson(identityOf(item, mergeKey)) ?? '';
+  countSteps(0.25 + text.length / 200);
+  return text;
+}
+
+/** The first position of each `keyText`. */
+export function positionsOf(list: List, mergeKey: string | undefined): Map<string, number> {
   const positions = new Map<string, number>();
-  for (const [i, item] of order.entries()) if (!positions.has(keyOf(item))) positions.set(keyOf(item), i);
-  return (item) => positions.get(keyOf(item)) ?? -1;
+  for (const [i, item] of list.entries()) {
+    const key = keyText(item, mergeKey);
+    if (!positions.has(key)) positions.set(key, i);
+  }
+  return positions;
 }
 
 /**
@@ -21,31 +30,29 @@ function positionsIn(order: List, mergeKey: string | undefined): (item: JsonValu
  * the server has comes before an element of the patch if the server's order says so, and after it otherwise.
  */
 export function orderMerged(merged: List, patchOrder: List, serverOrder: List, mergeKey: string | undefined): List {
-  const inPatch = positionsIn(patchOrder, mergeKey);
-  const inServer = positionsIn(serverOrder, mergeKey);
-  const by = (position: (item: JsonValue) => number) => (a: JsonValue, b: JsonValue) => position(a) - position(b);
-  const patched = merged.filter((item) => inPatch(item) >= 0).sort(by(inPatch));
-  const serverOnly = merged.filter((item) => inPatch(item) < 0).sort(by(inServer));
+  const [inPatch, inServer] = [positionsOf(patchOrder, mergeKey), positionsOf(serverOrder, mergeKey)];
+  const placed = merged.map((item) => {
+    const key = keyText(item, mergeKey);
+    return { item, patch: inPatch.get(key) ?? -1, server: inServer.get(key) ?? -1 };
+  });
+  const patched = placed.filter(({ patch }) => patch >= 0).sort((a, b) => a.patch - b.patch);
+  const serverOnly = placed.filter(({ patch }) => patch < 0).sort((a, b) => a.server - b.server);
   const result: JsonValue[] = [];
   let next = 0;
-  for (const item of patched) {
-    const at = inServer(item);
-    while (next < serverOnly.length && at >= 0) {
-      const other = inServer(serverOnly[next] as JsonValue);
-      if (other >= at) break;
-      result.push(serverOnly[next++] as JsonValue);
-    }
+  for (const { item, server } of patched) {
+    for (let other = serverOnly[next]; other && other.server < server; other = serverOnly[++next])
+      result.push(other.item);
     result.push(item);
   }
-  return [...result, ...serverOnly.slice(next)];
+  return [...result, ...serverOnly.slice(next).map(({ item }) => item)];
 }
 
 /** True if `order` contains all patched elements, in the same order. */
 export function followsOrder(patched: List, order: List, mergeKey: string | undefined): boolean {
   let at = 0;
   for (const item of patched) {
-    const wanted = identityOf(item, mergeKey);
-    while (at < order.length && !equalJson(identityOf(order[at] as JsonValue, mergeKey), wanted)) at++;
+    const wanted = keyText(item, mergeKey);
+    while (at < order.length && keyText(order[at] as JsonValue, mergeKey) !== wanted) at++;
     if (at === order.length) return false;
     at++;
   }

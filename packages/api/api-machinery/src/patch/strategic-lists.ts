@@ -1,8 +1,8 @@
-import { equalJson, isJsonObject, type JsonObject, type JsonValue } from '@trireme/base';
+import { isJsonObject, type JsonObject, type JsonValue } from '@trireme/base';
 import { goPrint } from '../errors/go-print.ts';
 import { statusErrors } from '../errors/status-errors.ts';
 import { asNewValue, patchDirective, unknownDirective } from './directives.ts';
-import { orderMerged } from './list-order.ts';
+import { keyText, orderMerged, positionsOf } from './list-order.ts';
 import { patchNotApplicable } from './patch-error.ts';
 
 export type List = readonly JsonValue[];
@@ -19,12 +19,11 @@ function holdsObjects(original: List, patch: List): boolean {
   return objects > 0;
 }
 
-function keyOf(item: JsonObject, mergeKey: string): JsonValue {
-  const key = item[mergeKey];
-  if (key === undefined) {
+function keyOf(item: JsonObject, mergeKey: string): string {
+  if (item[mergeKey] === undefined) {
     throw statusErrors.unclassified(`map: ${goPrint(item)} does not contain declared merge key: ${mergeKey}`);
   }
-  return key;
+  return keyText(item, mergeKey);
 }
 
 /** Applies the elements with `$patch`. Returns the remaining elements of both lists. */
@@ -33,21 +32,19 @@ function runDirectives(
   patch: readonly JsonObject[],
   mergeKey: string,
 ): { readonly original: readonly JsonObject[]; readonly patch: readonly JsonObject[] } {
-  let kept = original;
+  const gone = new Set<string>();
   let replace = false;
   const plain: JsonObject[] = [];
   for (const item of patch) {
     const directive = item[patchDirective];
     if (directive === undefined) plain.push(item);
-    else if (directive === 'delete') {
-      const key = keyOf(item, mergeKey);
-      kept = kept.filter((other) => !equalJson(other[mergeKey], key));
-    } else if (directive === 'replace') replace = true;
+    else if (directive === 'delete') gone.add(keyOf(item, mergeKey));
+    else if (directive === 'replace') replace = true;
     else if (directive === 'merge') {
       throw statusErrors.unclassified('merging lists cannot yet be specified in the patch');
     } else unknownDirective(directive, item);
   }
-  return { original: replace ? [] : kept, patch: plain };
+  return { original: replace ? [] : original.filter((item) => !gone.has(keyText(item, mergeKey))), patch: plain };
 }
 
 function mergeObjects(originals: List, patches: List, mergeKey: string, mergeMaps: MergeMaps): List {
@@ -57,21 +54,22 @@ function mergeObjects(originals: List, patches: List, mergeKey: string, mergeMap
     mergeKey,
   );
   const merged: JsonObject[] = [...original];
+  const positions = positionsOf(original, mergeKey);
   for (const item of patch) {
     const key = keyOf(item, mergeKey);
-    const at = merged.findIndex((other) => equalJson(other[mergeKey], key));
-    if (at >= 0) merged[at] = mergeMaps(merged[at] as JsonObject, item);
+    const at = positions.get(key);
+    if (at !== undefined) merged[at] = mergeMaps(merged[at] as JsonObject, item);
     else {
       const value = asNewValue(item);
-      if (value !== undefined) merged.push(value as JsonObject);
+      if (value !== undefined) positions.set(key, merged.push(value as JsonObject) - 1);
     }
   }
   return orderMerged(merged, patch, original, mergeKey);
 }
 
 function mergeScalars(original: List, patch: List): List {
-  const merged: JsonValue[] = [];
-  for (const item of [...original, ...patch]) if (!merged.some((other) => equalJson(other, item))) merged.push(item);
+  const all = [...original, ...patch];
+  const merged = [...positionsOf(all, undefined).values()].map((at) => all[at] as JsonValue);
   return orderMerged(merged, patch, original, undefined);
 }
 

@@ -1,5 +1,5 @@
-import { equalJson, getOwn, isJsonObject, type JsonObject, type JsonValue } from '@trireme/base';
-import { formatJson, jsonKind } from '@trireme/schema';
+import { countSteps, getOwn, isJsonObject, type JsonObject, type JsonValue } from '@trireme/base';
+import { jsonKind } from '@trireme/schema';
 import { goPrint } from '../errors/go-print.ts';
 import { statusErrors } from '../errors/status-errors.ts';
 import {
@@ -11,13 +11,14 @@ import {
   retainKeysDirective,
   unknownDirective,
 } from './directives.ts';
-import { followsOrder, identityOf, orderMerged } from './list-order.ts';
+import { followsOrder, keyText, orderMerged, positionsOf } from './list-order.ts';
+import { withinPatchLimit } from './patch-error.ts';
 import type { FieldSchema, PatchSchema } from './patch-schema.ts';
 import { type List, mergeLists } from './strategic-lists.ts';
 
 /**
  * Applies a strategic merge patch. It differs from a merge patch in two points: lists merge by merge key or as sets, if
- * their type says so, and directives can replace, delete, order and retain values. Throws a StatusError 400 or 422.
+ * their type says so, and directives can replace, delete, order and retain values. Throws a StatusError 400, 413 or 422.
  * https://kubernetes.io/docs/tasks/manage-kubernetes-objects/update-api-object-kubectl-patch/
  */
 export function applyStrategicMergePatch(document: JsonObject, patch: unknown, schema: PatchSchema): JsonObject {
@@ -25,7 +26,7 @@ export function applyStrategicMergePatch(document: JsonObject, patch: unknown, s
     const message = `json: cannot unmarshal ${jsonKind(patch)} into Go value of type map[string]interface {}`;
     throw statusErrors.badRequest(message);
   }
-  return mergeMap(document, patch, schema);
+  return withinPatchLimit(() => mergeMap(document, patch, schema));
 }
 
 function listIn(value: JsonValue | undefined, what: string): List {
@@ -43,21 +44,26 @@ function isDirectiveElement(item: JsonValue): boolean {
  */
 function serverOrder(existing: List, patched: List, mergeKey: string | undefined): List {
   if (mergeKey === undefined) return existing;
-  const keysOf = (items: List): Set<string> => new Set(items.map((item) => formatJson(identityOf(item, mergeKey))));
   const directives = patched.filter(isDirectiveElement);
-  const gone = keysOf(directives.filter((item) => isJsonObject(item) && item[patchDirective] === 'delete'));
-  const kept = existing.filter((item) => !gone.has(formatJson(identityOf(item, mergeKey))));
-  const known = keysOf(kept);
-  const fresh = patched.filter(
-    (item) => !isDirectiveElement(item) && !known.has(formatJson(identityOf(item, mergeKey))),
+  const gone = positionsOf(
+    directives.filter((item) => isJsonObject(item) && item[patchDirective] === 'delete'),
+    mergeKey,
   );
+  const kept = existing.filter((item) => !gone.has(keyText(item, mergeKey)));
+  const known = positionsOf(kept, mergeKey);
+  const fresh = patched.filter((item) => !isDirectiveElement(item) && !known.has(keyText(item, mergeKey)));
   return [...kept, ...fresh].slice(0, existing.length);
 }
 
 /** Handles `$setElementOrder/NAME`: merges the list NAME and sorts it in that order. Undefined if there is no list. */
-function mergeOrdered(original: JsonObject, patch: JsonObject, name: string, field: FieldSchema): List | undefined {
+function mergeOrdered(
+  old: JsonValue | undefined,
+  patch: JsonObject,
+  name: string,
+  field: FieldSchema,
+): List | undefined {
   const order = listIn(patch[orderPrefix + name], 'setElementOrder list');
-  const [existing, patched] = [getOwn(original, name), getOwn(patch, name)].map((list) =>
+  const [existing, patched] = [old, getOwn(patch, name)].map((list) =>
     list === undefined ? undefined : listIn(list, 'setElementOrder list'),
   );
   const key = field.mergeKey;
@@ -91,8 +97,8 @@ function mergeField(old: JsonValue | undefined, value: JsonValue, field: FieldSc
 }
 
 function deleteFromList(old: JsonValue | undefined, gone: JsonValue): JsonValue | undefined {
-  const values = listIn(gone, 'primitive list');
-  return Array.isArray(old) ? old.filter((item) => !values.some((value) => equalJson(value, item))) : old;
+  const values = positionsOf(listIn(gone, 'primitive list'), undefined);
+  return Array.isArray(old) ? old.filter((item) => !values.has(keyText(item, undefined))) : old;
 }
 
 /** The result of a `$patch` directive that replaces or deletes the map; undefined if the patch has none. */
@@ -108,6 +114,7 @@ function mergeMap(original: JsonObject, patch: JsonObject, schema: PatchSchema):
   const whole = replaced(patch);
   if (whole) return whole;
   const result = new Map(Object.entries(retainKeys(original, patch)));
+  countSteps(result.size);
   const put = (name: string, value: JsonValue | undefined): void => {
     if (value === undefined) result.delete(name);
     else result.set(name, value);
@@ -117,8 +124,7 @@ function mergeMap(original: JsonObject, patch: JsonObject, schema: PatchSchema):
     names.filter((key) => key.startsWith(orderPrefix)).map((key) => key.slice(orderPrefix.length)),
   );
   for (const name of ordered) {
-    const known = Object.fromEntries(result);
-    const list = mergeOrdered(known, patch, name, schema.field(name));
+    const list = mergeOrdered(result.get(name), patch, name, schema.field(name));
     if (list) put(name, list);
   }
   for (const name of names) {

@@ -1,3 +1,4 @@
+import { ReportLimit } from '@trireme/schema';
 import { aggregateFieldErrors, type FieldError, fieldErrors } from '../errors/field-error.ts';
 import { type FieldPath, fieldPath } from '../errors/field-path.ts';
 import { labelValueErrors, qualifiedNameErrors } from '../meta/names.ts';
@@ -67,9 +68,12 @@ export function createRequirement(
   const path = fieldPath('values');
   const keyError = labelKeyError(key, 'key');
   const errors = [...(keyError ? [keyError] : []), ...valueErrors(operator, values, path)];
+  const limit = new ReportLimit();
   for (const [i, value] of values.entries()) {
     const messages = labelValueErrors(value);
-    if (messages.length > 0) errors.push(fieldErrors.invalid(path.index(i).key(key), value, messages.join('; ')));
+    if (messages.length === 0 || limit.isReached) continue;
+    limit.count([key, ...messages]);
+    errors.push(fieldErrors.invalid(path.index(i).key(key), value, messages.join('; ')));
   }
   return errors.length > 0 ? { error: aggregateFieldErrors(errors) } : { requirement: { key, operator, values } };
 }

@@ -2,6 +2,7 @@ import { CodedError } from '@trireme/base';
 import type { JsonPath } from '../json/json-path.ts';
 import { formatJsonPath } from '../json/json-path.ts';
 import { quoteGo } from '../json/quote.ts';
+import { ReportLimit } from '../report-limit.ts';
 import { conversionError, type GoKind, isNumber, jsonKind } from './go-kind.ts';
 
 /**
@@ -34,6 +35,7 @@ export class DecodeContext {
   /** For each step of `path`: the Go struct that owns the field, or '' for map keys and indices. */
   private readonly owners: string[] = [];
   private readonly inMemory: boolean;
+  private readonly limit = new ReportLimit();
   private silent = 0;
 
   constructor({ canonicalQuantity, inMemory = false }: ContextOptions = {}) {
@@ -60,12 +62,18 @@ export class DecodeContext {
   }
 
   unknown(key: string): void {
-    if (this.silent === 0) this.report('unknown', [...this.path, key]);
+    if (this.silent === 0 && !this.isFull) this.report('unknown', [...this.path, key]);
   }
 
   report(what: 'unknown' | 'duplicate', path: JsonPath): void {
+    if (this.isFull) return;
+    this.limit.count(path);
     const text = `${what} field ${quoteGo(formatJsonPath(path))}`;
-    if (this.strictErrors.size < maxStrictErrors && !this.strictErrors.has(text)) this.strictErrors.set(text, path);
+    if (!this.strictErrors.has(text)) this.strictErrors.set(text, path);
+  }
+
+  private get isFull(): boolean {
+    return this.strictErrors.size >= maxStrictErrors || this.limit.isReached;
   }
 
   /** Throws Go's type error for the current value. */

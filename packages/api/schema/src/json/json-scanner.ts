@@ -1,4 +1,5 @@
 import { CodedError, getOwn } from '@trireme/base';
+import { ReportLimit } from '../report-limit.ts';
 import type { JsonPath } from './json-path.ts';
 import { quoteGoCharacter } from './quote.ts';
 
@@ -17,7 +18,7 @@ export class JsonSyntaxError extends CodedError<'bad-json'> {
  */
 export function scanJson(text: string, maxDepth: number): readonly JsonPath[] {
   const scanner = new Scanner(text, maxDepth);
-  scanner.value([], 'looking for beginning of value');
+  scanner.value('looking for beginning of value');
   scanner.end();
   return scanner.duplicates;
 }
@@ -26,6 +27,8 @@ const literals: Readonly<Record<string, string>> = { t: 'true', f: 'false', n: '
 
 class Scanner {
   readonly duplicates: JsonPath[] = [];
+  private readonly limit = new ReportLimit();
+  private readonly path: (string | number)[] = [];
   private at = 0;
   private depth = 0;
   private readonly text: string;
@@ -36,10 +39,10 @@ class Scanner {
     this.maxDepth = maxDepth;
   }
 
-  value(path: JsonPath, expectation: string): void {
+  value(expectation: string): void {
     const character = this.skipSpace();
-    if (character === '{') this.object(path);
-    else if (character === '[') this.array(path);
+    if (character === '{') this.object();
+    else if (character === '[') this.array();
     else if (character === '"') this.string();
     else if (/[-0-9]/.test(character)) this.number();
     else if (Object.hasOwn(literals, character)) this.literal(getOwn(literals, character) as string);
@@ -50,18 +53,18 @@ class Scanner {
     if (this.skipSpace() !== '') this.refuse('after top-level value');
   }
 
-  private object(path: JsonPath): void {
+  private object(): void {
     this.enter();
     const seen = new Set<string>();
     let next = this.skipSpace();
     while (next !== '}') {
       if (next !== '"') this.refuse('looking for beginning of object key string');
       const key = this.string();
-      if (seen.has(key)) this.duplicates.push([...path, key]);
+      if (seen.has(key)) this.repeated(key);
       seen.add(key);
       if (this.skipSpace() !== ':') this.refuse('after object key');
       this.at++;
-      this.value([...path, key], 'looking for beginning of value');
+      this.child(key);
       next = this.skipSpace();
       if (next === ',') {
         this.at++;
@@ -72,11 +75,11 @@ class Scanner {
     this.leave();
   }
 
-  private array(path: JsonPath): void {
+  private array(): void {
     this.enter();
     let next = this.skipSpace();
     for (let index = 0; next !== ']'; index++) {
-      this.value([...path, index], 'looking for beginning of value');
+      this.child(index);
       next = this.skipSpace();
       if (next === ',') {
         this.at++;
@@ -85,6 +88,19 @@ class Scanner {
       } else if (next !== ']') this.refuse('after array element');
     }
     this.leave();
+  }
+
+  private child(step: string | number): void {
+    this.path.push(step);
+    this.value('looking for beginning of value');
+    this.path.pop();
+  }
+
+  private repeated(key: string): void {
+    if (this.limit.isReached) return;
+    const path = [...this.path, key];
+    this.limit.count(path);
+    this.duplicates.push(path);
   }
 
   private enter(): void {

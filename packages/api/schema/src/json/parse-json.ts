@@ -3,13 +3,13 @@ import { parseExactJson } from './exact-json.ts';
 import type { JsonPath } from './json-path.ts';
 import { JsonSyntaxError, scanJson } from './json-scanner.ts';
 
+/** The limit for nested objects and lists. Upstream allows 10,000, but our later steps recurse. API types nest a few dozen levels. */
+export const maxJsonDepth = 1000;
+
 export interface ParseJsonOptions {
   /** True: find repeated keys, of which the last one wins. Doubles the cost. */
   readonly findDuplicates?: boolean;
-  /**
-   * The limit for nested objects and lists. Upstream allows 10,000. The default is 1,000, because later steps recurse;
-   * API types nest a few dozen levels.
-   */
+  /** Default: `maxJsonDepth`. */
   readonly maxDepth?: number;
 }
 
@@ -23,7 +23,7 @@ export interface ParsedJson {
  * decoder if the text is not JSON.
  */
 export function parseJson(input: Bytes | string, options: ParseJsonOptions = {}): ParsedJson {
-  const { findDuplicates = false, maxDepth = 1000 } = options;
+  const { findDuplicates = false, maxDepth = maxJsonDepth } = options;
   const text = withoutLoneSurrogates(typeof input === 'string' ? input : fromUtf8(input).replace(/^\ufeff/, ''));
   const shape = findDuplicates || text.length > 2 * maxDepth ? shapeOf(text) : undefined;
   if (shape && shape.depth > maxDepth) scanJson(text, maxDepth);

@@ -1,8 +1,8 @@
-import type { JsonValue } from '@trireme/base';
 import { compilePerTable } from '../compile-per-table.ts';
 import type { FieldType, TypeExpr, TypeTable } from '../type-table.ts';
 import { createMessagePlan, type FieldPlan, type MessagePlan, messageCodec } from './message-plan.ts';
 import {
+  type DecodeRaw,
   intOrStringCodec,
   jsonOfBytes,
   quantityCodec,
@@ -13,12 +13,14 @@ import {
 } from './special-codecs.ts';
 import { scalarCodecs, type ValueCodec } from './value-codec.ts';
 
-/** Reads the content of a RawExtension: JSON, or an object in protobuf. */
-type DecodeRaw = (table: TypeTable, bytes: Uint8Array) => JsonValue | undefined;
-
-/** Makes the function that gives the protobuf form of a type, compiled on first use. */
-export function createMessagePlans(decodeRaw: DecodeRaw): (table: TypeTable, typeId: string) => MessagePlan {
-  return compilePerTable((table) => plansOfTable(table, (bytes) => decodeRaw(table, bytes)));
+/**
+ * Makes the function that gives the protobuf form of a type, compiled on first use. `decodeRawOf` gives the reader of a
+ * RawExtension, which holds JSON or an object in protobuf.
+ */
+export function createMessagePlans(
+  decodeRawOf: (table: TypeTable) => DecodeRaw,
+): (table: TypeTable, typeId: string) => MessagePlan {
+  return compilePerTable((table) => plansOfTable(table, decodeRawOf(table)));
 }
 
 const meta = 'apimachinery.pkg.apis.meta.v1';
@@ -26,10 +28,7 @@ const apiextensions = 'apiextensions-apiserver.pkg.apis.apiextensions.v1';
 
 type Codecs = (type: TypeExpr) => ValueCodec;
 
-function plansOfTable(
-  table: TypeTable,
-  decodeRaw: (bytes: Uint8Array) => JsonValue | undefined,
-): (typeId: string) => MessagePlan {
+function plansOfTable(table: TypeTable, decodeRaw: DecodeRaw): (typeId: string) => MessagePlan {
   const plans = new Map<string, MessagePlan>();
   const named = new Map<string, ValueCodec>();
   const ofType = (typeId: string): MessagePlan => {
@@ -54,11 +53,7 @@ function plansOfTable(
   return ofType;
 }
 
-function specialCodec(
-  typeId: string,
-  decodeRaw: (bytes: Uint8Array) => JsonValue | undefined,
-  codecOf: Codecs,
-): ValueCodec | undefined {
+function specialCodec(typeId: string, decodeRaw: DecodeRaw, codecOf: Codecs): ValueCodec | undefined {
   const schema = (): ValueCodec => codecOf({ kind: 'named', typeId: `${apiextensions}.JSONSchemaProps` });
   switch (typeId) {
     case 'apimachinery.pkg.api.resource.Quantity':

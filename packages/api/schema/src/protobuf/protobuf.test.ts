@@ -1,4 +1,5 @@
 import { concatBytes, fromUtf8, type JsonObject, type JsonValue, utf8 } from '@trireme/base';
+import { encodeFields, ProtobufError } from '@trireme/base/protobuf';
 import fc from 'fast-check';
 import protobuf from 'protobufjs';
 import { describe, expect, test } from 'vitest';
@@ -229,4 +230,31 @@ test('a raw extension may contain JSON or an object in protobuf', () => {
   const bytes = encodeProtobuf(builtinTypes, inner);
   const message = concatBytes([new Uint8Array([0x12, bytes.length + 2, 0x0a, bytes.length]), bytes]);
   expect(decodeMessage(builtinTypes, 'api.apps.v1.ControllerRevision', message)).toMatchObject({ data: inner });
+});
+
+describe('deep input', () => {
+  const typeMeta = encodeFields([
+    [1, utf8('apps/v1')],
+    [2, utf8('ControllerRevision')],
+  ]);
+  const revisionWith = (raw: Uint8Array): Uint8Array =>
+    concatBytes([
+      utf8('k8s\0'),
+      encodeFields([
+        [1, typeMeta],
+        [2, encodeFields([[2, encodeFields([[1, raw]])]])],
+      ]),
+    ]);
+
+  test('raw JSON has the depth limit of a JSON body', () => {
+    const withDepth = (depth: number): Uint8Array => revisionWith(utf8(`${'['.repeat(depth)}${']'.repeat(depth)}`));
+    expect(decodeProtobuf(builtinTypes, withDepth(999)).value.kind).toBe('ControllerRevision');
+    expect(() => decodeProtobuf(builtinTypes, withDepth(1_000))).toThrow(ProtobufError);
+  });
+
+  test('objects in raw extensions count as nested messages', () => {
+    let bytes: Uint8Array = utf8('{}');
+    for (let i = 0; i < 250; i++) bytes = revisionWith(bytes);
+    expect(() => decodeProtobuf(builtinTypes, bytes)).toThrow('exceeded max depth');
+  });
 });

@@ -15,8 +15,14 @@ export const protobufMagic: Bytes = new Uint8Array([0x6b, 0x38, 0x73, 0x00]);
 /** All encodings share one writer, which keeps its buffer. They are synchronous, so they never overlap. */
 const writer = new ReverseWriter();
 
-const planOf: (table: TypeTable, typeId: string) => MessagePlan = createMessagePlans((table, bytes) =>
-  isProtobuf(bytes) ? decodeProtobuf(table, bytes).value : jsonOfBytes(bytes),
+/** An object in a raw extension takes the stack of several messages. */
+const envelopeDepth = 4;
+
+const planOf: (table: TypeTable, typeId: string) => MessagePlan = createMessagePlans(
+  (table) => (bytes, depth) =>
+    isProtobuf(bytes)
+      ? decodeEnveloped(table, bytes, undefined, depth + envelopeDepth).value
+      : jsonOfBytes(bytes, depth),
 );
 
 function isProtobuf(bytes: Bytes): boolean {
@@ -127,6 +133,10 @@ export interface DecodedProtobuf {
 
 /** Decodes an object in its envelope. `typeId` overrides the envelope's kind, as for DeleteOptions. */
 export function decodeProtobuf(table: TypeTable, bytes: Bytes, typeId?: string): DecodedProtobuf {
+  return decodeEnveloped(table, bytes, typeId, 0);
+}
+
+function decodeEnveloped(table: TypeTable, bytes: Bytes, typeId: string | undefined, depth: number): DecodedProtobuf {
   const { apiVersion, kind, raw } = readProtobufEnvelope(bytes);
   if (typeId === undefined && kind === '') {
     throw new ProtobufError(`Object 'Kind' is missing in 'runtime.TypeMeta{APIVersion:"${apiVersion}", Kind:""}'`);
@@ -135,5 +145,7 @@ export function decodeProtobuf(table: TypeTable, bytes: Bytes, typeId?: string):
   const header: Record<string, JsonValue> = {};
   if (kind !== '') header.kind = kind;
   if (apiVersion !== '') header.apiVersion = apiVersion;
-  return { typeId: known, value: readMessage(planOf(table, known), new Reader(raw), header) };
+  const reader = new Reader(raw);
+  reader.depth = depth;
+  return { typeId: known, value: readMessage(planOf(table, known), reader, header) };
 }

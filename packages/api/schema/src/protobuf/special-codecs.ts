@@ -1,6 +1,7 @@
-import { fromUtf8, type JsonValue, utf8 } from '@trireme/base';
+import { type JsonValue, utf8 } from '@trireme/base';
 import { ProtobufError, type Reader, type ReverseWriter } from '@trireme/base/protobuf';
-import { formatJson, parseExactJson } from '../json/exact-json.ts';
+import { formatJson } from '../json/exact-json.ts';
+import { maxJsonDepth, parseJson } from '../json/parse-json.ts';
 import { int32Codec, textCodec, type ValueCodec, writeText } from './value-codec.ts';
 
 /** Writes a message with its length. The length comes last, because the writer works backwards. */
@@ -109,11 +110,14 @@ function escapeCharacter(character: string): string {
   return `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`;
 }
 
+/** Reads the bytes of a raw value. `depth` counts the messages around it. */
+export type DecodeRaw = (bytes: Uint8Array, depth: number) => JsonValue | undefined;
+
 /**
  * JSON text within a message: RawExtension, FieldsV1, and free values in a JSON schema. It has Go's escapes, because
  * upstream's controllers compare the bytes.
  */
-export function rawJsonCodec(decodeRaw: (bytes: Uint8Array) => JsonValue | undefined): ValueCodec {
+export function rawJsonCodec(decodeRaw: DecodeRaw): ValueCodec {
   return {
     wireType: 2,
     write: (writer, value) =>
@@ -127,7 +131,7 @@ export function rawJsonCodec(decodeRaw: (bytes: Uint8Array) => JsonValue | undef
       let value: JsonValue | undefined;
       readFields(reader, (number) => {
         if (number !== 1) return false;
-        value = decodeRaw(reader.bytes());
+        value = decodeRaw(reader.bytes(), reader.depth);
         return true;
       });
       return value;
@@ -135,10 +139,10 @@ export function rawJsonCodec(decodeRaw: (bytes: Uint8Array) => JsonValue | undef
   };
 }
 
-export function jsonOfBytes(bytes: Uint8Array): JsonValue | undefined {
+export function jsonOfBytes(bytes: Uint8Array, depth: number): JsonValue | undefined {
   if (bytes.length === 0) return undefined;
   try {
-    return parseExactJson(fromUtf8(bytes));
+    return parseJson(bytes, { maxDepth: maxJsonDepth - depth }).value;
   } catch (error) {
     throw new ProtobufError('proto: a raw extension holds what is not JSON', { cause: error });
   }

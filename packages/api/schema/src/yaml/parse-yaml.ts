@@ -2,8 +2,9 @@ import { type Bytes, fromBase64, fromUtf8, isJsonObject, type JsonValue } from '
 import { type Alias, type Document, isAlias, isMap, isScalar, isSeq, LineCounter, type Node, type Scalar } from 'yaml';
 import { exactInteger } from '../json/exact-json.ts';
 import type { JsonPath } from '../json/json-path.ts';
-import { type ParsedJson, parseJson } from '../json/parse-json.ts';
+import { maxJsonDepth, type ParsedJson, parseJson } from '../json/parse-json.ts';
 import { quoteGo } from '../json/quote.ts';
+import { ReportLimit } from '../report-limit.ts';
 import { composeDocuments, yamlProblemOf } from './compose-documents.ts';
 import { checkYamlCharacters, readYamlText } from './read-text.ts';
 import { YamlSyntaxError } from './yaml-syntax-error.ts';
@@ -16,7 +17,6 @@ for (const word of ['n', 'N', 'no', 'No', 'NO', 'false', 'False', 'FALSE', 'off'
 const integer = /^[-+]?(?:0|[1-9]\d*|0x[0-9a-f]+|0o?[0-7]+|0b[01]+)$/i;
 const float = /^[-+]?(?:\.\d+|\d+(?:\.\d*)?)(?:[eE][-+]?\d+)?$/;
 
-const maxDepth = 1000;
 /** Limits the nodes that aliases expand to: without a limit, a small text could exhaust the memory. */
 const maxAliasedValues = 100_000;
 
@@ -39,7 +39,7 @@ export function parseYaml(input: Bytes | string): ParsedYaml {
 
 function tryJson(text: string): ParsedJson | undefined {
   try {
-    return parseJson(text, { findDuplicates: true, maxDepth });
+    return parseJson(text, { findDuplicates: true });
   } catch {
     return undefined;
   }
@@ -99,6 +99,7 @@ class Conversion {
   private readonly duplicates: JsonPath[] = [];
   private readonly path: (string | number)[] = [];
   private readonly repeatedKeys: string[] = [];
+  private readonly limit = new ReportLimit();
   private readonly document: Document.Parsed;
   private readonly source: Source;
   /** The value of each anchor so far. A later anchor of the same name replaces it. */
@@ -133,7 +134,7 @@ class Conversion {
     if (this.expanding.size > 0 && ++this.aliasedValues > maxAliasedValues) {
       throw this.errorAt(node, 'document contains excessive aliasing');
     }
-    if (this.path.length > maxDepth) throw this.errorAt(node, 'exceeded max depth');
+    if (this.path.length > maxJsonDepth) throw this.errorAt(node, 'exceeded max depth');
     if (isAlias(node)) return this.expand(node);
     if ((isScalar(node) || isSeq(node) || isMap(node)) && node.anchor !== undefined)
       this.anchors.set(node.anchor, node);
@@ -189,6 +190,8 @@ class Conversion {
   }
 
   private reportRepeated(key: string, keyNode: unknown, valueNode: unknown): void {
+    if (this.limit.isReached) return;
+    this.limit.count(this.path);
     this.duplicates.push([...this.path]);
     const shown = typeof this.convert(keyNode) === 'string' ? quoteGo(key) : key;
     this.repeatedKeys.push(`line ${this.lineOf(valueNode ?? keyNode)}: key ${shown} already set in map`);

@@ -22,8 +22,9 @@ export class Reader {
   at = 0;
   /** The end of the current message: inside `nested`, that of the nested message. */
   end = 0;
+  /** The number of messages around the current one. Set it for a message that was read as bytes from another. */
+  depth = 0;
   private readonly buffer: Bytes;
-  private depth = 0;
 
   /** Reads the message between two offsets of the buffer. */
   constructor(buffer: Bytes, at = 0, end = buffer.length) {
