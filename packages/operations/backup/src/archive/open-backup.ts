@@ -1,6 +1,6 @@
 import { type FileHandle, mkdtemp, open, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { type Bytes, CodedError, fromUtf8, hasCode, messageOf } from '@trireme/base';
+import { type Bytes, CodedError, fromUtf8, hasCode, isJsonObject, messageOf } from '@trireme/base';
 import { upgradeSecrets } from '@trireme/membership';
 import type { BackupContents, Passphrase, SettingsFile } from '@trireme/server';
 import type { OpenedSnapshot } from '@trireme/store';
@@ -135,7 +135,21 @@ export async function readEntries(
   await Promise.all([read(), tar.pipeTo(writable)]);
   if (!manifest || !secrets) throw foreign;
   const { formatVersion: _, ...settings } = manifest;
-  return { ...settings, secrets, files };
+  return checkParts({ ...settings, secrets, files });
+}
+
+/** A user can unpack a backup with age and tar, edit it, and pack it again. A restore must not find a gap halfway. */
+function checkParts(contents: BackupContents): BackupContents {
+  const { clusterName, memberName, network, flags, keyServices, secrets } = contents;
+  const parts = {
+    names: typeof clusterName === 'string' && typeof memberName === 'string',
+    settings: isJsonObject(network) && isJsonObject(flags) && Array.isArray(keyServices),
+    keys:
+      isJsonObject(secrets.ca) && isJsonObject(secrets.peerCa) && typeof secrets.encryptionKey?.current === 'string',
+  };
+  const [missing] = Object.entries(parts).find(([, isThere]) => !isThere) ?? [];
+  if (missing) throw new Error(`it lacks its ${missing}`);
+  return contents;
 }
 
 function checkVersion(file: string, manifest: Manifest): Manifest {

@@ -1,6 +1,6 @@
 import { registryPrefix, writeKeyRecord } from '@trireme/apiserver';
-import { type Bytes, emptyBytes, equalBytes, fromUtf8, utf8 } from '@trireme/base';
-import { Reader } from '@trireme/base/protobuf';
+import { type Bytes, CodedError, emptyBytes, equalBytes, fromUtf8, utf8 } from '@trireme/base';
+import { ProtobufError, Reader } from '@trireme/base/protobuf';
 import type { ClusterSettings } from '@trireme/membership';
 import { settingsKey } from '@trireme/membership/host';
 import type { OpenedSnapshot } from '@trireme/store';
@@ -10,8 +10,16 @@ import type { SnapshotRecords } from './restore-request.ts';
 const ownNamespace = utf8(`${registryPrefix}core/namespaces/kube-system`);
 const upstreamNamespace = utf8('/registry/namespaces/kube-system');
 
-/** Reads all keys of the snapshot once. */
-export async function recordsOfSnapshot(snapshot: OpenedSnapshot): Promise<SnapshotRecords> {
+/** Reads all keys of the snapshot once. Throws 'damaged'. */
+export function recordsOfSnapshot(snapshot: OpenedSnapshot): Promise<SnapshotRecords> {
+  return readRecords(snapshot).catch((cause: unknown) => {
+    if (!(cause instanceof ProtobufError || cause instanceof SyntaxError)) throw cause;
+    const message = 'read the snapshot: a record in it cannot be read. The file is damaged; take another copy.';
+    throw new CodedError('damaged', message, { cause });
+  });
+}
+
+async function readRecords(snapshot: OpenedSnapshot): Promise<SnapshotRecords> {
   const wanted = [writeKeyRecord, settingsKey, ownNamespace, upstreamNamespace];
   const newest = new Map<Bytes, string>();
   // The versions of all keys, the newest last.

@@ -14,6 +14,7 @@ import {
   ownBuckets,
   readArchived,
   readVersion,
+  SnapshotFileError,
 } from '../snapshot-file/index.ts';
 import type { OpenedSnapshot } from './open-snapshot.ts';
 import { oldestRevision, type PointInTime, resolvePoint } from './point-in-time.ts';
@@ -106,7 +107,12 @@ export async function restoreSnapshot(
     );
   const { log } = await openLog(deps);
   try {
-    const { generation, versions, leases } = await storeVersions(checkpoints, snapshot, restoredRevision);
+    const { generation, versions, leases } = await storeVersions(
+      checkpoints,
+      snapshot,
+      restoredRevision,
+      compactRevision,
+    );
     await checkpoints.commit({
       generation,
       meta: newMeta(
@@ -135,6 +141,7 @@ async function storeVersions(
   checkpoints: Checkpoints,
   snapshot: OpenedSnapshot,
   revision: number,
+  compactRevision: number,
 ): Promise<{ readonly generation: number; readonly versions: number; readonly leases: readonly EtcdLease[] }> {
   const generation = checkpoints.generation + 1;
   // Delete the records of an earlier, failed attempt.
@@ -143,7 +150,10 @@ async function storeVersions(
   let versions = 0;
   let batch: NamedRecord[] = [];
   let bytes = 0;
+  // A member does not start unless each revision after the compaction has a version. These come in order.
+  let due = Math.max(compactRevision, 1) + 1;
   for await (const version of versionsAt(snapshot, revision)) {
+    if (version.revision === due) due += 1;
     leases.see(version.lease);
     const record = toRecord(version);
     versions += 1;
@@ -154,6 +164,11 @@ async function storeVersions(
     batch = [];
     bytes = 0;
   }
+  if (due <= revision)
+    throw new SnapshotFileError(
+      'damaged',
+      `restore the snapshot: it lacks the changes of revision ${due}. The file is damaged; take another copy.`,
+    );
   await checkpoints.put(generation, batch);
   return { generation, versions, leases: leases.all };
 }

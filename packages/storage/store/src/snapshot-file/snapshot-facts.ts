@@ -230,7 +230,7 @@ export function createFactsReader(): {
       }
       if (bucket === ownBuckets.marks) {
         const revision = decodeUint64(key);
-        const unixMs = decodeUint64(value);
+        const unixMs = decodeTime(value);
         if (revision === undefined || unixMs === undefined) return false;
         marks.push({ revision, unixMs });
         return true;
@@ -243,7 +243,8 @@ export function createFactsReader(): {
         compactRevision = Math.max(compactRevision, compacted?.revision ?? 0);
         return compacted !== undefined;
       }
-      const number = name === ownKeys.clusterId ? 0 : decodeUint64(value);
+      const decode = name === ownKeys.takenAt ? decodeTime : decodeUint64;
+      const number = name === ownKeys.clusterId ? 0 : decode(value);
       if (number === undefined || (name === ownKeys.format && number > ownFormat)) return false;
       own.set(name, number);
       return true;
@@ -257,6 +258,14 @@ export function createFactsReader(): {
       takenAtMs: own.get(ownKeys.takenAt),
     }),
   };
+}
+
+/** The last time that a `Date` can hold and print. */
+const lastUnixMs = 8.64e15;
+
+function decodeTime(bytes: Bytes): number | undefined {
+  const unixMs = decodeUint64(bytes);
+  return unixMs !== undefined && unixMs <= lastUnixMs ? unixMs : undefined;
 }
 
 function takeNamed<Value>(into: Map<string, Value>, key: Bytes, value: Value | undefined): boolean {

@@ -182,6 +182,23 @@ describe('restore', () => {
     expect(Math.max(...batches)).toBeLessThan(2_500_000);
   });
 
+  it.each([
+    ['in the middle', [2, 4], 4],
+    ['at the end', [2], 3],
+  ])('refuses a snapshot that lacks a revision %s, since no member would start', async (_, revisions, revision) => {
+    const file = await fileOf(
+      createMemoryCopy(
+        revisions.map((each) => putVersion('a', each)),
+        { revision },
+      ),
+    );
+    await expect(restoreTo(new World(), [machine(1)], file)).rejects.toThrow('lacks the changes of revision 3');
+  });
+
+  it('refuses a snapshot with a time that no clock has', async () => {
+    await expect(openSnapshot(sourceOf(await fileOf(history, 9e15)))).rejects.toMatchObject({ code: 'damaged' });
+  });
+
   it('refuses a directory that contains a state', async () => {
     const world = new World();
     const machines = [machine(1)];
