@@ -62,6 +62,8 @@ export interface BackupHealth {
   readonly repository?:
     | { readonly sinceMs: number; readonly rehearsedMs: number; readonly rehearsalDueMs: number }
     | undefined;
+  /** The member has just started, and the repository has not answered or failed yet. */
+  readonly isUnchecked?: true | undefined;
   /** What is wrong now. The steps are save, open, copy, owner, flags, rehearse and rotate. */
   readonly problems?: readonly { readonly step: string; readonly cause: string }[] | undefined;
 }
@@ -133,6 +135,7 @@ function backupOf({ all, value }: Scrape): BackupHealth | undefined {
     intervalMs,
     lastMs: timeOf('last_success') ?? 0,
     lastCopyMs: timeOf('last_copy'),
+    ...(value('trireme_backup_repository_unchecked') === 1 && { isUnchecked: true }),
     failedSaves: failures('save'),
     failedCopies: failures('copy'),
     repository: sinceMs === undefined ? undefined : { sinceMs, rehearsedMs, rehearsalDueMs },

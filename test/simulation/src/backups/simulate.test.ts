@@ -2,12 +2,14 @@ import { describe, expect, it } from 'vitest';
 import { runSeeds } from '../run/run-seeds.ts';
 import { describeSummary, summarize } from '../run/summary.ts';
 
+/** Each has found a fault of the product. */
+const further = [1166, 4611];
 const seeds = Math.ceil(Number(process.env.TRIREME_SEEDS ?? 80) / 8);
 
 describe('backups under faults', () => {
   it(`keep their guarantees in ${seeds} seeds`, async ({ signal }) => {
     const startedMs = performance.now();
-    const tally = await runSeeds({ subject: 'backups', from: 1, seeds, workers: 1, signal });
+    const tally = await runSeeds({ subject: 'backups', from: 1, seeds, further, workers: 1, signal });
     const again = (seed: number): string => `npm run simulate -- backups --seed ${seed} --trace`;
     const text = describeSummary(summarize(tally, []), (performance.now() - startedMs) / 1000, again);
     console.log(text);

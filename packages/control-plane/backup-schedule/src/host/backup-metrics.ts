@@ -34,6 +34,12 @@ export function addBackupMetrics(metrics: Metrics, intervalMs: number, report: (
     'When the next rehearsal is due.',
     ({ repository }) => repository?.rehearsalDueMs,
   );
+  metrics.reading(
+    'trireme_backup_repository_unchecked',
+    '1 until the repository has first answered or failed.',
+    'gauge',
+    () => (report().repository?.isUnchecked ? [[1]] : []),
+  );
   metrics.reading('trireme_backup_failures_total', 'Scheduled backups and copies that failed.', 'counter', () =>
     Object.entries(report().failures).map(([step, count]): Reading => [count, { step }]),
   );

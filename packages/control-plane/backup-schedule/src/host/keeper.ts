@@ -31,6 +31,8 @@ export interface BackupReport {
   readonly repository:
     | {
         readonly sinceMs: number;
+        /** The first attempt since the start to open it has not ended. */
+        readonly isUnchecked: boolean;
         readonly copiedMs: number | undefined;
         readonly rehearsal: RehearsalRecord | undefined;
         readonly rehearsalDueMs: number;
@@ -47,6 +49,7 @@ interface Schedule {
   /** The setup and the store's id at the last turn, as JSON. */
   setup: string;
   isOpen: boolean;
+  wasOpen?: true;
 }
 
 /** After the start and after a failure. A server that crashes again and again then does not replace its good backups. */
@@ -109,7 +112,7 @@ function rehearsalOf({ rehearsal, time }: MemberBackups, repository: NonNullable
   return { rehearsal: last, rehearsalDueMs: rehearsalDueMs(last, repository.sinceMs, time.now()) };
 }
 
-function reportOf(backups: MemberBackups, { failures }: Schedule): BackupReport {
+function reportOf(backups: MemberBackups, { failures, wasOpen }: Schedule): BackupReport {
   const setup = backups.inForce();
   const { repository } = setup;
   return {
@@ -119,6 +122,7 @@ function reportOf(backups: MemberBackups, { failures }: Schedule): BackupReport 
     isRotating: setup.retiring !== undefined,
     repository: repository && {
       sinceMs: repository.sinceMs,
+      isUnchecked: !wasOpen && !backups.problems.has('open'),
       copiedMs: copiedMs(backups, setup),
       ...rehearsalOf(backups, repository),
     },
@@ -169,6 +173,7 @@ async function takeStep(backups: MemberBackups, schedule: Schedule, signal: Abor
       schedule.isOpen = false;
       await checkRepository(backups, signal);
       schedule.isOpen = true;
+      schedule.wasOpen = true;
       notBeforeMs.open = time.monotonic() + openEveryMs.whileOpen;
     } else await { save, copy, rehearse }[type](backups, signal);
   } catch (error) {

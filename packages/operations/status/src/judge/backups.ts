@@ -22,7 +22,12 @@ export const checkBackups: Check = ({ members }, nowMs) => {
   );
   if (reporting.length === 0) return measured.length > 0 ? unmeasured('Backups: no member reports them.') : [];
 
-  return [...checkProblems(reporting), ...checkSchedule(reporting), ...checkRehearsal(reporting)];
+  const withRepository = reporting.filter(({ repository }) => repository);
+  const unchecked =
+    withRepository.length > 0 && withRepository.every(({ isUnchecked }) => isUnchecked)
+      ? unmeasured('The repository (it has not answered since the start of the servers).')
+      : [];
+  return [...unchecked, ...checkProblems(reporting), ...checkSchedule(reporting), ...checkRehearsal(reporting)];
 };
 
 const causeOf = ({ problems = [] }: Reporting, wanted: string): string | undefined =>

@@ -74,6 +74,12 @@ it.each<[string, ClusterFacts, string, RegExp?]>([
   ['an only server after a pause', cluster([paused(dayMs / 2)]), 'healthy', /no writes from .* from a snapshot/],
   ['an only server long after a pause', cluster([paused(2 * dayMs)]), 'healthy', /^[^\n]*one member[^\n]*$/],
   ['one of three after a pause', third(paused(0)), 'healthy'],
+  [
+    'a repository that has not answered since the start',
+    all({ health: { backup: { ...backup, lastCopyMs: nowMs, repository, isUnchecked: true } } }),
+    'partly-measured',
+    /not answered since the start/,
+  ],
   ['a learner', cluster([{}, { isLearner: true }]), 'healthy', /one member.*\n.*without a vote: s2/],
   ['two members', cluster([{}, {}]), 'at-risk', /Add a third/],
   ['one of three down', third(silent, 's3'), 'at-risk', /s3. One more failure costs the majority/],
