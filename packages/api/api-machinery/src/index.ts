@@ -135,5 +135,6 @@ export {
   selectorOf,
   selectorOfLabels,
   validateLabelSelector,
+  validateOperands,
 } from './selectors/label-selector.ts';
 export type { LabelOperator, Labels } from './selectors/requirement.ts';

@@ -91,3 +91,8 @@ export function* mustBePort(
   const messages = typeof port === 'string' ? rules.name(port) : rules.number(port ?? 0);
   for (const message of messages) yield fieldErrors.invalid(path, port ?? 0, message);
 }
+
+/** A list of at most `max` items. */
+export function* mustHaveAtMost(path: FieldPath, items: readonly unknown[], max: number): Findings {
+  if (items.length > max) yield fieldErrors.tooMany(path, items.length, max);
+}

@@ -43,3 +43,4 @@ export { systemPriorityClasses } from './scheduling/priority-class/kind.ts';
 export { standardStorageClass } from './storage/storage-class/standard-class.ts';
 export { unstableKinds } from './unstable-versions/unstable-kinds.ts';
 export { noEffectWarning } from './without-effect.ts';
+export { type Write, writeErrors } from './write-errors.ts';

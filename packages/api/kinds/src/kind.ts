@@ -52,7 +52,7 @@ export interface Kind<T extends ApiObject = ApiObject> {
   /** Checks a new object, together with `validate`. */
   validateCreate?(object: T): readonly FieldError[];
   validate(object: T): readonly FieldError[];
-  /** Checks an update, together with `validate`. The rules for metadata are checked elsewhere. */
+  /** Checks an update, together with `validate`. Faults of the stored object may stay: see `writeErrors`. Metadata is checked elsewhere. */
   validateUpdate(object: T, old: T): readonly FieldError[];
   validateStatusUpdate?(object: T, old: T): readonly FieldError[];
   /** Texts for the Warning header of the response. */

@@ -3,6 +3,8 @@ import { cloneJson } from '@trireme/base';
 import type { ApiObject } from '@trireme/schema';
 import type { Kind } from '../src/kind.ts';
 import { cellsAt } from '../src/row.ts';
+import type { Write } from '../src/write-errors.ts';
+import { writeErrors } from '../src/write-errors.ts';
 
 /** A path in an object and its new value: ['spec/containers/0/image', '']. Undefined removes the field. */
 export type Change = readonly [pointer: string, value: unknown];
@@ -30,7 +32,7 @@ export function withChanges<T extends ApiObject>(object: T, changes: readonly Ch
 export function createFindings<T extends ApiObject>(kind: Kind<T>, object: T): readonly string[] {
   const filled = kind.defaults(object);
   const prepared = kind.prepareForCreate?.(filled) ?? filled;
-  return [...(kind.validateCreate?.(prepared) ?? []), ...kind.validate(prepared)].map(fieldErrorMessage);
+  return refusalsOf({ kind, object: prepared, old: undefined, subresource: '' });
 }
 
 /** The object as the apiserver stores it after a create. */
@@ -44,7 +46,14 @@ export function updateFindings<T extends ApiObject>(kind: Kind<T>, object: T, ol
   const before = created(kind, old);
   const filled = kind.defaults(object);
   const after = kind.prepareForUpdate?.(filled, before) ?? filled;
-  return [...kind.validate(after), ...kind.validateUpdate(after, before)].map(fieldErrorMessage);
+  return refusalsOf({ kind, object: after, old: before, subresource: '' });
+}
+
+/** The errors that refuse a write. */
+export function refusalsOf<T extends ApiObject>(write: Write<T>): readonly string[] {
+  return writeErrors(write)
+    .filter(({ isRatcheted }) => !isRatcheted)
+    .map(fieldErrorMessage);
 }
 
 /** The cells of a table row by column name. */
@@ -58,3 +67,17 @@ export function selectableFieldsOf<T extends ApiObject>(kind: Kind<T>, object: T
   const fields = Object.entries(kind.selectableFields ?? {});
   return Object.fromEntries(fields.map(([name, read]) => [name, String(read(object) ?? '')]));
 }
+
+/** The errors of writing the changes to a stored object, which may break rules itself. */
+export function changeFindings<T extends ApiObject>(
+  kind: Kind<T>,
+  old: T,
+  subresource: string,
+  changes: readonly Change[],
+): readonly string[] {
+  const stored = kind.defaults(old);
+  return refusalsOf({ kind, object: kind.defaults(withChanges(stored, changes)), old: stored, subresource });
+}
+
+/** The changes of a table row: `{ 'spec/replicas': 2 }`. */
+export type Changes = Readonly<Record<string, unknown>>;

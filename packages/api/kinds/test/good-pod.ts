@@ -31,6 +31,7 @@ export const goodPod: Pod = {
       { name: 'data', emptyDir: {} },
       { name: 'token', projected: { sources: [{ serviceAccountToken: { path: 'token' } }] } },
     ],
+    serviceAccountName: 'default',
     tolerations: [{ operator: 'Exists' }],
     topologySpreadConstraints: [
       {

@@ -25,6 +25,12 @@ describe('a review', () => {
     expect(json).toMatchObject({ code, message: expect.stringContaining(message) });
   });
 
+  it('takes the namespace of a local review from the path', async () => {
+    const spec = { user: 'bob', resourceAttributes: { verb: 'get', resource: 'pods', namespace: 'default' } };
+    const { json } = await test.ask('POST', `${reviews}/namespaces/default/localsubjectaccessreviews`, { spec });
+    expect(json.status).toMatchObject({ allowed: false });
+  });
+
   it("considers the field selector of a node's list", async () => {
     const ask = async (fieldSelector: object) => {
       const resourceAttributes = { verb: 'list', resource: 'pods', fieldSelector };

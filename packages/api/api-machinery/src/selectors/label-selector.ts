@@ -93,23 +93,24 @@ export function formatLabelSelector(object: LabelSelectorObject | undefined): st
   }
 }
 
+/** Two operators of selectors need values, and two take none. Other operators pass. */
+export function validateOperands(operator: string, values: readonly string[], path: FieldPath): readonly FieldError[] {
+  if ((operator === 'In' || operator === 'NotIn') && values.length === 0) {
+    return [fieldErrors.required(path.child('values'), "must be specified when `operator` is 'In' or 'NotIn'")];
+  }
+  if ((operator === 'Exists' || operator === 'DoesNotExist') && values.length > 0) {
+    return [
+      fieldErrors.forbidden(path.child('values'), "may not be specified when `operator` is 'Exists' or 'DoesNotExist'"),
+    ];
+  }
+  return [];
+}
+
 function validateExpression(expression: LabelSelectorRequirement, path: FieldPath): readonly FieldError[] {
   const { key, operator, values = [] } = expression;
-  const errors: FieldError[] = [];
-  if (operator === 'In' || operator === 'NotIn') {
-    if (values.length === 0) {
-      errors.push(fieldErrors.required(path.child('values'), "must be specified when `operator` is 'In' or 'NotIn'"));
-    }
-  } else if (operator === 'Exists' || operator === 'DoesNotExist') {
-    if (values.length > 0) {
-      errors.push(
-        fieldErrors.forbidden(
-          path.child('values'),
-          "may not be specified when `operator` is 'Exists' or 'DoesNotExist'",
-        ),
-      );
-    }
-  } else errors.push(fieldErrors.invalid(path.child('operator'), operator, 'not a valid selector operator'));
+  const errors = [...validateOperands(operator, values, path)];
+  if (!['In', 'NotIn', 'Exists', 'DoesNotExist'].includes(operator))
+    errors.push(fieldErrors.invalid(path.child('operator'), operator, 'not a valid selector operator'));
   for (const message of qualifiedNameErrors(key)) errors.push(fieldErrors.invalid(path.child('key'), key, message));
   for (const [i, value] of values.entries()) {
     for (const message of labelValueErrors(value)) {

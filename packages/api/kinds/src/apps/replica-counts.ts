@@ -6,14 +6,19 @@ interface Counts {
   readonly readyReplicas?: number | undefined;
   readonly availableReplicas?: number | undefined;
   readonly observedGeneration?: number | undefined;
+  readonly terminatingReplicas?: number | undefined;
   readonly collisionCount?: number | undefined;
 }
 
 /** Checks the counts of a status. None may be negative, and none of `parts` may be greater than `replicas`. */
-export function* validateCounts<S extends Counts>(status: S, parts: readonly (keyof S & string)[]): Findings {
+export function* validateCounts<S extends Counts>(
+  status: S,
+  parts: readonly (keyof S & string)[],
+  readyName = 'readyReplicas',
+): Findings {
   const path = fieldPath('status');
   const { replicas = 0, readyReplicas = 0, availableReplicas = 0 } = status;
-  for (const name of ['observedGeneration', 'replicas', ...parts] as const) {
+  for (const name of ['observedGeneration', 'replicas', 'terminatingReplicas', ...parts] as const) {
     yield* mustNotBeNegative(path.child(name), status[name] as number | undefined);
   }
   for (const name of parts) {
@@ -26,7 +31,7 @@ export function* validateCounts<S extends Counts>(status: S, parts: readonly (ke
     yield fieldErrors.invalid(
       path.child('availableReplicas'),
       availableReplicas,
-      'cannot be greater than readyReplicas',
+      `cannot be greater than ${readyName}`,
     );
   }
 }

@@ -6,6 +6,7 @@ import {
   labelValueErrors,
   qualifiedNameErrors,
   validateLabelSelector,
+  validateOperands,
 } from '@trireme/api-machinery';
 import type {
   Affinity,
@@ -16,6 +17,7 @@ import type {
   PodAffinity,
   PodAffinityTerm,
 } from '@trireme/schema/types/core/v1';
+import type { LabelSelector } from '@trireme/schema/types/meta/v1';
 import { type Findings, mustFit } from '../field-rules.ts';
 
 const required = 'requiredDuringSchedulingIgnoredDuringExecution';
@@ -31,16 +33,9 @@ function* validateValues({ operator, values = [] }: NodeSelectorRequirement, pat
   switch (operator) {
     case 'In':
     case 'NotIn':
-      if (values.length === 0) {
-        yield fieldErrors.required(path.child('values'), "must be specified when `operator` is 'In' or 'NotIn'");
-      }
-      return;
     case 'Exists':
     case 'DoesNotExist':
-      if (values.length > 0) {
-        const message = "may not be specified when `operator` is 'Exists' or 'DoesNotExist'";
-        yield fieldErrors.forbidden(path.child('values'), message);
-      }
+      yield* validateOperands(operator, values, path);
       return;
     case 'Gt':
     case 'Lt':
@@ -104,22 +99,42 @@ function* validateNodeAffinity(affinity: NodeAffinity, path: FieldPath): Finding
   }
 }
 
+/** What a term of pod affinity and a topology spread constraint have in common. */
+export interface Keyed {
+  readonly labelSelector?: LabelSelector | undefined;
+  readonly matchLabelKeys?: readonly string[] | undefined;
+  readonly mismatchLabelKeys?: readonly string[] | undefined;
+}
+
+/** Checks the keys of the labels that a new pod adds to the selector. So the selector of a pod has each of them once. */
+export function* validateLabelKeys(term: Keyed, path: FieldPath): Findings {
+  const { labelSelector, matchLabelKeys = [], mismatchLabelKeys = [] } = term;
+  for (const [name, keys] of Object.entries({ matchLabelKeys, mismatchLabelKeys })) {
+    if (labelSelector)
+      for (const [i, key] of keys.entries()) yield* mustFit(qualifiedNameErrors, path.child(name).index(i), key);
+    else if (keys.length > 0)
+      yield fieldErrors.forbidden(path.child(name), 'must not be specified when labelSelector is not set');
+  }
+  const seen = new Set(Object.keys(labelSelector?.matchLabels ?? {}));
+  for (const { key } of labelSelector?.matchExpressions ?? []) {
+    const index = matchLabelKeys.lastIndexOf(key);
+    // Upstream names the term's index and then that of the key.
+    if (index >= 0 && seen.has(key))
+      yield fieldErrors.invalid(path.index(index), key, 'exists in both matchLabelKeys and labelSelector');
+    seen.add(key);
+  }
+  for (const [i, key] of matchLabelKeys.entries()) {
+    if (!mismatchLabelKeys.includes(key)) continue;
+    const message = 'exists in both matchLabelKeys and mismatchLabelKeys';
+    yield fieldErrors.invalid(path.child('matchLabelKeys').index(i), key, message);
+  }
+}
+
 function* validatePodTerm(term: PodAffinityTerm, path: FieldPath): Findings {
   yield* validateLabelSelector(term.labelSelector, path.child('labelSelector'));
   yield* validateLabelSelector(term.namespaceSelector, path.child('namespaceSelector'));
   for (const namespace of term.namespaces ?? []) yield* mustFit(dnsLabelErrors, path.child('namespace'), namespace);
-  for (const name of ['matchLabelKeys', 'mismatchLabelKeys'] as const) {
-    const keys = term[name] ?? [];
-    if (keys.length > 0 && !term.labelSelector) {
-      yield fieldErrors.forbidden(path.child(name), 'must not be specified when labelSelector is not set');
-    }
-    for (const [i, key] of keys.entries()) yield* mustFit(qualifiedNameErrors, path.child(name).index(i), key);
-  }
-  for (const [i, key] of (term.matchLabelKeys ?? []).entries()) {
-    if (!term.mismatchLabelKeys?.includes(key)) continue;
-    const message = 'exists in both matchLabelKeys and mismatchLabelKeys';
-    yield fieldErrors.invalid(path.child('matchLabelKeys').index(i), key, message);
-  }
+  yield* validateLabelKeys(term, path);
   if (!term.topologyKey) yield fieldErrors.required(path.child('topologyKey'), 'can not be empty');
   yield* mustFit(qualifiedNameErrors, path.child('topologyKey'), term.topologyKey ?? '');
 }

@@ -1,6 +1,6 @@
 import { dnsLabelErrors, type FieldPath, fieldErrors, portNameErrors, portNumberErrors } from '@trireme/api-machinery';
 import type { Container, ContainerPort, Volume } from '@trireme/schema/types/core/v1';
-import { type Findings, mustBeOneOf, mustBeOneOfIfSet, mustBeSet, mustBeSetAndFit } from '../field-rules.ts';
+import { type Findings, mustBeOneOf, mustBeSet, mustBeSetAndFit } from '../field-rules.ts';
 import { validateEnv, validateEnvFrom } from './validate-env.ts';
 import { validateDevices, validateMounts } from './validate-mounts.ts';
 import { type ProbeUse, validateLifecycle, validateProbe } from './validate-probe.ts';
@@ -13,6 +13,8 @@ export interface PodFacts {
   readonly claimNames: ReadonlySet<string>;
   readonly graceSeconds: number | undefined;
   readonly restartPolicy: string | undefined;
+  /** False if the pod has a user namespace of its own. */
+  readonly hostUsers: boolean;
   /** False in a pod template. */
   readonly isPod: boolean;
 }
@@ -58,7 +60,7 @@ function* validateResizePolicy(container: Container, facts: PodFacts, path: Fiel
     yield* mustBeOneOf(path, resourceName, ['cpu', 'memory']);
     yield* mustBeOneOf(path, restartPolicy, ['NotRequired', 'RestartContainer']);
     if (facts.restartPolicy === 'Never' && restartPolicy !== 'NotRequired') {
-      yield fieldErrors.invalid(path, restartPolicy, "must be 'NotRequired' when `restartPolicy` is 'Never'");
+      yield fieldErrors.invalid(path, restartPolicy, "must be 'NotRequired' when pod `restartPolicy` is 'Never'");
     }
   }
 }
@@ -79,9 +81,9 @@ export function* validateAnyContainer(container: Container, facts: PodFacts, pat
   yield* mustBeOneOf(path.child('imagePullPolicy'), container.imagePullPolicy, ['Always', 'IfNotPresent', 'Never']);
   yield* validateResources(container.resources ?? {}, facts.claimNames, path.child('resources'));
   yield* validateResizePolicy(container, facts, path.child('resizePolicy'));
-  yield* mustBeOneOfIfSet(path.child('restartPolicy'), container.restartPolicy, ['Always', 'Never', 'OnFailure']);
+
   if (container.securityContext) {
-    yield* validateSecurityContext(container.securityContext, path.child('securityContext'));
+    yield* validateSecurityContext(container.securityContext, facts.hostUsers, path.child('securityContext'));
   }
 }
 

@@ -3,6 +3,7 @@ import { containersOf, isSidecar } from '@trireme/rules/pods';
 import type { Container, EphemeralContainer, PodSpec } from '@trireme/schema/types/core/v1';
 import type { Findings } from '../field-rules.ts';
 import { type PodFacts, probeUses, validateAnyContainer, validateRunning } from './validate-container.ts';
+import { validateRestart } from './validate-restart.ts';
 
 /** Containers that run at the same time cannot use the same host port. */
 function* validateHostPorts(containers: readonly Container[], path: FieldPath): Findings {
@@ -33,6 +34,7 @@ export function* validateContainers(
     if (names.has(container.name)) yield fieldErrors.duplicate(item.child('name'), container.name);
     names.add(container.name);
     yield* validateRunning(container, facts.graceSeconds, item);
+    yield* validateRestart(container, item);
   }
   yield* validateHostPorts(containers, path);
 }
@@ -46,6 +48,7 @@ export function* validateInitContainers(
   for (const [i, container] of containers.entries()) {
     const item = path.index(i);
     yield* validateAnyContainer(container, facts, item);
+    yield* validateRestart(container, item);
     if (names.has(container.name)) yield fieldErrors.duplicate(item.child('name'), container.name);
     else if (container.name) names.add(container.name);
     // Init containers run one after another, so they may use the same host port.
@@ -60,6 +63,11 @@ function* forbidRunning(container: Container, path: FieldPath): Findings {
     if (container[name] !== undefined) {
       yield fieldErrors.forbidden(path.child(name), 'may not be set for init containers without restartPolicy=Always');
     }
+  }
+  for (const [i, { restartPolicy }] of (container.resizePolicy ?? []).entries()) {
+    if (restartPolicy !== 'RestartContainer') continue;
+    const message = "must not be set to 'RestartContainer' for non-sidecar initContainers";
+    yield fieldErrors.invalid(path.child('resizePolicy').index(i).child('restartPolicy'), restartPolicy, message);
   }
 }
 
@@ -91,7 +99,7 @@ export function* validateEphemeralContainers(
         yield fieldErrors.forbidden(item.child(name), 'cannot be set for an Ephemeral Container');
       }
     }
-    if (container.resources?.limits ?? container.resources?.requests) {
+    if (container.resources?.limits ?? container.resources?.requests ?? container.resources?.claims) {
       yield fieldErrors.forbidden(item.child('resources'), 'cannot be set for an Ephemeral Container');
     }
   }

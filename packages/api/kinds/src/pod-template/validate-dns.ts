@@ -1,5 +1,5 @@
 import { dnsSubdomainErrors, type FieldPath, fieldErrors, searchDomainErrors } from '@trireme/api-machinery';
-import type { HostAlias, PodDNSConfig } from '@trireme/schema/types/core/v1';
+import type { HostAlias, PodDNSConfig, PodSpec } from '@trireme/schema/types/core/v1';
 import { type Findings, mustBeSet, mustFit } from '../field-rules.ts';
 import { strictIpErrors } from '../ip-rules.ts';
 
@@ -51,4 +51,17 @@ export function* validateHostAliases(aliases: readonly HostAlias[], path: FieldP
       yield* mustFit(dnsSubdomainErrors, path.index(i).child('hostnames').index(at), hostname);
     }
   }
+}
+
+/** The longest host name of Linux. */
+const maxHostnameLength = 64;
+
+export function* validateHostnameOverride(spec: PodSpec, path: FieldPath): Findings {
+  const { hostnameOverride: name } = spec;
+  if (name === undefined) return;
+  for (const other of ['setHostnameAsFQDN', 'hostNetwork'] as const) {
+    if (spec[other]) yield fieldErrors.forbidden(path, `may not be specified when ${other} is true`);
+  }
+  if (name.length > maxHostnameLength) yield fieldErrors.tooLong(path, maxHostnameLength);
+  yield* mustFit(dnsSubdomainErrors, path, name);
 }

@@ -1,5 +1,7 @@
+import type { FieldError } from '@trireme/api-machinery';
 import {
   configMapKeyErrors,
+  dnsLabelErrors,
   dnsSubdomainErrors,
   type FieldPath,
   fieldErrors,
@@ -11,10 +13,13 @@ import type {
   EnvFromSource,
   EnvVar,
   EnvVarSource,
+  FileKeySelector,
   ObjectFieldSelector,
+  PodSpec,
   ResourceFieldSelector,
 } from '@trireme/schema/types/core/v1';
-import { type Findings, mustBeSet, mustBeSetAndFit, mustFit, mustFitIfSet } from '../field-rules.ts';
+import { type Findings, mustBeSet, mustBeSetAndFit, mustFit, mustFitIfSet, mustNotStepBack } from '../field-rules.ts';
+import { allContainers } from './all-containers.ts';
 
 /** The pod fields that env variables and downwardAPI volumes can read, without those that need a key. */
 const knownFieldPaths: ReadonlySet<string> = new Set([
@@ -59,21 +64,21 @@ const sizeDivisors = ['1', '1k', '1M', '1G', '1T', '1P', '1E', '1Ki', '1Mi', '1G
 
 /** Checks a reference to a field of the pod. `allowed` lists the fields that env variables or volumes support. */
 export function* validateFieldRef(ref: ObjectFieldSelector, path: FieldPath, allowed: readonly string[]): Findings {
-  yield* mustBeSet(path.child('apiVersion'), ref.apiVersion);
-  if (!ref.fieldPath) {
-    yield fieldErrors.required(path.child('fieldPath'));
+  if (!ref.apiVersion || !ref.fieldPath) {
+    yield fieldErrors.required(path.child(ref.apiVersion ? 'fieldPath' : 'apiVersion'));
     return;
   }
-  const subscripted = /^(.+)\['(.*)'\]$/.exec(ref.fieldPath);
-  if (subscripted) {
+  const unconverted = (reason: string): FieldError =>
+    fieldErrors.invalid(path.child('fieldPath'), ref.fieldPath, `error converting fieldPath: ${reason}`);
+  const subscripted = /^(.+?)\['(.*)'\]$/.exec(ref.fieldPath);
+  if (ref.apiVersion !== 'v1') yield unconverted(`unsupported pod version: ${ref.apiVersion}`);
+  else if (subscripted) {
     const [, field = '', key = ''] = subscripted;
-    if (field === 'metadata.annotations') {
-      for (const message of qualifiedNameErrors(key.toLowerCase())) yield fieldErrors.invalid(path, key, message);
-    } else if (field === 'metadata.labels') yield* mustFit(qualifiedNameErrors, path, key);
-    else yield fieldErrors.invalid(path, field, 'does not support subscript');
+    if (field === 'metadata.annotations') yield* mustFit(qualifiedNameErrors, path, key.toLowerCase());
+    else if (field === 'metadata.labels') yield* mustFit(qualifiedNameErrors, path, key);
+    else yield unconverted(`field label does not support subscript: ${ref.fieldPath}`);
   } else if (!knownFieldPaths.has(ref.fieldPath)) {
-    const message = `error converting fieldPath: field label not supported: ${ref.fieldPath}`;
-    yield fieldErrors.invalid(path.child('fieldPath'), ref.fieldPath, message);
+    yield unconverted(`field label not supported: ${ref.fieldPath}`);
   } else if (!allowed.includes(ref.fieldPath)) {
     yield fieldErrors.notSupported(path.child('fieldPath'), ref.fieldPath, allowed);
   }
@@ -112,6 +117,28 @@ function* validateKeyRef(ref: ConfigMapKeySelector, path: FieldPath): Findings {
   yield* mustBeSetAndFit(configMapKeyErrors, path.child('key'), ref.key);
 }
 
+function* validateFileRef({ key, volumeName, path: file = '' }: FileKeySelector, path: FieldPath): Findings {
+  yield* mustBeSetAndFit(relaxedEnvNameErrors, path.child('key'), key);
+  yield* mustBeSetAndFit(dnsLabelErrors, path.child('volumeName'), volumeName);
+  yield* mustBeSet(path.child('path'), file);
+  yield* mustNotStepBack(path.child('path'), file);
+}
+
+/** Files with variables must be in an emptyDir of the pod. */
+export function* validateEnvFileVolumes(spec: PodSpec, path: FieldPath): Findings {
+  for (const [{ env = [] }, item] of allContainers(spec, path)) {
+    for (const [i, { valueFrom }] of env.entries()) {
+      if (!valueFrom?.fileKeyRef) continue;
+      const { volumeName = '' } = valueFrom.fileKeyRef;
+      const field = item.child('env').index(i).child('valueFrom', 'fileKeyRef', 'volumeName');
+      const volume = spec.volumes?.find(({ name }) => name === volumeName);
+      if (!volume) yield fieldErrors.notFound(field, volumeName);
+      else if (!volume.emptyDir)
+        yield fieldErrors.invalid(field, volumeName, 'referenced volume must be of type emptyDir');
+    }
+  }
+}
+
 function* validateValueFrom(env: EnvVar, source: EnvVarSource, path: FieldPath): Findings {
   if (source.fieldRef) yield* validateFieldRef(source.fieldRef, path.child('fieldRef'), envFieldPaths);
   if (source.resourceFieldRef) {
@@ -119,6 +146,7 @@ function* validateValueFrom(env: EnvVar, source: EnvVarSource, path: FieldPath):
   }
   if (source.configMapKeyRef) yield* validateKeyRef(source.configMapKeyRef, path.child('configMapKeyRef'));
   if (source.secretKeyRef) yield* validateKeyRef(source.secretKeyRef, path.child('secretKeyRef'));
+  if (source.fileKeyRef) yield* validateFileRef(source.fileKeyRef, path.child('fileKeyRef'));
   const sources = Object.values(source).filter((value) => value !== undefined).length;
   if (sources === 0) {
     const message =

@@ -12,9 +12,9 @@ import {
   maxInt32,
   mustBeBetween,
   mustBeOneOf,
-  mustBeOneOfIfSet,
   mustBeSetAndFit,
   mustFit,
+  mustFitIfGiven,
   mustFitIfSet,
 } from '../field-rules.ts';
 import { validateAffinity } from './validate-affinity.ts';
@@ -25,11 +25,13 @@ import {
   validateHostNetwork,
   validateInitContainers,
 } from './validate-containers.ts';
-import { validateDnsConfig, validateHostAliases } from './validate-dns.ts';
-import { validateFixedSettings } from './validate-fixed-settings.ts';
-import { validateAmount, validateResources } from './validate-resources.ts';
-import { validateSpreadConstraints, validateTolerations } from './validate-scheduling.ts';
-import { validatePodSecurity } from './validate-security.ts';
+import { validateDnsConfig, validateHostAliases, validateHostnameOverride } from './validate-dns.ts';
+import { validateEnvFileVolumes } from './validate-env.ts';
+import { validateHostProcesses, validateOperatingSystem } from './validate-operating-system.ts';
+import { validatePodResources } from './validate-pod-resources.ts';
+import { validateResources } from './validate-resources.ts';
+import { validatePreemptionPolicy, validateSpreadConstraints, validateTolerations } from './validate-scheduling.ts';
+import { validateNamespaces, validatePodSecurity } from './validate-security.ts';
 import { validateVolumes } from './validate-volume.ts';
 
 /** `isPod` is false in pod templates, which may leave a few fields unset. */
@@ -45,11 +47,8 @@ function* validateGates(spec: PodSpec, path: FieldPath): Findings {
   for (const [i, { name }] of (spec.schedulingGates ?? []).entries()) {
     const field = path.child('schedulingGates').index(i);
     yield* mustFit(qualifiedNameErrors, field, name);
-    if (seen.has(name)) yield fieldErrors.duplicate(field.child('name'), name);
+    if (seen.has(name)) yield fieldErrors.duplicate(field, name);
     seen.add(name);
-  }
-  if (spec.nodeName && (spec.schedulingGates?.length ?? 0) > 0) {
-    yield fieldErrors.forbidden(path.child('nodeName'), 'cannot be set until all schedulingGates have been cleared');
   }
 }
 
@@ -63,12 +62,9 @@ function* validateNames(spec: PodSpec, path: FieldPath): Findings {
   yield* validateTolerations(spec.tolerations ?? [], path.child('tolerations'));
   yield* validateHostAliases(spec.hostAliases ?? [], path.child('hostAliases'));
   yield* mustFitIfSet(dnsSubdomainErrors, path.child('priorityClassName'), spec.priorityClassName);
-  yield* mustFitIfSet(dnsSubdomainErrors, path.child('runtimeClassName'), spec.runtimeClassName);
-  yield* mustBeOneOfIfSet(path.child('preemptionPolicy'), spec.preemptionPolicy, ['PreemptLowerPriority', 'Never']);
-  for (const [name, amount] of Object.entries(spec.overhead ?? {})) {
-    yield* validateAmount(name, amount, path.child('overhead').key(name));
-  }
-  if (spec.os) yield* mustBeOneOf(path.child('os', 'name'), spec.os.name, ['linux', 'windows']);
+  yield* mustFitIfGiven(dnsSubdomainErrors, path.child('runtimeClassName'), spec.runtimeClassName);
+  yield* validatePreemptionPolicy(spec.preemptionPolicy, path.child('preemptionPolicy'));
+  if (spec.overhead) yield* validateResources({ limits: spec.overhead }, new Set(), path.child('overhead'));
 }
 
 /** Checks the device claims, and adds their names to `names`. Containers refer to these names. */
@@ -77,7 +73,7 @@ function* validateResourceClaims(spec: PodSpec, path: FieldPath, names: Set<stri
     const item = path.child('resourceClaims').index(i);
     if (names.has(claim.name)) yield fieldErrors.duplicate(item.child('name'), claim.name);
     else yield* mustBeSetAndFit(dnsLabelErrors, item.child('name'), claim.name);
-    names.add(claim.name);
+    if (claim.name) names.add(claim.name);
     const { resourceClaimName: claimName, resourceClaimTemplateName: templateName } = claim;
     if (claimName !== undefined && templateName !== undefined) {
       const message = 'at most one of `resourceClaimName` or `resourceClaimTemplateName` may be specified';
@@ -86,19 +82,8 @@ function* validateResourceClaims(spec: PodSpec, path: FieldPath, names: Set<stri
       const message = 'must specify one of: `resourceClaimName`, `resourceClaimTemplateName`';
       yield fieldErrors.invalid(item, claim, message);
     }
-    yield* mustFitIfSet(dnsSubdomainErrors, item.child('resourceClaimName'), claimName);
-    yield* mustFitIfSet(dnsSubdomainErrors, item.child('resourceClaimTemplateName'), templateName);
-  }
-}
-
-function* validatePodResources(spec: PodSpec, claimNames: ReadonlySet<string>, path: FieldPath): Findings {
-  if (!spec.resources) return;
-  yield* validateResources(spec.resources, claimNames, path);
-  const names = new Set([...Object.keys(spec.resources.limits ?? {}), ...Object.keys(spec.resources.requests ?? {})]);
-  for (const name of names) {
-    if (name !== 'cpu' && name !== 'memory' && !name.startsWith('hugepages-')) {
-      yield fieldErrors.notSupported(path, name, ['cpu', 'hugepages-', 'memory']);
-    }
+    yield* mustFitIfGiven(dnsSubdomainErrors, item.child('resourceClaimName'), claimName);
+    yield* mustFitIfGiven(dnsSubdomainErrors, item.child('resourceClaimTemplateName'), templateName);
   }
 }
 
@@ -113,6 +98,7 @@ export function* validatePodSpec(spec: PodSpec, use: PodSpecUse, path: FieldPath
     claimNames,
     graceSeconds: spec.terminationGracePeriodSeconds,
     restartPolicy: spec.restartPolicy,
+    hostUsers: spec.hostUsers ?? true,
     isPod: use.isPod,
   };
   const names = new Set<string>();
@@ -134,6 +120,10 @@ export function* validatePodSpec(spec: PodSpec, use: PodSpecUse, path: FieldPath
   yield* validateDnsConfig(spec.dnsConfig, spec.dnsPolicy ?? '', path.child('dnsConfig'));
   yield* validateGates(spec, path);
   yield* validateSpreadConstraints(spec.topologySpreadConstraints ?? [], path.child('topologySpreadConstraints'));
+  yield* validateHostProcesses(spec, path);
+  yield* validateNamespaces(spec, path);
+  yield* validateHostnameOverride(spec, path.child('hostnameOverride'));
   yield* validateNames(spec, path);
-  if (!use.isPod) yield* validateFixedSettings(spec, path);
+  yield* validateOperatingSystem(spec, path);
+  yield* validateEnvFileVolumes(spec, path);
 }

@@ -1,5 +1,6 @@
 import {
   compareQuantities,
+  dnsLabelErrors,
   type FieldPath,
   fieldErrors,
   qualifiedNameErrors,
@@ -7,7 +8,8 @@ import {
 } from '@trireme/api-machinery';
 import { getOwn } from '@trireme/base';
 import type { ResourceRequirements } from '@trireme/schema/types/core/v1';
-import { type Findings, mustFit } from '../field-rules.ts';
+import { objectCounts } from '../core/resource-quota/resources.ts';
+import { type Findings, mustFit, mustFitIfSet } from '../field-rules.ts';
 import { mustBeAmount } from '../quantity-rules.ts';
 import {
   allowsOvercommit,
@@ -38,11 +40,11 @@ export function* validateContainerResourceName(name: string, path: FieldPath): F
   }
 }
 
-/** Checks an amount. Pods and extended resources must be integers. */
+/** Checks an amount. Counts of objects and extended resources must be integers. */
 export function* validateAmount(name: string, amount: string, path: FieldPath): Findings {
   yield* mustBeAmount(path, amount);
   const quantity = tryParseQuantity(amount);
-  const whole = name === 'pods' || isExtendedResource(name);
+  const whole = objectCounts.has(name) || isExtendedResource(name);
   if (quantity && whole && quantity.nanos % 1_000_000_000n !== 0n) {
     yield fieldErrors.invalid(path, amount, 'must be an integer');
   }
@@ -72,36 +74,59 @@ function* validateAgainstLimit(
   }
 }
 
+/** Huge pages come whole. */
+function* validatePages(name: string, amount: string, path: FieldPath): Findings {
+  if (!isHugePages(name)) return;
+  const [pageBytes = 0n, bytes = 0n] = [name.slice('hugepages-'.length), amount].map(
+    (text) => tryParseQuantity(text)?.nanos,
+  );
+  if (pageBytes > 0n && pageBytes % 1_000_000_000n === 0n && bytes % pageBytes === 0n) return;
+  yield fieldErrors.invalid(path, amount, `${amount} is not positive integer multiple of ${name}`);
+}
+
+/** A container uses a claim whole, or some of its requests, each once. */
 function* validateClaims(
   claims: NonNullable<ResourceRequirements['claims']>,
   claimNames: ReadonlySet<string>,
   path: FieldPath,
 ): Findings {
-  const seen = new Set<string>();
+  const [keys, used] = [new Set<string>(), new Set<string>()];
   for (const [i, { name, request }] of claims.entries()) {
+    if (!name) {
+      yield fieldErrors.required(path.index(i));
+      continue;
+    }
     const key = request ? `${name}/${request}` : name;
-    if (!name) yield fieldErrors.required(path.index(i));
-    else if (seen.has(key)) yield fieldErrors.duplicate(path.index(i), name);
-    else if (!claimNames.has(name)) yield fieldErrors.notFound(path.index(i), name);
-    seen.add(key);
+    yield* mustFitIfSet(dnsLabelErrors, path.index(i).child('request'), request);
+    if (keys.has(name) || (!request && used.has(name))) yield fieldErrors.duplicate(path.index(i), name);
+    else if (keys.has(key)) yield fieldErrors.duplicate(path.index(i), key);
+    keys.add(key);
+    used.add(name);
+    if (claimNames.has(name)) continue;
+    const known = claimNames.size === 0 ? ' which is empty' : `: ${[...claimNames].sort().join(', ')}`;
+    yield {
+      ...fieldErrors.notFound(path.index(i), name),
+      detail: `must be one of the names in pod.spec.resourceClaims${known}`,
+    };
   }
 }
 
-/** Checks the requests, limits and claims of a container. */
+/** Checks the requests, limits and claims of a container or a pod. */
 export function* validateResources(
   resources: ResourceRequirements,
   claimNames: ReadonlySet<string>,
   path: FieldPath,
+  validateName = validateContainerResourceName,
 ): Findings {
   const { limits = {}, requests = {}, claims = [] } = resources;
-  for (const [name, amount] of Object.entries(limits)) {
-    yield* validateContainerResourceName(name, path.child('limits').key(name));
-    yield* validateAmount(name, amount, path.child('limits').key(name));
-  }
-  for (const [name, amount] of Object.entries(requests)) {
-    yield* validateContainerResourceName(name, path.child('requests').key(name));
-    yield* validateAmount(name, amount, path.child('requests').key(name));
-    yield* validateAgainstLimit(name, amount, resources, path);
+  for (const [list, amounts] of Object.entries({ limits, requests })) {
+    for (const [name, amount] of Object.entries(amounts)) {
+      const field = path.child(list).key(name);
+      yield* validateName(name, field);
+      yield* validateAmount(name, amount, field);
+      if (list === 'requests') yield* validateAgainstLimit(name, amount, resources, path);
+      yield* validatePages(name, amount, field);
+    }
   }
   const names = [...Object.keys(limits), ...Object.keys(requests)];
   if (names.some(isHugePages) && !names.includes('cpu') && !names.includes('memory')) {

@@ -7,6 +7,7 @@ import {
 } from '@trireme/api-machinery';
 import type { Taint, Toleration, TopologySpreadConstraint } from '@trireme/schema/types/core/v1';
 import { type Findings, mustBeOneOf, mustBeOneOfIfSet, mustFit } from '../field-rules.ts';
+import { validateLabelKeys } from './validate-affinity.ts';
 
 const taintEffects = ['NoSchedule', 'PreferNoSchedule', 'NoExecute'];
 const keylessMessage = 'operator must be Exists when `key` is empty, which means "match all values and all keys"';
@@ -27,7 +28,7 @@ export function* validateTolerations(tolerations: readonly Toleration[], path: F
     } else if (operator === 'Exists') {
       if (value) {
         const message = "value must be empty when `operator` is 'Exists'";
-        yield fieldErrors.invalid(item.child('operator'), toleration, message);
+        yield fieldErrors.invalid(item.child('operator'), value, message);
       }
     } else yield fieldErrors.notSupported(item.child('operator'), operator, ['Equal', 'Exists']);
     if (effect) yield* mustBeOneOf(item.child('effect'), effect, taintEffects);
@@ -67,14 +68,6 @@ function* validateMinDomains(constraint: TopologySpreadConstraint, path: FieldPa
   }
 }
 
-function* validateMatchLabelKeys(constraint: TopologySpreadConstraint, path: FieldPath): Findings {
-  const keys = constraint.matchLabelKeys ?? [];
-  if (keys.length > 0 && !constraint.labelSelector) {
-    yield fieldErrors.forbidden(path, 'must not be specified when labelSelector is not set');
-  }
-  for (const [i, key] of keys.entries()) yield* mustFit(qualifiedNameErrors, path.index(i), key);
-}
-
 export function* validateSpreadConstraints(
   constraints: readonly TopologySpreadConstraint[],
   path: FieldPath,
@@ -98,7 +91,11 @@ export function* validateSpreadConstraints(
     yield* validateMinDomains(constraint, item.child('minDomains'));
     yield* mustBeOneOfIfSet(item.child('nodeAffinityPolicy'), constraint.nodeAffinityPolicy, ['Honor', 'Ignore']);
     yield* mustBeOneOfIfSet(item.child('nodeTaintsPolicy'), constraint.nodeTaintsPolicy, ['Honor', 'Ignore']);
-    yield* validateMatchLabelKeys(constraint, item.child('matchLabelKeys'));
+    yield* validateLabelKeys(constraint, item);
     yield* validateLabelSelector(constraint.labelSelector, item.child('labelSelector'));
   }
+}
+
+export function* validatePreemptionPolicy(policy: string | undefined, path: FieldPath): Findings {
+  if (policy !== undefined) yield* mustBeOneOf(path, policy, ['PreemptLowerPriority', 'Never']);
 }

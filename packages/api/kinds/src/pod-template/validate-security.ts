@@ -1,4 +1,6 @@
 import { type FieldPath, fieldErrors } from '@trireme/api-machinery';
+import { utf8Length } from '@trireme/base';
+import { hostSharingOf } from '@trireme/rules/pods';
 import type {
   AppArmorProfile,
   PodSecurityContext,
@@ -7,12 +9,15 @@ import type {
   SecurityContext,
   Sysctl,
 } from '@trireme/schema/types/core/v1';
-import { type Findings, mustBeId, mustBeOneOf, mustBeOneOfIfSet, mustDescend } from '../field-rules.ts';
+import { type Findings, mustBeId, mustBeOneOf, mustBeOneOfIfSet, mustBeSet, mustDescend } from '../field-rules.ts';
+import { allContainers } from './all-containers.ts';
+import { validateWindowsOptions } from './validate-operating-system.ts';
 
-const profileTypes = ['Localhost', 'RuntimeDefault', 'Unconfined'];
+export const profileTypes = ['Localhost', 'RuntimeDefault', 'Unconfined'];
 const sysctlForm = '([a-z0-9]([-_a-z0-9]*[a-z0-9])?[\\./])*[a-z0-9]([-_a-z0-9]*[a-z0-9])?';
 const wholeSysctl = new RegExp(`^${sysctlForm}$`);
 const maxSysctlLength = 253;
+const maxProfileBytes = 4095;
 
 function* validateSeccomp(profile: SeccompProfile | undefined, path: FieldPath): Findings {
   if (!profile) return;
@@ -30,13 +35,15 @@ function* validateSeccomp(profile: SeccompProfile | undefined, path: FieldPath):
   }
 }
 
-function* validateAppArmor(profile: AppArmorProfile | undefined, path: FieldPath): Findings {
+export function* validateAppArmor(profile: AppArmorProfile | undefined, path: FieldPath): Findings {
   if (!profile) return;
   const local = profile.localhostProfile;
   if (profile.type === 'Localhost') {
-    if (!local?.trim()) {
-      yield fieldErrors.required(path.child('localhostProfile'), 'must be set when AppArmor type is Localhost');
-    }
+    if (local && local !== local.trim()) {
+      yield fieldErrors.invalid(path.child('localhostProfile'), local, 'must not be padded with whitespace');
+    } else yield* mustBeSet(path.child('localhostProfile'), local, 'must be set when AppArmor type is Localhost');
+    if (utf8Length(local ?? '') > maxProfileBytes)
+      yield fieldErrors.tooLong(path.child('localhostProfile'), maxProfileBytes);
   } else if (profileTypes.includes(profile.type)) {
     if (local !== undefined) {
       const message = 'can only be set when AppArmor type is Localhost';
@@ -48,10 +55,17 @@ function* validateAppArmor(profile: AppArmorProfile | undefined, path: FieldPath
 }
 
 /** Checks the security context of a container. */
-export function* validateSecurityContext(context: SecurityContext, path: FieldPath): Findings {
+export function* validateSecurityContext(context: SecurityContext, hostUsers: boolean, path: FieldPath): Findings {
   yield* mustBeId(path.child('runAsUser'), context.runAsUser);
   yield* mustBeId(path.child('runAsGroup'), context.runAsGroup);
   yield* mustBeOneOfIfSet(path.child('procMount'), context.procMount, ['Default', 'Unmasked']);
+  if (hostUsers && context.procMount === 'Unmasked') {
+    yield fieldErrors.invalid(
+      path.child('procMount'),
+      context.procMount,
+      '`hostUsers` must be false to use `Unmasked`',
+    );
+  }
   yield* validateSeccomp(context.seccompProfile, path.child('seccompProfile'));
   if (context.allowPrivilegeEscalation === false) {
     if (context.privileged) {
@@ -63,10 +77,11 @@ export function* validateSecurityContext(context: SecurityContext, path: FieldPa
       yield fieldErrors.invalid(path, context, message);
     }
   }
+  yield* validateWindowsOptions(context.windowsOptions, path.child('windowsOptions'));
   yield* validateAppArmor(context.appArmorProfile, path.child('appArmorProfile'));
 }
 
-function* validateSysctls(sysctls: readonly Sysctl[], path: FieldPath): Findings {
+function* validateSysctls(sysctls: readonly Sysctl[], spec: PodSpec, path: FieldPath): Findings {
   const names = new Set<string>();
   for (const [i, { name }] of sysctls.entries()) {
     const namePath = path.index(i).child('name');
@@ -76,10 +91,13 @@ function* validateSysctls(sysctls: readonly Sysctl[], path: FieldPath): Findings
       yield fieldErrors.invalid(namePath, name, message);
     } else if (names.has(name)) yield fieldErrors.duplicate(namePath, name);
     names.add(name);
+    const sharing = hostSharingOf(name);
+    if (sharing && spec[sharing])
+      yield fieldErrors.invalid(namePath, name, `may not be specified when '${sharing}' is true`);
   }
 }
 
-/** Checks the security context of a pod, and the fields of the spec that depend on it. */
+/** Checks the security context of a pod. */
 export function* validatePodSecurity(context: PodSecurityContext, spec: PodSpec, path: FieldPath): Findings {
   yield* mustBeId(path.child('fsGroup'), context.fsGroup);
   yield* mustBeId(path.child('runAsUser'), context.runAsUser);
@@ -87,11 +105,8 @@ export function* validatePodSecurity(context: PodSecurityContext, spec: PodSpec,
   for (const [i, group] of (context.supplementalGroups ?? []).entries()) {
     yield* mustBeId(path.child('supplementalGroups').index(i), group);
   }
-  if (spec.shareProcessNamespace && spec.hostPID) {
-    const message = 'ShareProcessNamespace and HostPID cannot both be enabled';
-    yield fieldErrors.invalid(path.child('shareProcessNamespace'), true, message);
-  }
-  yield* validateSysctls(context.sysctls ?? [], path.child('sysctls'));
+
+  yield* validateSysctls(context.sysctls ?? [], spec, path.child('sysctls'));
   yield* mustBeOneOfIfSet(path.child('fsGroupChangePolicy'), context.fsGroupChangePolicy, ['Always', 'OnRootMismatch']);
   yield* mustBeOneOfIfSet(path.child('seLinuxChangePolicy'), context.seLinuxChangePolicy, ['MountOption', 'Recursive']);
   yield* mustBeOneOfIfSet(path.child('supplementalGroupsPolicy'), context.supplementalGroupsPolicy, [
@@ -99,5 +114,27 @@ export function* validatePodSecurity(context: PodSecurityContext, spec: PodSpec,
     'Strict',
   ]);
   yield* validateSeccomp(context.seccompProfile, path.child('seccompProfile'));
+  yield* validateWindowsOptions(context.windowsOptions, path.child('windowsOptions'));
   yield* validateAppArmor(context.appArmorProfile, path.child('appArmorProfile'));
+}
+
+/** Some namespaces of the host cannot be combined with others of the pod. */
+export function* validateNamespaces(spec: PodSpec, path: FieldPath): Findings {
+  if (spec.shareProcessNamespace && spec.hostPID) {
+    const message = 'ShareProcessNamespace and HostPID cannot both be enabled';
+    yield fieldErrors.invalid(path.child('shareProcessNamespace'), true, message);
+  }
+  if (spec.hostUsers !== false) return;
+  const message = 'when `hostUsers` is false';
+  // As upstream, two of these names begin with a capital letter.
+  for (const [name, isSet] of Object.entries({
+    hostNetwork: spec.hostNetwork,
+    HostPID: spec.hostPID,
+    HostIPC: spec.hostIPC,
+  })) {
+    if (isSet) yield fieldErrors.forbidden(path.child(name), message);
+  }
+  for (const [{ volumeDevices }, item] of allContainers(spec, path)) {
+    if (volumeDevices?.length) yield fieldErrors.forbidden(item.child('volumeDevices'), message);
+  }
 }

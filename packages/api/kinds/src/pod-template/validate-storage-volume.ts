@@ -69,6 +69,19 @@ export function* validateIscsi(
   }
 }
 
+/** With an initiator of its own, a volume gets an interface that is named after the volume and the portal. */
+export function* mustFitIscsiInterface(
+  source: ISCSIVolumeSource,
+  volumeName: string,
+  path: FieldPath,
+  shown: string,
+): Findings {
+  if (source.initiatorName === undefined || `${volumeName}:${source.targetPortal}`.length <= 64) return;
+  const message =
+    'Total length of <volume name>:<iscsi.targetPortal> must be under 64 characters if iscsi.initiatorName is specified.';
+  yield fieldErrors.invalid(path, shown, message);
+}
+
 export function* validateFibreChannel({ targetWWNs = [], wwids = [], lun }: FCVolumeSource, path: FieldPath): Findings {
   const namesPath = path.child('targetWWNs');
   if (targetWWNs.length === 0 && wwids.length === 0) {

@@ -12,6 +12,7 @@ import {
 import type { PodTemplateSpec } from '@trireme/schema/types/core/v1';
 import type { IntOrString, LabelSelector } from '@trireme/schema/types/meta/v1';
 import type { Findings } from '../field-rules.ts';
+import { validateProfilesAgree } from './profile-annotations.ts';
 import { validatePodAnnotations } from './validate-pod-annotations.ts';
 import { validatePodSpec } from './validate-pod-spec.ts';
 
@@ -19,8 +20,10 @@ import { validatePodSpec } from './validate-pod-spec.ts';
 export function* validateTemplate(template: PodTemplateSpec, path: FieldPath): Findings {
   yield* validateLabels(template.metadata?.labels, path.child('labels'));
   yield* validateAnnotations(template.metadata?.annotations, path.child('annotations'));
-  yield* validatePodAnnotations(template.metadata?.annotations, template.spec, path.child('annotations'));
-  yield* validatePodSpec(template.spec ?? { containers: [] }, { isPod: false }, path.child('spec'));
+  const { spec = { containers: [] } } = template;
+  yield* validatePodAnnotations(template.metadata?.annotations, spec, path.child('annotations'));
+  yield* validatePodSpec(spec, { isPod: false }, path.child('spec'));
+  yield* validateProfilesAgree(template.metadata?.annotations, spec, path.child('spec'));
   if ((template.spec?.ephemeralContainers?.length ?? 0) > 0) {
     const message = 'ephemeral containers not allowed in pod template';
     yield fieldErrors.forbidden(path.child('spec', 'ephemeralContainers'), message);

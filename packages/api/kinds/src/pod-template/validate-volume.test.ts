@@ -72,8 +72,8 @@ describe('rejects', () => {
     [
       'image',
       { pullPolicy: 'Soon' },
-      'pullPolicy: Unsupported value: "Soon": supported values: "Always", "IfNotPresent", "Never"',
       'reference: Required value',
+      'pullPolicy: Unsupported value: "Soon": supported values: "Always", "IfNotPresent", "Never"',
     ],
     ['ephemeral', {}, 'volumeClaimTemplate: Required value'],
     [

@@ -9,7 +9,6 @@ import type {
   EmptyDirVolumeSource,
   HostPathVolumeSource,
   NFSVolumeSource,
-  PersistentVolumeClaimTemplate,
   PersistentVolumeClaimVolumeSource,
   SecretVolumeSource,
   Volume,
@@ -22,12 +21,13 @@ import {
   mustBeOneOfIfSet,
   mustBeSet,
   mustBeSetAndFit,
-  mustDescendUnreserved,
+  mustDescend,
   mustNotStepBack,
 } from '../field-rules.ts';
 import { isNegativeQuantity } from '../quantity-rules.ts';
 import { validateProjected } from './validate-projected-volume.ts';
 import {
+  mustFitIscsiInterface,
   validateAzureDisk,
   validateCsi,
   validateFibreChannel,
@@ -119,14 +119,19 @@ export const volumeSourceRules: SourceRules = {
   },
   *gitRepo(source, path) {
     yield* mustBeSet(path.child('repository'), source.repository);
-    if (source.directory) yield* mustDescendUnreserved(path.child('directory'), source.directory);
+    if (source.directory) yield* mustDescend(path.child('directory'), source.directory);
   },
   *ephemeral({ volumeClaimTemplate }, path) {
     const claimPath = path.child('volumeClaimTemplate');
-    if (volumeClaimTemplate) yield* validateClaimTemplate(volumeClaimTemplate, claimPath);
-    else yield fieldErrors.required(claimPath);
+    if (!volumeClaimTemplate) {
+      yield fieldErrors.required(claimPath);
+      return;
+    }
+    yield* validateClaimMetadata(volumeClaimTemplate.metadata, claimPath.child('metadata'));
+    yield* validateClaimSpec(volumeClaimTemplate.spec, claimPath.child('spec'));
   },
   *image(source, path) {
+    yield* mustBeSet(path.child('reference'), source.reference);
     yield* mustBeOneOf(path.child('pullPolicy'), source.pullPolicy, ['Always', 'IfNotPresent', 'Never']);
   },
   csi: validateCsi,
@@ -173,6 +178,7 @@ function* validateSource(volume: Volume, path: FieldPath): Findings {
     yield* rule(volume[name], path.child(pathNames[name] ?? name));
   }
   if (names.length === 0) yield fieldErrors.required(path, 'must specify a volume type');
+  if (volume.iscsi) yield* mustFitIscsiInterface(volume.iscsi, volume.name, path.child('name'), volume.name);
 }
 
 /** Sources whose name in upstream's error paths differs from the field. */
@@ -193,16 +199,12 @@ export function* validateVolumes(volumes: readonly Volume[], path: FieldPath, us
   }
 }
 
-/**
- * Checks the claim of an ephemeral volume. Its metadata may only have labels and annotations: the pod gives the name.
- */
-function* validateClaimTemplate({ metadata, spec }: PersistentVolumeClaimTemplate, path: FieldPath): Findings {
-  const metaPath = path.child('metadata');
-  yield* validateAnnotations(metadata?.annotations, metaPath.child('annotations'));
-  yield* validateLabels(metadata?.labels, metaPath.child('labels'));
-  for (const [name, value] of Object.entries((metadata ?? {}) as ObjectMeta)) {
-    const isAllowed = name === 'annotations' || name === 'labels' || value === undefined || value === '';
-    if (!isAllowed) yield fieldErrors.forbidden(metaPath.child(name), 'cannot be set');
+/** The template of a claim may only have labels and annotations: the pod gives the name. */
+export function* validateClaimMetadata(metadata: Partial<ObjectMeta> = {}, path: FieldPath): Findings {
+  yield* validateAnnotations(metadata.annotations, path.child('annotations'));
+  yield* validateLabels(metadata.labels, path.child('labels'));
+  for (const [name, value] of Object.entries(metadata)) {
+    if (value && name !== 'annotations' && name !== 'labels')
+      yield fieldErrors.forbidden(path.child(name), 'cannot be set');
   }
-  yield* validateClaimSpec(spec, path.child('spec'));
 }

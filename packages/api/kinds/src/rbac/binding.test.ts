@@ -70,7 +70,7 @@ describe('role bindings', () => {
   test('do not change their role', () => {
     const changed = withChanges(binding, [['roleRef/name', 'writer']]);
     expect(updateFindings(roleBindingKind, changed, binding)).toEqual([
-      `roleRef: Invalid value: {"kind":"Role","name":"writer","apiGroup":"${rbac}"}: cannot change roleRef`,
+      `roleRef: Invalid value: {"kind":"Role","name":"writer","apiGroup":"${rbac}"}: field is immutable`,
     ]);
   });
 });

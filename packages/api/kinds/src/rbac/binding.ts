@@ -1,12 +1,4 @@
-import {
-  dnsSubdomainErrors,
-  type FieldError,
-  type FieldPath,
-  fieldErrors,
-  fieldPath,
-  pathSegmentErrors,
-  semanticEqual,
-} from '@trireme/api-machinery';
+import { dnsSubdomainErrors, type FieldPath, fieldErrors, fieldPath, pathSegmentErrors } from '@trireme/api-machinery';
 import type { ClusterRoleBinding, RoleBinding, Subject } from '@trireme/schema/types/rbac/v1';
 import { ageColumn, nameColumn } from '../cells.ts';
 import { defineColumns } from '../define-columns.ts';
@@ -61,13 +53,6 @@ export function* validateBinding({ roleRef, subjects }: AnyBinding, roleKinds: r
   for (const [i, subject] of (subjects ?? []).entries()) {
     yield* validateSubject(subject, needsNamespace, fieldPath('subjects').index(i));
   }
-}
-
-/** The role cannot change, because permission to create the binding was checked for this role. */
-export function validateBindingUpdate(binding: AnyBinding, old: AnyBinding): readonly FieldError[] {
-  return semanticEqual(binding.roleRef, old.roleRef)
-    ? []
-    : [fieldErrors.invalid('roleRef', binding.roleRef, 'cannot change roleRef')];
 }
 
 function namesOf(binding: AnyBinding, kind: string): string {

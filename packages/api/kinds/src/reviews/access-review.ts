@@ -1,12 +1,22 @@
-import { type FieldError, type FieldPath, fieldErrors, fieldPath } from '@trireme/api-machinery';
+import {
+  type FieldError,
+  type FieldPath,
+  fieldErrors,
+  fieldPath,
+  labelValueErrors,
+  qualifiedNameErrors,
+  validateOperands,
+} from '@trireme/api-machinery';
 import type {
   LocalSubjectAccessReview,
+  ResourceAttributes,
   SelfSubjectAccessReview,
   SubjectAccessReview,
   SubjectAccessReviewSpec,
 } from '@trireme/schema/types/authorization/v1';
 import type { ObjectMeta } from '@trireme/schema/types/meta/v1';
 import type { Findings } from '../field-rules.ts';
+import { mustBeSet, mustFit } from '../field-rules.ts';
 
 type Attributes = Pick<SubjectAccessReviewSpec, 'resourceAttributes' | 'nonResourceAttributes'>;
 
@@ -20,6 +30,38 @@ function* validateAttributes(spec: Attributes, path: FieldPath): Findings {
   if (!resource && !other) {
     const message = 'exactly one of nonResourceAttributes or resourceAttributes must be specified';
     yield fieldErrors.invalid(path.child('resourceAttributes'), null, message);
+  }
+  for (const name of ['fieldSelector', 'labelSelector'] as const) {
+    if (resource) yield* validateSelector(resource, name, path.child('resourceAttributes', name));
+  }
+}
+
+/** A selector is a text or a list. Newer clients may use operators that this server does not know. */
+function* validateSelector(
+  resource: ResourceAttributes,
+  name: 'fieldSelector' | 'labelSelector',
+  path: FieldPath,
+): Findings {
+  if (!resource[name]) return;
+  const { rawSelector, requirements = [] } = resource[name];
+  if (rawSelector && requirements.length > 0)
+    yield fieldErrors.invalid(
+      path.child('rawSelector'),
+      rawSelector,
+      'may not specified at the same time as requirements',
+    );
+  if (!rawSelector && requirements.length === 0)
+    yield fieldErrors.required(
+      path.child('requirements'),
+      `when ${path} is specified, requirements or rawSelector is required`,
+    );
+  for (const [i, { key = '', operator, values = [] }] of requirements.entries()) {
+    const item = path.child('requirements').index(i);
+    if (name === 'fieldSelector') yield* mustBeSet(item.child('key'), key, 'must be specified');
+    yield* validateOperands(operator, values, item);
+    if (name === 'fieldSelector') continue;
+    yield* mustFit(qualifiedNameErrors, item.child('key'), key);
+    for (const [j, value] of values.entries()) yield* mustFit(labelValueErrors, item.child('values').index(j), value);
   }
 }
 

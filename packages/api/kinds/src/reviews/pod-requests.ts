@@ -1,16 +1,28 @@
-import { type FieldError, fieldErrors, fieldPath, nonNegativeMessage } from '@trireme/api-machinery';
+import {
+  dnsSubdomainErrors,
+  type FieldError,
+  fieldErrors,
+  fieldPath,
+  nonNegativeMessage,
+  validateAnnotations,
+  validateLabels,
+} from '@trireme/api-machinery';
 import type { Scale } from '@trireme/schema/types/autoscaling/v1';
 import type { Binding } from '@trireme/schema/types/core/v1';
+import { mustBeSetAndFit } from '../field-rules.ts';
 
 /** Checks a Binding. Its target must be a node. */
-export function validateBindingRequest({ target }: Binding): readonly FieldError[] {
+export function validateBindingRequest({ metadata, target }: Binding): readonly FieldError[] {
   const path = fieldPath('target');
   const kind = target?.kind ?? '';
   return [
     ...(kind === '' || kind === 'Node'
       ? []
       : [fieldErrors.notSupported(path.child('kind'), kind, ['Node', '<empty>'])]),
-    ...(target?.name ? [] : [fieldErrors.required(path.child('name'))]),
+    ...mustBeSetAndFit(dnsSubdomainErrors, path.child('name'), target?.name),
+    // The pod gets them.
+    ...validateAnnotations(metadata?.annotations, fieldPath('metadata', 'annotations')),
+    ...validateLabels(metadata?.labels, fieldPath('metadata', 'labels')),
   ];
 }
 

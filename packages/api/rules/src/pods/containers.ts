@@ -26,3 +26,10 @@ export function mayRestartAll(spec: Pick<PodSpec, 'initContainers' | 'containers
 export function containerStatusesOf({ status }: Pick<Pod, 'status'>): readonly ContainerStatus[] {
   return [...(status?.initContainerStatuses ?? []), ...(status?.containerStatuses ?? [])];
 }
+
+/** The action of the first restart rule that matches this exit code. */
+export function ruleAction({ restartPolicyRules = [] }: Container, exitCode: number): string | undefined {
+  return restartPolicyRules.find(
+    ({ exitCodes }) => exitCodes && (exitCodes.values ?? []).includes(exitCode) === (exitCodes.operator !== 'NotIn'),
+  )?.action;
+}

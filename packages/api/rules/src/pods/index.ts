@@ -12,7 +12,7 @@
  * isPodReady(pod); // true
  */
 export { apiObjectReference } from './api-object-reference.ts';
-export { containerStatusesOf, containersOf, isSidecar, mayRestartAll, sidecarsOf } from './containers.ts';
+export { containerStatusesOf, containersOf, isSidecar, mayRestartAll, ruleAction, sidecarsOf } from './containers.ts';
 export { type DeclaredFeature, declaredFeatures, lacksFeatures } from './declared-features.ts';
 export { disruptionAllowedCondition, withAllowedDisruptions } from './disruption-budget.ts';
 export { hostPortKeys, hostPortsOf, isHostPortUsed } from './host-ports.ts';
@@ -39,3 +39,4 @@ export {
 } from './pod-state.ts';
 export { type QosClass, qosClassOf, storedQosClass } from './qos-class.ts';
 export { secretValues } from './secret-values.ts';
+export { hostSharingOf } from './sysctl-namespace.ts';

@@ -1,21 +1,12 @@
 import type { FieldError } from '@trireme/api-machinery';
 import { type Bytes, fromUtf8, invariant, withinSteps } from '@trireme/base';
-import { builtinKinds, type Kind, kindsOf } from '@trireme/kinds';
+import { builtinKinds, type Kind, kindsOf, type Write, writeErrors } from '@trireme/kinds';
 import { type ApiObject, formatJson, parseExactJson } from '@trireme/schema';
 import { customresourcedefinitions } from '@trireme/schema/resources';
 import type { CustomResourceDefinition } from '@trireme/schema/types/apiextensions/v1';
 import type { ObjectStore } from '../store/object-store.ts';
 
-/** An object to check by the rules of its kind. */
-export interface ObjectCheck {
-  readonly kind: Kind;
-  readonly object: ApiObject;
-  /** The object before an update. */
-  readonly old: ApiObject | undefined;
-  readonly subresource: string;
-}
-
-/** An `ObjectCheck` as plain data, which another thread can receive. */
+/** A `Write` as plain data, which another thread can receive. */
 export interface CheckMessage {
   readonly ref: Pick<Kind['ref'], 'group' | 'version' | 'resource'>;
   /** The JSON of the definition, for a custom resource. */
@@ -29,7 +20,7 @@ export interface CheckMessage {
 /** Answers a check in another thread, with `answerCheck`. */
 export type CheckElsewhere = (message: CheckMessage) => Promise<readonly FieldError[]>;
 
-export type CheckObject = (check: ObjectCheck) => Promise<readonly FieldError[]>;
+export type CheckObject = (check: Write) => Promise<readonly FieldError[]>;
 
 /** The steps that a check or a policy may take on the event loop: about 20 ms. */
 export const mostStepsOnLoop = 40_000;
@@ -43,12 +34,12 @@ export function createObjectChecks(
   checkElsewhere: CheckElsewhere | undefined,
 ): CheckObject {
   return async (check) => {
-    if (!checkElsewhere) return errorsOf(check);
-    return withinSteps(mostStepsOnLoop, () => errorsOf(check)) ?? (await checkElsewhere(messageOf(store, check)));
+    if (!checkElsewhere) return writeErrors(check);
+    return withinSteps(mostStepsOnLoop, () => writeErrors(check)) ?? (await checkElsewhere(messageOf(store, check)));
   };
 }
 
-function messageOf(store: Pick<ObjectStore, 'cached'>, { kind, object, old, subresource }: ObjectCheck): CheckMessage {
+function messageOf(store: Pick<ObjectStore, 'cached'>, { kind, object, old, subresource }: Write): CheckMessage {
   const { group, version, resource } = kind.ref;
   return {
     ref: { group, version, resource },
@@ -67,14 +58,10 @@ export function answerCheck({ ref, definition, object, old, subresource }: Check
     (each) => each.ref.resource === ref.resource && each.ref.group === ref.group && each.ref.version === ref.version,
   );
   invariant(kind, `there is no kind for ${ref.resource} of ${ref.group}/${ref.version}`);
-  return errorsOf({ kind, object: parsed(object), old: old === undefined ? undefined : parsed(old), subresource });
-}
-
-/** The errors by the kind's rules for this subresource, or by its general rules if it has none for it. */
-function errorsOf({ kind, object, old, subresource }: ObjectCheck): readonly FieldError[] {
-  if (!old) return [...(kind.validateCreate?.(object) ?? []), ...kind.validate(object)];
-  if (subresource === 'status') return kind.validateStatusUpdate?.(object, old) ?? [];
-  const special = kind.subresources?.[subresource];
-  if (special) return special.validate(object, old);
-  return [...kind.validate(object), ...kind.validateUpdate(object, old)];
+  return writeErrors<ApiObject>({
+    kind,
+    object: parsed(object),
+    old: old === undefined ? undefined : parsed(old),
+    subresource,
+  });
 }

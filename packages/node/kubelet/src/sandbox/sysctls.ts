@@ -1,8 +1,7 @@
 import { goQuote } from '@trireme/api-machinery';
 import { getOwn } from '@trireme/base';
+import { hostSharingOf } from '@trireme/rules/pods';
 import type { Pod } from '@trireme/schema/types/core/v1';
-
-type SysctlNamespace = 'IPC' | 'Net';
 
 /**
  * Sysctls that any pod can set, because they affect only the pod, each with the first kernel version for which that is true.
@@ -38,30 +37,24 @@ export function sysctlsOf(pod: Pod): Readonly<Record<string, string>> {
 
 /** Returns upstream's message if the pod sets a forbidden sysctl. */
 export function sysctlProblem(pod: Pod, policy: SysctlPolicy): string | undefined {
-  const { hostNetwork = false, hostIPC = false } = pod.spec;
   for (const name of Object.keys(sysctlsOf(pod))) {
     if (!isAllowed(name, policy)) return `forbidden sysctl: ${goQuote(name)} not allowlisted`;
-    const namespace = namespaceOf(name);
-    const isHosts = namespace === 'Net' ? hostNetwork : hostIPC;
-    if (isHosts) return `forbidden sysctl: ${goQuote(name)} not allowed with host ${namespace} enabled`;
+    const sharing = hostSharingOf(name);
+    const namespace = sharing === 'hostNetwork' ? 'Net' : 'IPC';
+    if (sharing && pod.spec[sharing])
+      return `forbidden sysctl: ${goQuote(name)} not allowed with host ${namespace} enabled`;
   }
   return undefined;
 }
 
 function isAllowed(name: string, { kernelVersion, allowedUnsafe }: SysctlPolicy): boolean {
-  const namespace = namespaceOf(name);
   // A sysctl outside of namespaces would change the host.
-  if (!namespace) return false;
+  if (!hostSharingOf(name)) return false;
   const since = getOwn(safeSince, name);
   if (since && isAtLeast(kernelVersion, since)) return true;
   return allowedUnsafe
     .map(withDots)
     .some((allowed) => (allowed.endsWith('*') ? name.startsWith(allowed.slice(0, -1)) : name === allowed));
-}
-
-function namespaceOf(name: string): SysctlNamespace | undefined {
-  if (name.startsWith('net.')) return 'Net';
-  return /^(kernel\.(sem$|shm|msg)|fs\.mqueue\.)/.test(name) ? 'IPC' : undefined;
 }
 
 function isAtLeast(version: string, [major, minor]: readonly [number, number]): boolean {

@@ -1,9 +1,9 @@
-import { mayRestartAll } from '@trireme/rules/pods';
+import { mayRestartAll, ruleAction } from '@trireme/rules/pods';
 import type { Pod } from '@trireme/schema/types/core/v1';
 import { findContainer, podContainers } from '../identity.ts';
 import type { PodMemory } from './memory.ts';
 import type { ObservedContainer, ObservedPod } from './observed.ts';
-import { ruleAction, wantsStart } from './restart-policy.ts';
+import { wantsStart } from './restart-policy.ts';
 
 /**
  * The rule RestartAllContainers begins a new round of the pod, in which all containers run again from the first init container.

@@ -1,3 +1,5 @@
+import { ruleAction } from '@trireme/rules/pods';
+
 import type { Container, Pod } from '@trireme/schema/types/core/v1';
 import type { ContainerKind } from '../identity.ts';
 import type { ObservedContainer } from './observed.ts';
@@ -10,13 +12,6 @@ function restartPolicyOf(pod: Pod, container: Container, kind: ContainerKind): R
   if (kind === 'ephemeral') return 'Never';
   const policy = (container.restartPolicy as RestartPolicy | undefined) ?? pod.spec.restartPolicy ?? 'Always';
   return kind === 'init' && policy === 'Always' ? 'OnFailure' : policy;
-}
-
-/** The action of the first restart rule that matches this exit code. */
-export function ruleAction({ restartPolicyRules = [] }: Container, exitCode: number): string | undefined {
-  return restartPolicyRules.find(
-    ({ exitCodes }) => exitCodes && (exitCodes.values ?? []).includes(exitCode) === (exitCodes.operator !== 'NotIn'),
-  )?.action;
 }
 
 /** Whether a container runs again after it has exited with this code. */

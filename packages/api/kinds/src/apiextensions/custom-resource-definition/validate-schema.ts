@@ -1,6 +1,6 @@
 import { type FieldPath, fieldErrors } from '@trireme/api-machinery';
 import type { JSONSchemaProps } from '@trireme/schema/types/apiextensions/v1';
-import { defaultErrors, schemaErrors, structuralErrors } from '@trireme/structural-schema';
+import { defaultErrors, schemaErrors, someSchema, structuralErrors } from '@trireme/structural-schema';
 import type { Findings } from '../../field-rules.ts';
 
 /**
@@ -53,6 +53,8 @@ export function* validateSchema(
   if (hasStatus) yield* validateRoot(schema, at);
   if (isUnchanged) return;
   if (schema.nullable) yield fieldErrors.forbidden(`${at}.nullable`, 'nullable cannot be true at the root');
+  if (someSchema(schema, ({ $schema }) => !!$schema))
+    yield fieldErrors.invalid(at, '', "OpenAPIV3Schema 'schema' is not supported");
   const structural = structuralErrors(schema, at);
   if (structural) yield* structural;
   const defaults = structural?.length === 0 ? defaultErrors(schema, at) : [];

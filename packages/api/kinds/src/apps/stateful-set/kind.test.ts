@@ -49,7 +49,7 @@ describe('StatefulSet', () => {
     ]);
     const renamed = withChanges(statefulSet, [['spec/serviceName', 'other']]);
     expect(updateFindings(statefulSetKind, renamed, statefulSet)).toEqual([
-      "spec: Forbidden: updates to statefulset spec for fields other than 'replicas', 'ordinals', 'template', 'updateStrategy', 'revisionHistoryLimit', 'persistentVolumeClaimRetentionPolicy' and 'minReadySeconds' are forbidden",
+      'spec.serviceName: Invalid value: "other": field is immutable',
     ]);
     expect(updateFindings(statefulSetKind, withChanges(statefulSet, [['spec/replicas', 4]]), statefulSet)).toEqual([]);
   });

@@ -1,18 +1,31 @@
-import { dnsLabelErrors, equalAsType, type FieldError, fieldErrors, fieldPath } from '@trireme/api-machinery';
+import type { FieldPath } from '@trireme/api-machinery';
+import { dnsLabelErrors, equalAsType, fieldErrors, fieldImmutableMessage, fieldPath } from '@trireme/api-machinery';
 import { builtinTypes } from '@trireme/schema';
 import { statefulsets } from '@trireme/schema/resources';
 import type { StatefulSet, StatefulSetSpec } from '@trireme/schema/types/apps/v1';
 import type { PodTemplateSpec } from '@trireme/schema/types/core/v1';
+import type { IntOrString } from '@trireme/schema/types/meta/v1';
 import { validateClaimSpec } from '../../core/persistent-volume-claim/validate-spec.ts';
 import { claimSpecWarnings } from '../../core/persistent-volume-claim/warnings.ts';
 import { defineKind } from '../../define-kind.ts';
 import { type Findings, mustBeOneOfIfSet, mustFitIfSet, mustNotBeNegative } from '../../field-rules.ts';
-import { validateSelectorAndTemplate } from '../../pod-template/validate-template.ts';
+import {
+  isNone,
+  mustBeAtMostAll,
+  mustBePositiveOrPercent,
+  validateSelectorAndTemplate,
+} from '../../pod-template/validate-template.ts';
 import { templateWarnings } from '../../pod-template/warnings/pod-spec-warnings.ts';
 import { validateCollisionCount, validateCounts } from '../replica-counts.ts';
 import { replicasScale } from '../scale-binding.ts';
 import { statefulSetColumns } from './columns.ts';
 import { defaultStatefulSet } from './defaults.ts';
+
+function* validateMaxUnavailable(most: IntOrString, path: FieldPath): Findings {
+  yield* mustBePositiveOrPercent(path, most);
+  if (isNone(most)) yield fieldErrors.invalid(path, most, 'cannot be 0');
+  yield* mustBeAtMostAll(path, most);
+}
 
 function* validatePolicies({ spec }: StatefulSet): Findings {
   const path = fieldPath('spec');
@@ -31,6 +44,8 @@ function* validatePolicies({ spec }: StatefulSet): Findings {
     yield fieldErrors.invalid(strategyPath.child('rollingUpdate'), rolling, message);
   } else if (type === 'RollingUpdate') {
     yield* mustNotBeNegative(strategyPath.child('rollingUpdate', 'partition'), rolling?.partition);
+    const most = rolling?.maxUnavailable;
+    if (most !== undefined) yield* validateMaxUnavailable(most, strategyPath.child('rollingUpdate', 'maxUnavailable'));
   } else if (type !== 'OnDelete') {
     yield fieldErrors.invalid(strategyPath, spec.updateStrategy, "must be 'RollingUpdate' or 'OnDelete'");
   }
@@ -46,7 +61,7 @@ function podTemplateOf({ template, volumeClaimTemplates = [] }: StatefulSetSpec)
   const { hostname: _name, subdomain: _domain, volumes = [], ...rest } = template.spec;
   const claims = new Set(volumeClaimTemplates.map(({ metadata }) => metadata?.name ?? ''));
   const claimed = [...claims].map((name) => ({ name, persistentVolumeClaim: { claimName: name } }));
-  return { ...template, spec: { ...rest, volumes: [...volumes.filter(({ name }) => !claims.has(name)), ...claimed] } };
+  return { ...template, spec: { ...rest, volumes: [...claimed, ...volumes.filter(({ name }) => !claims.has(name))] } };
 }
 
 function* validate(set: StatefulSet): Findings {
@@ -75,23 +90,12 @@ function* validateCreate({ spec }: StatefulSet): Findings {
   }
 }
 
-const changeable = [
-  'replicas',
-  'ordinals',
-  'template',
-  'updateStrategy',
-  'revisionHistoryLimit',
-  'persistentVolumeClaimRetentionPolicy',
-  'minReadySeconds',
-] as const;
-
-function validateUpdate(set: StatefulSet, old: StatefulSet): readonly FieldError[] {
-  const kept = Object.fromEntries(changeable.map((name) => [name, old.spec[name]]));
-  if (equalAsType(builtinTypes, 'api.apps.v1.StatefulSetSpec', { ...set.spec, ...kept }, old.spec)) return [];
-  const names =
-    "'replicas', 'ordinals', 'template', 'updateStrategy', 'revisionHistoryLimit', 'persistentVolumeClaimRetentionPolicy' and 'minReadySeconds'";
-  const message = `updates to statefulset spec for fields other than ${names} are forbidden`;
-  return [fieldErrors.forbidden('spec', message)];
+function* validateUpdate({ spec }: StatefulSet, { spec: old }: StatefulSet): Findings {
+  for (const name of ['selector', 'volumeClaimTemplates', 'serviceName', 'podManagementPolicy'] as const) {
+    if (equalAsType(builtinTypes, 'api.apps.v1.StatefulSetSpec', { [name]: spec[name] }, { [name]: old[name] }))
+      continue;
+    yield fieldErrors.invalid(`spec.${name}`, spec[name] ?? null, fieldImmutableMessage);
+  }
 }
 
 function* warnings(set: StatefulSet, old: StatefulSet | undefined): Iterable<string> {
@@ -117,7 +121,11 @@ export const statefulSetKind = defineKind({
   validateUpdate,
   warnings,
   validateStatusUpdate: ({ status = { replicas: 0 } }, old) => [
-    ...validateCounts(status, ['readyReplicas', 'currentReplicas', 'updatedReplicas', 'availableReplicas']),
+    ...validateCounts(
+      status,
+      ['readyReplicas', 'currentReplicas', 'updatedReplicas', 'availableReplicas'],
+      'status.readyReplicas',
+    ),
     ...validateCollisionCount(status, old.status ?? {}),
   ],
   columns: statefulSetColumns,

@@ -69,6 +69,12 @@ export const validateNewAutoscaler = (object: HorizontalPodAutoscaler): Findings
 export const validateAutoscalerUpdate = validateSpec;
 
 export function* validateAutoscalerStatus({ status }: HorizontalPodAutoscaler): Findings {
+  for (const [i, { observedGeneration }] of (status?.conditions ?? []).entries()) {
+    yield* mustNotBeNegative(
+      fieldPath('status', 'conditions').index(i).child('observedGeneration'),
+      observedGeneration,
+    );
+  }
   for (const name of ['currentReplicas', 'desiredReplicas'] as const) {
     yield* mustNotBeNegative(fieldPath('status', name), status?.[name]);
   }

@@ -189,7 +189,8 @@ describe('Job', () => {
     const findings = (next: Job, old: Job): readonly string[] =>
       jobKind.validateUpdate(next, old).map(fieldErrorMessage);
     expect(findings(moved, suspended)).toEqual([]);
-    expect(findings(moved, withChange(suspended, ['status', {}]))).toHaveLength(1);
+    expect(findings(moved, withChange(suspended, ['status', {}]))).toEqual([]);
+    expect(findings(moved, withChange(suspended, ['status', { startTime }]))).toHaveLength(1);
     expect(findings(withChange(moved, ['spec/template/spec/containers/0/image', 'x']), suspended)).toEqual([
       expect.stringMatching(/^spec.template.spec: .*: field is immutable$/),
     ]);

@@ -6,7 +6,7 @@ import type {
   PodFailurePolicyRule,
   SuccessPolicyRule,
 } from '@trireme/schema/types/batch/v1';
-import { type Findings, mustFit, mustNotBeNegative } from '../../field-rules.ts';
+import { type Findings, mustFit, mustHaveAtMost, mustNotBeNegative } from '../../field-rules.ts';
 import { countIndexes, parseIndexes } from './completion-indexes.ts';
 
 const maxRules = 20;
@@ -18,10 +18,6 @@ const maxIndexesBytes = 64 * 1024;
 function* mustBeChosen(path: FieldPath, value: string | undefined, supported: readonly string[]): Findings {
   if (!value) yield fieldErrors.required(path, `valid values: [${supported.map(goQuote).join(' ')}]`);
   else if (!supported.includes(value)) yield fieldErrors.notSupported(path, value, supported);
-}
-
-function* mustHaveAtMost(path: FieldPath, items: readonly unknown[], max: number): Findings {
-  if (items.length > max) yield fieldErrors.tooMany(path, items.length, max);
 }
 
 function* validateExitCodes(

@@ -40,7 +40,8 @@ function withResourcesOf(spec: PodSpec, next: PodSpec): PodSpec {
 
 /** The template is fixed, except that a job without pods may get other resources and places while it is suspended. */
 function* validateTemplateUpdate({ spec }: Job, old: Job): Findings {
-  const isIdle = isConditionTrue(old.status?.conditions, 'Suspended') && (old.status?.active ?? 0) === 0;
+  const { startTime, conditions, active = 0 } = old.status ?? {};
+  const isIdle = (!startTime || isConditionTrue(conditions, 'Suspended')) && active === 0;
   const mayChange = old.spec.suspend === true && isIdle;
   const { template } = spec;
   const before = mayChange ? withPlacementOf(old.spec.template, template) : old.spec.template;

@@ -30,7 +30,7 @@ function* validateConditions(request: Request, old: Request): Findings {
     else if (!allowed.includes(status)) yield fieldErrors.notSupported(statusPath, status, allowed);
     const opposite = decisions.find((other) => decisions.includes(type) && other !== type);
     if (wasUndecided && opposite !== undefined && seen.has(opposite)) {
-      yield fieldErrors.invalid(typePath, type, 'Approved and Denied conditions are mutually exclusive');
+      yield fieldErrors.invalid(path, type, 'Approved and Denied conditions are mutually exclusive');
     }
     if (seen.has(type) && conditionsOf(old, type).length < 2) yield fieldErrors.duplicate(typePath, type);
     seen.add(type);

@@ -7,17 +7,14 @@ import { defineKind } from '../../define-kind.ts';
 function validate({ spec }: Lease): readonly FieldError[] {
   const findings: FieldError[] = [];
   const path = fieldPath('spec');
-  const { leaseDurationSeconds: seconds, leaseTransitions: transitions, preferredHolder, strategy } = spec ?? {};
+  const { leaseDurationSeconds: seconds, leaseTransitions: transitions } = spec ?? {};
   if (seconds !== undefined && seconds <= 0) {
     findings.push(fieldErrors.invalid(path.child('leaseDurationSeconds'), seconds, 'must be greater than 0'));
   }
   if (transitions !== undefined && transitions < 0) {
     findings.push(fieldErrors.invalid(path.child('leaseTransitions'), transitions, nonNegativeMessage));
   }
-  if (preferredHolder && !strategy) {
-    const message = 'may only be specified if `strategy` is defined';
-    findings.push(fieldErrors.invalid(path.child('preferredHolder'), preferredHolder, message));
-  }
+
   return findings;
 }
 

@@ -5,6 +5,7 @@ import {
   fieldErrors,
   fieldPath,
   portNumberErrors,
+  qualifiedNameErrors,
 } from '@trireme/api-machinery';
 import { endpoints } from '@trireme/schema/resources';
 import type { EndpointAddress, EndpointPort, EndpointSubset, Endpoints } from '@trireme/schema/types/core/v1';
@@ -33,6 +34,7 @@ function* validatePort(port: EndpointPort, needsName: boolean, path: FieldPath):
   else if (needsName) yield fieldErrors.required(path.child('name'));
   for (const message of portNumberErrors(port.port)) yield fieldErrors.invalid(path.child('port'), port.port, message);
   yield* mustBeOneOf(path.child('protocol'), port.protocol, ['SCTP', 'TCP', 'UDP']);
+  yield* mustFitIfGiven(qualifiedNameErrors, path.child('appProtocol'), port.appProtocol);
 }
 
 function* validate({ subsets = [] }: Endpoints): Findings {

@@ -71,9 +71,9 @@ describe('Event', () => {
     const bare = withChanges(event, [
       ['eventTime', '2026-01-01T00:08:00.000000Z'],
       ['reason', undefined],
+      ['reportingComponent', 'scheduler'],
     ]);
     expect(createFindings(eventKind, bare)).toEqual([
-      'reportingComponent: Required value',
       'reportingInstance: Required value',
       'action: Required value',
       'reason: Required value',

@@ -1,29 +1,28 @@
 import { type FieldPath, fieldErrors, fieldPath, qualifiedNameErrors } from '@trireme/api-machinery';
 import type { Event } from '@trireme/schema/types/core/v1';
-import { type Findings, mustBeSet, mustBeSetAndFit } from '../../field-rules.ts';
+import { type Findings, mustBeSet, mustFit } from '../../field-rules.ts';
 
 const longestWord = 128;
 const longestMessage = 1024;
 
-/** The namespaces for events about cluster-scoped objects. */
-const systemNamespaces = ['', 'default', 'kube-system'];
-
 function* mustBeShort(path: FieldPath, text: string | undefined, maxLength: number): Findings {
-  if ((text?.length ?? 0) > maxLength) yield fieldErrors.tooLong(path, maxLength);
+  if ((text?.length ?? 0) > maxLength) yield fieldErrors.invalid(path, '', `can have at most ${maxLength} characters`);
 }
 
 /** An event must be in the namespace of its object, except an event with `eventTime`. */
-export function* validateNamespaceMatches(event: Event): Findings {
+function* validateNamespaceMatches(event: Event): Findings {
   const about = event.involvedObject.namespace ?? '';
   const own = event.metadata.namespace ?? '';
-  if (about === own || (about === '' ? systemNamespaces.includes(own) : event.eventTime)) return;
+  const forClusterObjects = event.eventTime ? ['default', 'kube-system'] : ['default'];
+  if (about === own || (about === '' ? forClusterObjects.includes(own) : event.eventTime)) return;
   yield fieldErrors.invalid('involvedObject.namespace', about, 'does not match event.namespace');
 }
 
 /** Checks events with `eventTime`. Clients of events.k8s.io/v1 write them and must set the reporter and the action. */
-export function* validateNewStyle(event: Event, controllerField: string): Findings {
+function* validateNewStyle(event: Event, controllerField: string): Findings {
   const controller = fieldPath(controllerField);
-  yield* mustBeSetAndFit(qualifiedNameErrors, controller, event.reportingComponent);
+  yield* mustBeSet(controller, event.reportingComponent);
+  yield* mustFit(qualifiedNameErrors, controller, event.reportingComponent ?? '');
   yield* mustBeSet(fieldPath('reportingInstance'), event.reportingInstance);
   yield* mustBeShort(fieldPath('reportingInstance'), event.reportingInstance, longestWord);
   yield* mustBeSet(fieldPath('action'), event.action);
@@ -33,7 +32,7 @@ export function* validateNewStyle(event: Event, controllerField: string): Findin
   yield* mustBeShort(fieldPath('message'), event.message, longestMessage);
 }
 
-export function* validateCoreEvent(event: Event): Findings {
+export function* validateCoreEvent(event: Event, controllerField = 'reportingComponent'): Findings {
   yield* validateNamespaceMatches(event);
-  if (event.eventTime) yield* validateNewStyle(event, 'reportingComponent');
+  if (event.eventTime) yield* validateNewStyle(event, controllerField);
 }

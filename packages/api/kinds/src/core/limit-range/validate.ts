@@ -98,7 +98,7 @@ function* validateItem(item: LimitRangeItem, path: FieldPath): Findings {
   }
   yield* validateNames(item, 'maxLimitRequestRatio', path);
   const checked = item.type === 'Pod' ? { ...item, default: undefined, defaultRequest: undefined } : item;
-  for (const name of Object.keys(compared)) {
+  for (const name of Object.keys({ ...compared, ...item.maxLimitRequestRatio })) {
     yield* validateOrder(checked, name, path);
     yield* validateRatio(checked, name, path);
     yield* validateEqual(checked, name, path);

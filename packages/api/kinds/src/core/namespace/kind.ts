@@ -70,7 +70,11 @@ export const namespaceKind = defineKind<Namespace>({
   subresources: {
     finalize: {
       prepare: (namespace, old) => ({ ...namespace, status: old.status }),
-      validate: validateSpec,
+      validate: ({ spec }) =>
+        (spec?.finalizers ?? []).flatMap((finalizer, i) => {
+          const path = fieldPath('spec', 'finalizers').index(i);
+          return validateFinalizer(finalizer, path, path);
+        }),
     },
   },
 });

@@ -77,8 +77,8 @@ describe('Node', () => {
     ],
     [
       ['status/capacity', { cpu: '-1' }],
-      'status.capacity[cpu]: Invalid value: "-1": must be greater than or equal to 0',
-      'status.allocatable[cpu]: Invalid value: "-1": must be greater than or equal to 0',
+      'status.capacity.cpu: Invalid value: "-1": must be greater than or equal to 0',
+      'status.allocatable.cpu: Invalid value: "-1": must be greater than or equal to 0',
     ],
   ])('rejects %j', (change, ...messages) => {
     expect(createFindings(nodeKind, withChange(node, change))).toEqual(messages);

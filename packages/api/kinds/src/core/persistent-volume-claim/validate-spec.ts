@@ -1,4 +1,5 @@
 import {
+  dnsLabelErrors,
   dnsSubdomainErrors,
   type FieldPath,
   fieldErrors,
@@ -30,7 +31,7 @@ function* validateDataSources({ dataSource, dataSourceRef }: PersistentVolumeCla
   if (dataSource) yield* validateSource(dataSource, path.child('dataSource'));
   if (dataSourceRef) {
     yield* validateSource(dataSourceRef, path.child('dataSourceRef'));
-    yield* mustFitIfSet(dnsSubdomainErrors, path.child('dataSourceRef', 'namespace'), dataSourceRef.namespace);
+    yield* mustFitIfSet(dnsLabelErrors, path.child('dataSourceRef', 'namespace'), dataSourceRef.namespace);
   }
   if (!dataSource || !dataSourceRef) return;
   // As upstream, the invalid value is the path of the field.

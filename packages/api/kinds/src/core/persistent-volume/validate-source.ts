@@ -1,7 +1,7 @@
 import { dnsLabelErrors, dnsSubdomainErrors, type FieldPath, fieldErrors } from '@trireme/api-machinery';
 import type { PersistentVolumeSpec, SecretReference } from '@trireme/schema/types/core/v1';
 import { type Findings, mustBeSet, mustBeSetAndFit, mustFit, mustNotStepBack } from '../../field-rules.ts';
-import { mustBeDriverName, validateIscsi } from '../../pod-template/validate-storage-volume.ts';
+import { mustBeDriverName, mustFitIscsiInterface, validateIscsi } from '../../pod-template/validate-storage-volume.ts';
 import { volumeSourceRules as podRules } from '../../pod-template/validate-volume.ts';
 
 type SourceName = Exclude<
@@ -52,11 +52,7 @@ const sourceRules: { readonly [K in SourceName]-?: SourceRule<NonNullable<Persis
   cephfs: podRules.cephfs,
   *iscsi(source, path, volumeName) {
     yield* validateIscsi(source, path, 'must be valid format');
-    if (source.initiatorName !== undefined && `${volumeName}:${source.targetPortal}`.length > 64) {
-      const message =
-        'Total length of <volume name>:<iscsi.targetPortal> must be under 64 characters if iscsi.initiatorName is specified.';
-      yield fieldErrors.invalid(path.child('targetportal'), source.targetPortal, message);
-    }
+    yield* mustFitIscsiInterface(source, volumeName, path.child('targetportal'), source.targetPortal);
     if (source.secretRef) yield* mustBeSet(path.child('secretRef', 'name'), source.secretRef.name);
   },
   *cinder(source, path) {

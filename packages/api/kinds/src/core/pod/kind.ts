@@ -8,7 +8,7 @@ import {
   semanticEqual,
 } from '@trireme/api-machinery';
 import { rememberShared } from '@trireme/base';
-import { isPodTerminal, qosClassOf } from '@trireme/rules/pods';
+import { isMirrorPod, isPodTerminal, qosClassOf } from '@trireme/rules/pods';
 import { pods } from '@trireme/schema/resources';
 import type { Pod, PodCondition, PodSpec } from '@trireme/schema/types/core/v1';
 import type { DeleteOptions } from '@trireme/schema/types/meta/v1';
@@ -16,17 +16,18 @@ import { defineKind } from '../../define-kind.ts';
 import type { Findings } from '../../field-rules.ts';
 import { over } from '../../fill.ts';
 import type { GracefulDeletion } from '../../kind.ts';
-import { validateFixedSettings } from '../../pod-template/validate-fixed-settings.ts';
+import { validateProfilesAgree, withAnnotatedAppArmor } from '../../pod-template/profile-annotations.ts';
 import { validatePodAnnotations } from '../../pod-template/validate-pod-annotations.ts';
 import { validatePodSpec } from '../../pod-template/validate-pod-spec.ts';
 import { hostnameWarning, podSpecWarnings } from '../../pod-template/warnings/pod-spec-warnings.ts';
+import { ratcheted } from '../../write-errors.ts';
 import { podColumns } from './columns.ts';
 import { defaultPod } from './defaults.ts';
-import { mergeLabelKeys, validateMergedKeys } from './merge-label-keys.ts';
+import { mergeLabelKeys } from './merge-label-keys.ts';
 import { defaultPodLevelResources, keepPodLevelResources } from './pod-level-resources.ts';
 import { prepareResize, validateResize } from './resize.ts';
 import { validatePodStatusUpdate } from './validate-status.ts';
-import { validatePodUpdate } from './validate-update.ts';
+import { notForStaticPods, validateAnnotationsKept, validatePodUpdate } from './validate-update.ts';
 
 /** The condition of a new pod with scheduling gates, which schedulers ignore until the gates are removed. */
 const gatedCondition: PodCondition = {
@@ -39,7 +40,7 @@ const gatedCondition: PodCondition = {
 const qosClassOfSpec = rememberShared((spec: PodSpec) => qosClassOf({ spec }));
 
 function prepareForCreate(given: Pod): Pod {
-  const pod = over(given, 'spec', defaultPodLevelResources);
+  const pod = over(withAnnotatedAppArmor(given), 'spec', defaultPodLevelResources);
   const gated = (pod.spec.schedulingGates?.length ?? 0) > 0;
   return {
     ...mergeLabelKeys(pod),
@@ -58,8 +59,15 @@ const specWarnings = rememberShared((spec: PodSpec): readonly string[] => [
   ...podSpecWarnings(spec, fieldPath('spec')),
 ]);
 
-function validateSpec(pod: Pod): readonly FieldError[] {
-  return [...specErrors(pod.spec), ...validatePodVolumes(pod, fieldPath('spec', 'volumes'))];
+function validatePod(pod: Pod): readonly FieldError[] {
+  return [
+    ...validatePodAnnotations(pod.metadata.annotations, pod.spec, fieldPath('metadata', 'annotations')),
+    ...specErrors(pod.spec),
+    ...validatePodVolumes(pod, fieldPath('spec', 'volumes')),
+    ...(isMirrorPod(pod) && pod.spec.resourceClaims?.length
+      ? [notForStaticPods('do not support resource claims')]
+      : []),
+  ];
 }
 
 /** A status update keeps the stored QoS class and observed generations if it has none: older clients do not know these fields. */
@@ -81,11 +89,12 @@ function withGenerationOf<T extends Pick<PodCondition, 'observedGeneration'>>(ol
 }
 
 function* validateCreate({ metadata, spec }: Pod): Findings {
-  yield* validatePodAnnotations(metadata.annotations, spec, fieldPath('metadata', 'annotations'));
-  yield* validateMergedKeys(spec, fieldPath('spec'));
-  yield* validateFixedSettings(spec, fieldPath('spec'));
-  if ((spec.ephemeralContainers?.length ?? 0) === 0) return;
-  yield fieldErrors.forbidden('spec.ephemeralContainers', 'cannot be set on create');
+  if (spec.ephemeralContainers?.length)
+    yield fieldErrors.forbidden('spec.ephemeralContainers', 'cannot be set on create');
+  if (spec.nodeName && spec.schedulingGates?.length) {
+    yield fieldErrors.forbidden('spec.nodeName', 'cannot be set until all schedulingGates have been cleared');
+  }
+  yield* validateProfilesAgree(metadata.annotations, spec, fieldPath('spec'));
 }
 
 /** Ephemeral containers can be added, but not changed or removed. */
@@ -131,7 +140,7 @@ export const podKind = defineKind({
   prepareForUpdate: (pod, old) => over(pod, 'spec', (spec) => keepPodLevelResources(spec, old.spec)),
   prepareForStatusUpdate,
   validateCreate,
-  validate: validateSpec,
+  validate: validatePod,
   validateUpdate: validatePodUpdate,
   validateStatusUpdate: validatePodStatusUpdate,
   warnings,
@@ -155,9 +164,15 @@ export const podKind = defineKind({
         metadata: pod.metadata,
         spec: { ...old.spec, ephemeralContainers: pod.spec.ephemeralContainers },
       }),
-      validate: (pod, old) => [...validateSpec(pod), ...validateJoining(pod, old)],
+      validate: (pod, old) =>
+        isMirrorPod(old)
+          ? [notForStaticPods('do not support ephemeral containers')]
+          : [...ratcheted(validatePod, pod, old), ...validateAnnotationsKept(pod, old), ...validateJoining(pod, old)],
     },
-    resize: { prepare: prepareResize, validate: (pod, old) => [...validateSpec(pod), ...validateResize(pod, old)] },
+    resize: {
+      prepare: prepareResize,
+      validate: (pod, old) => [...ratcheted(validatePod, pod, old), ...validateResize(pod, old)],
+    },
   },
 });
 
@@ -166,9 +181,13 @@ function* validatePodVolumes({ metadata, spec }: Pod, path: FieldPath): Findings
   const volumes = spec.volumes ?? [];
   const claimOf = (volume: string): string => `${metadata.name}-${volume}`;
   const created = new Set(volumes.filter(({ ephemeral }) => ephemeral).map(({ name }) => claimOf(name)));
-  for (const [i, { name, ephemeral, image, persistentVolumeClaim: claim }] of volumes.entries()) {
+  for (const [i, { name, ephemeral, projected, persistentVolumeClaim: claim }] of volumes.entries()) {
     const volumePath = path.index(i);
-    if (image && !image.reference) yield fieldErrors.required(volumePath.child('image', 'reference'));
+    for (const [j, { serviceAccountToken }] of (spec.serviceAccountName ? [] : (projected?.sources ?? [])).entries()) {
+      if (!serviceAccountToken) continue;
+      const field = volumePath.child('projected', 'sources').index(j).child('serviceAccountToken');
+      yield fieldErrors.forbidden(field, 'must not be specified when serviceAccountName is not set');
+    }
     if (ephemeral && name && metadata.name) {
       for (const message of dnsSubdomainErrors(claimOf(name))) {
         yield fieldErrors.invalid(volumePath.child('name'), name, `PVC name "${claimOf(name)}": ${message}`);

@@ -1,15 +1,7 @@
-import { type FieldPath, fieldErrors } from '@trireme/api-machinery';
 import type { Pod, PodAffinity, PodAffinityTerm, PodSpec } from '@trireme/schema/types/core/v1';
-import type { LabelSelector, LabelSelectorRequirement } from '@trireme/schema/types/meta/v1';
-import type { Findings } from '../../field-rules.ts';
+import type { LabelSelectorRequirement } from '@trireme/schema/types/meta/v1';
 import { chain, each, over } from '../../fill.ts';
-
-/** What a term of pod affinity and a topology spread constraint have in common. */
-interface Keyed {
-  readonly labelSelector?: LabelSelector | undefined;
-  readonly matchLabelKeys?: readonly string[] | undefined;
-  readonly mismatchLabelKeys?: readonly string[] | undefined;
-}
+import type { Keyed } from '../../pod-template/validate-affinity.ts';
 
 const required = 'requiredDuringSchedulingIgnoredDuringExecution';
 const preferred = 'preferredDuringSchedulingIgnoredDuringExecution';
@@ -50,35 +42,4 @@ export function mergeLabelKeys(pod: Pod): Pod {
       ),
   );
   return over(pod, 'spec', mergeSpec);
-}
-
-/** Refuses selectors that have a key of `matchLabelKeys` themselves. Call it after `mergeLabelKeys`. */
-export function* validateMergedKeys(
-  { affinity = {}, topologySpreadConstraints = [] }: PodSpec,
-  path: FieldPath,
-): Findings {
-  for (const name of ['podAffinity', 'podAntiAffinity'] as const) {
-    const place = path.child('affinity').child(name);
-    for (const [i, term] of (affinity[name]?.[required] ?? []).entries()) {
-      yield* validateTerm(term, place.child(required).index(i));
-    }
-    for (const [i, { podAffinityTerm }] of (affinity[name]?.[preferred] ?? []).entries()) {
-      yield* validateTerm(podAffinityTerm, place.child(preferred).index(i).child('podAffinityTerm'));
-    }
-  }
-  for (const [i, constraint] of topologySpreadConstraints.entries()) {
-    yield* validateTerm(constraint, path.child('topologySpreadConstraints').index(i));
-  }
-}
-
-function* validateTerm({ labelSelector = {}, matchLabelKeys = [] }: Keyed, path: FieldPath): Findings {
-  const seen = new Set(Object.keys(labelSelector.matchLabels ?? {}));
-  for (const { key } of labelSelector.matchExpressions ?? []) {
-    const index = matchLabelKeys.lastIndexOf(key);
-    // Upstream names the term's index and then that of the key.
-    if (index >= 0 && seen.has(key)) {
-      yield fieldErrors.invalid(path.index(index), key, 'exists in both matchLabelKeys and labelSelector');
-    }
-    seen.add(key);
-  }
 }

@@ -64,7 +64,10 @@ describe('a resize', () => {
   });
 
   test('is refused for static pods', () => {
-    const mirror = withChange(pod, ['metadata/annotations', { 'kubernetes.io/config.mirror': 'x' }]);
-    expect(resize(mirror, mirror).findings).toEqual([': Forbidden: static pods cannot be resized']);
+    const mirror = withChange(withChange(pod, ['spec/nodeName', 'a']), [
+      'metadata/annotations',
+      { 'kubernetes.io/config.mirror': 'x' },
+    ]);
+    expect(resize(mirror, mirror).findings).toEqual(['[]: Forbidden: static pods cannot be resized']);
   });
 });

@@ -4,6 +4,7 @@ import { builtinTypes } from '@trireme/schema';
 import type { Container, Pod, ResourceRequirements } from '@trireme/schema/types/core/v1';
 import type { Findings } from '../../field-rules.ts';
 import { defaultPodLevelResources } from './pod-level-resources.ts';
+import { notForStaticPods } from './validate-update.ts';
 
 type Amounts = Readonly<Record<string, string>>;
 
@@ -67,7 +68,7 @@ function withOldCpuAndMemory(
     const { cpu, memory } = before;
     return { ...others, ...(cpu !== undefined && { cpu }), ...(memory !== undefined && { memory }) };
   };
-  return { limits: merged(now?.limits, old?.limits), requests: merged(now?.requests, old?.requests) };
+  return { ...now, limits: merged(now?.limits, old?.limits), requests: merged(now?.requests, old?.requests) };
 }
 
 const sameContainer = (a: Container, b: Container): boolean => equalAsType(builtinTypes, 'api.core.v1.Container', a, b);
@@ -84,7 +85,7 @@ function* validatePodLevel(pod: Pod, old: Pod): Findings {
     return;
   }
   yield* mustKeepResources(now, before, 'pod-level resource', path.child('resources'));
-  const rest = { ...now, ...withOldCpuAndMemory(now, before) };
+  const rest = withOldCpuAndMemory(now, before);
   if (equalAsType(builtinTypes, 'api.core.v1.ResourceRequirements', rest, before ?? {})) return;
   yield fieldErrors.forbidden(path, `${onlyCpuAndMemory} at pod-level`);
 }
@@ -104,17 +105,21 @@ function* validateInitContainer(container: Container, old: Container, path: Fiel
 export function* validateResize(pod: Pod, old: Pod): Findings {
   const path = fieldPath('spec');
   if (isMirrorPod(old)) {
-    yield fieldErrors.forbidden('', 'static pods cannot be resized');
+    yield notForStaticPods('cannot be resized');
     return;
   }
   if (old.spec.os?.name === 'windows') {
-    yield fieldErrors.forbidden('', 'windows pods cannot be resized');
+    yield fieldErrors.forbidden('[]', 'windows pods cannot be resized');
     return;
   }
   if (qosClassOf(pod) !== storedQosClass(old)) {
     const message = 'Pod QOS Class may not change as a result of resizing';
     yield fieldErrors.invalid(path, pod.status?.qosClass ?? '', message);
   }
+  // A kubelet that can resize reports the resources of running containers.
+  const running = old.status?.containerStatuses?.find(({ state }) => state?.running);
+  if (running && !running.resources)
+    yield fieldErrors.forbidden(path, 'Pod running on node without support for resize');
   yield* validatePodLevel(pod, old);
   const moved = [...validateSameContainers(pod, old)];
   yield* moved;

@@ -47,14 +47,14 @@ describe('an update', () => {
     [
       'may not gate a pod again',
       [['spec/schedulingGates', [{ name: 'g' }]]],
-      [`spec.schedulingGates[0]: Forbidden: only deletion is allowed, but found new scheduling gate 'g'`],
+      [`spec.schedulingGates[0].name: Forbidden: only deletion is allowed, but found new scheduling gate 'g'`],
     ],
     [
       'may not become a mirror',
       [['metadata/annotations', { 'kubernetes.io/config.mirror': 'x' }]],
       [
-        'metadata.annotations[kubernetes.io/config.mirror]: Forbidden: may not add mirror pod annotation',
         'metadata.annotations[kubernetes.io/config.mirror]: Invalid value: "x": must set spec.nodeName if mirror pod annotation is set',
+        'metadata.annotations[kubernetes.io/config.mirror]: Forbidden: may not add mirror pod annotation',
       ],
     ],
     [

@@ -161,5 +161,5 @@ table('scheduling', [
     },
     'spec.affinity.podAntiAffinity.preferredDuringSchedulingIgnoredDuringExecution[0].weight: Invalid value: 0: must be in the range 1-100',
   ],
-  ['spec/schedulingGates', [{ name: 'a' }, { name: 'a' }], 'spec.schedulingGates[1].name: Duplicate value: "a"'],
+  ['spec/schedulingGates', [{ name: 'a' }, { name: 'a' }], 'spec.schedulingGates[1]: Duplicate value: "a"'],
 ]);

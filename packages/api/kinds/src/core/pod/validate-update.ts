@@ -1,9 +1,11 @@
+import type { FieldError } from '@trireme/api-machinery';
 import { equalAsType, type FieldPath, fieldErrors, fieldPath, semanticEqual } from '@trireme/api-machinery';
+import { getOwn } from '@trireme/base';
 import { mirrorPodAnnotation } from '@trireme/rules/pods';
 import { builtinTypes } from '@trireme/schema';
-import type { Container, Pod, PodSpec, Toleration } from '@trireme/schema/types/core/v1';
+import type { Container, NodeSelectorTerm, Pod, PodSpec, Toleration } from '@trireme/schema/types/core/v1';
 import { type Findings, maxInt32, mustBeSet, rangeMessage } from '../../field-rules.ts';
-import { validatePodAnnotations } from '../../pod-template/validate-pod-annotations.ts';
+import { appArmorPrefix } from '../../pod-template/profile-annotations.ts';
 import { changedFields } from './changed-fields.ts';
 
 const changeable = [
@@ -58,7 +60,7 @@ function* validateGatesOnlyRemoved(spec: PodSpec, old: PodSpec, path: FieldPath)
   for (const [i, { name }] of (spec.schedulingGates ?? []).entries()) {
     if (known.has(name)) continue;
     const message = `only deletion is allowed, but found new scheduling gate '${name}'`;
-    yield fieldErrors.forbidden(path.index(i), message);
+    yield fieldErrors.forbidden(path.index(i).child('name'), message);
   }
 }
 
@@ -70,12 +72,39 @@ function isGated(spec: PodSpec): boolean {
   return (spec.schedulingGates?.length ?? 0) > 0;
 }
 
-/** The node selector of a gated pod can get more labels, because the pod is not scheduled yet. */
+/** A gated pod is not scheduled yet, so the choice of its nodes can become narrower. */
 function* validateNodesNarrowed(spec: PodSpec, old: PodSpec, path: FieldPath): Findings {
-  if (!isGated(old)) return;
-  if (Object.entries(old.nodeSelector ?? {}).every(([key, value]) => spec.nodeSelector?.[key] === value)) return;
-  const message = 'only additions to spec.nodeSelector are allowed (no mutations or deletions)';
-  yield fieldErrors.invalid(path, spec.nodeSelector ?? null, message);
+  if (Object.entries(old.nodeSelector ?? {}).some(([key, value]) => getOwn(spec.nodeSelector, key) !== value)) {
+    const message = 'only additions to spec.nodeSelector are allowed (no mutations or deletions)';
+    yield fieldErrors.invalid(path.child('nodeSelector'), spec.nodeSelector ?? null, message);
+  }
+  const required = 'requiredDuringSchedulingIgnoredDuringExecution';
+  const [terms, before = []] = [spec, old].map(({ affinity }) => affinity?.nodeAffinity?.[required]?.nodeSelectorTerms);
+  const field = path.child('affinity', 'nodeAffinity', required, 'nodeSelectorTerms');
+  if (before.length > 0 && before.length !== terms?.length) {
+    yield fieldErrors.invalid(
+      field,
+      terms ?? null,
+      'no additions/deletions to non-empty NodeSelectorTerms list are allowed',
+    );
+    return;
+  }
+  for (const [i, term] of before.entries()) {
+    if (isNarrowed(terms?.[i] ?? {}, term)) continue;
+    yield fieldErrors.invalid(field.index(i), terms?.[i], 'only additions are allowed (no mutations or deletions)');
+  }
+}
+
+/** True if the term begins with the old requirements. An empty term matches no node, so it must stay empty. */
+function isNarrowed(term: NodeSelectorTerm, old: NodeSelectorTerm): boolean {
+  const lists = ['matchExpressions', 'matchFields'] as const;
+  if (lists.every((list) => !old[list]?.length)) return lists.every((list) => !term[list]?.length);
+  return lists.every((list) => semanticEqual(term[list]?.slice(0, old[list]?.length ?? 0) ?? [], old[list] ?? []));
+}
+
+function withNodeAffinityOf({ affinity }: PodSpec, { affinity: old }: PodSpec): PodSpec['affinity'] {
+  const isEmpty = !old && !affinity?.podAffinity && !affinity?.podAntiAffinity;
+  return isEmpty || (!affinity && !old?.nodeAffinity) ? undefined : { ...affinity, nodeAffinity: old?.nodeAffinity };
 }
 
 /** The new spec with the old values of all fields that may change. Remaining differences are errors. */
@@ -89,24 +118,33 @@ function withChangeableOf(spec: PodSpec, old: PodSpec): PodSpec {
     tolerations: old.tolerations,
     schedulingGates: old.schedulingGates,
     ...(graceFixed && { terminationGracePeriodSeconds: old.terminationGracePeriodSeconds }),
-    ...(isGated(old) && { nodeSelector: old.nodeSelector }),
+    ...(isGated(old) && { nodeSelector: old.nodeSelector, affinity: withNodeAffinityOf(spec, old) }),
   };
 }
 
-/** The annotation of a mirror pod cannot be added, changed or removed. */
-function* validateAnnotations({ metadata, spec }: Pod, old: Pod): Findings {
-  const path = fieldPath('metadata', 'annotations');
-  const [now, before] = [metadata.annotations, old.metadata.annotations];
-  if (now?.[mirrorPodAnnotation] !== before?.[mirrorPodAnnotation]) {
-    const change = before?.[mirrorPodAnnotation] === undefined ? 'add' : 'remove or update';
-    yield fieldErrors.forbidden(path.key(mirrorPodAnnotation), `may not ${change} mirror pod annotation`);
+/** The annotations that mark a mirror pod or name an AppArmor profile cannot be added, changed or removed. */
+export function* validateAnnotationsKept(
+  { metadata: { annotations: now } }: Pod,
+  { metadata: { annotations: before } }: Pod,
+): Findings {
+  if (now === before) return;
+  for (const key of Object.keys({ ...before, ...now })) {
+    const subject =
+      key === mirrorPodAnnotation ? 'mirror pod annotation' : key.startsWith(appArmorPrefix) && 'AppArmor annotations';
+    if (!subject || now?.[key] === before?.[key]) continue;
+    const change = before?.[key] === undefined ? 'add' : 'remove or update';
+    yield fieldErrors.forbidden(fieldPath('metadata', 'annotations').key(key), `may not ${change} ${subject}`);
   }
-  yield* validatePodAnnotations(now, spec, path, before);
+}
+
+/** The error is about the whole pod, whose path upstream prints as '[]'. */
+export function notForStaticPods(predicate: string): FieldError {
+  return fieldErrors.forbidden('[]', `static pods ${predicate}`);
 }
 
 /** Checks an update of a pod. Only a few fields of its spec can change. */
 export function* validatePodUpdate(pod: Pod, oldPod: Pod): Findings {
-  yield* validateAnnotations(pod, oldPod);
+  yield* validateAnnotationsKept(pod, oldPod);
   const path = fieldPath('spec');
   const { spec } = pod;
   const old = oldPod.spec;
@@ -119,13 +157,11 @@ export function* validatePodUpdate(pod: Pod, oldPod: Pod): Findings {
     old.activeDeadlineSeconds,
     path.child('activeDeadlineSeconds'),
   );
-  if (deadline) {
-    yield deadline;
-    return;
-  }
+  if (deadline) yield deadline;
+  if (deadline && spec.activeDeadlineSeconds !== undefined) return;
   yield* validateTolerationsKept(spec, old, path.child('tolerations'));
   yield* validateGatesOnlyRemoved(spec, old, path.child('schedulingGates'));
-  yield* validateNodesNarrowed(spec, old, path.child('nodeSelector'));
+  if (isGated(old)) yield* validateNodesNarrowed(spec, old, path);
   const rest = withChangeableOf(spec, old);
   if (equalAsType(builtinTypes, 'api.core.v1.PodSpec', rest, old)) return;
   const message = `pod updates may not change fields other than ${changeable}\n${changedFields(rest, old)}`;

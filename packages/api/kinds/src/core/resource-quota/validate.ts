@@ -1,16 +1,8 @@
-import {
-  type FieldPath,
-  fieldErrors,
-  fieldImmutableMessage,
-  fieldPath,
-  tryParseQuantity,
-} from '@trireme/api-machinery';
+import { type FieldPath, fieldErrors, fieldImmutableMessage, fieldPath } from '@trireme/api-machinery';
 import type { ResourceQuota } from '@trireme/schema/types/core/v1';
 import type { Findings } from '../../field-rules.ts';
-import { isExtendedResource } from '../../pod-template/resource-names.ts';
-import { validateResourceName } from '../../pod-template/validate-resources.ts';
-import { mustBeAmount } from '../../quantity-rules.ts';
-import { isQuotaResource, objectCounts } from './resources.ts';
+import { validateAmount, validateResourceName } from '../../pod-template/validate-resources.ts';
+import { isQuotaResource } from './resources.ts';
 import { validateScopeSelector, validateScopes } from './validate-scopes.ts';
 
 function* validateAmounts(amounts: Readonly<Record<string, string>> | undefined, path: FieldPath): Findings {
@@ -20,12 +12,7 @@ function* validateAmounts(amounts: Readonly<Record<string, string>> | undefined,
     if (!name.includes('/') && !isQuotaResource(name)) {
       yield fieldErrors.invalid(place, name, 'must be a standard resource for quota');
     }
-    yield* mustBeAmount(place, amount);
-    const isCount = objectCounts.has(name) || isExtendedResource(name);
-    const quantity = tryParseQuantity(amount);
-    if (quantity && isCount && quantity.nanos % 1_000_000_000n !== 0n) {
-      yield fieldErrors.invalid(place, amount, 'must be an integer');
-    }
+    yield* validateAmount(name, amount, place);
   }
 }
 

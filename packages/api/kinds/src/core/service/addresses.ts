@@ -2,7 +2,7 @@ import { type FieldPath, fieldErrors } from '@trireme/api-machinery';
 import { isIpv4 } from '@trireme/base';
 import type { ServiceSpec } from '@trireme/schema/types/core/v1';
 import { type Findings, mustBeOneOfIfSet, mustFit } from '../../field-rules.ts';
-import { cidrErrors, ipErrors, strictCidrErrors, strictIpErrors } from '../../ip-rules.ts';
+import { ipErrors, strictIpErrors } from '../../ip-rules.ts';
 
 export const headless = 'None';
 
@@ -46,23 +46,6 @@ export function syncClusterIps(spec: ServiceSpec, old: ServiceSpec | undefined):
   return spec;
 }
 
-/**
- * Refuses addresses and ranges that programs read in different ways. Those that the service had before may stay.
- * `validateService` reports texts that are no addresses at all.
- */
-export function* validateNewAddresses(spec: ServiceSpec, old: ServiceSpec | undefined, path: FieldPath): Findings {
-  for (const field of ['clusterIPs', 'externalIPs'] as const) {
-    for (const [i, ip] of (spec[field] ?? []).entries()) {
-      if (ip === headless || old?.[field]?.includes(ip) || ipErrors(ip).length > 0) continue;
-      yield* mustFit(strictIpErrors, path.child(field).index(i), ip);
-    }
-  }
-  for (const [i, range] of (spec.loadBalancerSourceRanges ?? []).entries()) {
-    if (old?.loadBalancerSourceRanges?.includes(range) || cidrErrors(range.trim()).length > 0) continue;
-    yield* mustFit(strictCidrErrors, path.child('LoadBalancerSourceRanges').index(i), range.trim());
-  }
-}
-
 function* validateList(spec: ServiceSpec, path: FieldPath): Findings {
   const all = spec.clusterIPs ?? [];
   if (spec.clusterIP && all.length === 0) yield fieldErrors.required(path);
@@ -72,7 +55,7 @@ function* validateList(spec: ServiceSpec, path: FieldPath): Findings {
     yield fieldErrors.invalid(path, all, 'first value must match `clusterIP`');
   }
   for (const [i, ip] of all.entries()) {
-    if (ip !== headless) yield* mustFit(ipErrors, path.index(i), ip);
+    if (ip !== headless) yield* mustFit(strictIpErrors, path.index(i), ip);
     else if (all.length > 1) yield fieldErrors.invalid(path, all, "'None' must be the first and only value");
   }
   if (all.length > 2) yield fieldErrors.invalid(path, all, 'may only hold up to 2 values');

@@ -3,11 +3,11 @@ import { services } from '@trireme/schema/resources';
 import type { Service } from '@trireme/schema/types/core/v1';
 import { defineKind } from '../../define-kind.ts';
 import { cidrWarnings, ipWarnings } from '../../ip-rules.ts';
-import { headless, isHeadless, validateAddressesKept, validateNewAddresses } from './addresses.ts';
+import { headless, isHeadless, validateAddressesKept } from './addresses.ts';
 import { serviceColumns } from './columns.ts';
 import { defaultService } from './defaults.ts';
 import { prepareServiceForCreate, prepareServiceForUpdate } from './prepare.ts';
-import { validateBalancerKept, validateBalancerStatus, validateService } from './validate.ts';
+import { topologyHints, validateBalancerKept, validateBalancerStatus, validateService } from './validate.ts';
 
 export const serviceKind = defineKind({
   ref: services,
@@ -20,9 +20,8 @@ export const serviceKind = defineKind({
   prepareForCreate: prepareServiceForCreate,
   prepareForUpdate: prepareServiceForUpdate,
   validate: validateService,
-  validateCreate: ({ spec }) => validateNewAddresses(spec, undefined, fieldPath('spec')),
+
   validateUpdate: (service, old) => [
-    ...validateNewAddresses(service.spec, old.spec, fieldPath('spec')),
     ...validateAddressesKept(service.spec, old.spec, fieldPath('spec')),
     ...validateBalancerKept(service.spec, old.spec, fieldPath('spec')),
   ],
@@ -35,7 +34,7 @@ export const serviceKind = defineKind({
 
 /** Warnings for settings that have no effect. The texts are upstream's. */
 function* serviceWarnings({ spec, metadata }: Service): Iterable<string> {
-  if (metadata.annotations?.['service.kubernetes.io/topology-aware-hints'] !== undefined) {
+  if (metadata.annotations?.[topologyHints] !== undefined) {
     yield 'annotation service.kubernetes.io/topology-aware-hints is deprecated, please use service.kubernetes.io/topology-mode instead';
   }
   const path = fieldPath('spec');

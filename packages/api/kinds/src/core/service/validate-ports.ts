@@ -31,6 +31,8 @@ function* validateNodePorts(spec: ServiceSpec, path: FieldPath): Findings {
     if (spec.type === 'ClusterIP') yield fieldErrors.forbidden(field, "may not be used when `type` is 'ClusterIP'");
     if (seen.has(`${protocol} ${nodePort}`)) yield fieldErrors.duplicate(field, nodePort);
     seen.add(`${protocol} ${nodePort}`);
+    if (nodePort === spec.healthCheckNodePort)
+      yield fieldErrors.invalid(field, nodePort, 'provided port is already allocated');
   }
 }
 

@@ -8,7 +8,7 @@ import {
 } from '@trireme/api-machinery';
 import type { LoadBalancerIngress, Service, ServiceSpec } from '@trireme/schema/types/core/v1';
 import { type Findings, mustBeOneOf, mustBeOneOfIfSet, mustBeSetAndFit, mustFit } from '../../field-rules.ts';
-import { cidrErrors, ipErrors, specialIpErrors, strictIpErrors } from '../../ip-rules.ts';
+import { ipErrors, specialIpErrors, strictCidrErrors, strictIpErrors } from '../../ip-rules.ts';
 import { isHeadless, needsHealthCheckPort, validateAddresses } from './addresses.ts';
 import { isExternallyAccessible } from './defaults.ts';
 import { validateServicePorts } from './validate-ports.ts';
@@ -77,7 +77,7 @@ function* validateBalancer(spec: ServiceSpec, path: FieldPath): Findings {
   const rangesPath = path.child('LoadBalancerSourceRanges');
   const isBalancer = spec.type === 'LoadBalancer';
   if (ranges.length > 0 && !isBalancer) yield fieldErrors.forbidden(rangesPath, onlyForBalancers);
-  for (const [i, range] of ranges.entries()) yield* mustFit(cidrErrors, rangesPath.index(i), range.trim());
+  for (const [i, range] of ranges.entries()) yield* mustFit(strictCidrErrors, rangesPath.index(i), range.trim());
   if (isBalancer) {
     const implementation = spec.loadBalancerClass;
     if (implementation !== undefined)
@@ -94,16 +94,38 @@ function* validateBalancer(spec: ServiceSpec, path: FieldPath): Findings {
 
 function* validateExternalIps(ips: readonly string[], path: FieldPath): Findings {
   for (const [i, ip] of ips.entries()) {
-    yield* mustFit(ipErrors, path.index(i), ip);
-    yield* mustFit(specialIpErrors, path.index(i), ip);
+    yield* mustFit(strictIpErrors(ip).length > 0 ? strictIpErrors : specialIpErrors, path.index(i), ip);
   }
 }
 
-export function* validateService({ spec }: Service): Findings {
+const topologyMode = 'service.kubernetes.io/topology-mode';
+export const topologyHints = 'service.kubernetes.io/topology-aware-hints';
+const sourceRanges = 'service.beta.kubernetes.io/load-balancer-source-ranges';
+
+/** Checks the annotations that have a newer form. */
+function* validateOldAnnotations({ metadata: { annotations = {} }, spec }: Service): Findings {
+  const path = fieldPath('metadata', 'annotations');
+  const { [topologyMode]: mode, [topologyHints]: hints, [sourceRanges]: ranges } = annotations;
+  if (mode !== undefined && hints !== undefined && mode !== hints) {
+    yield fieldErrors.invalid(
+      path.key(topologyMode),
+      mode,
+      `must match annotations[${topologyHints}] when both are specified`,
+    );
+  }
+  if (ranges === undefined || spec.loadBalancerSourceRanges?.length) return;
+  if (spec.type !== 'LoadBalancer') yield fieldErrors.forbidden(path.key(sourceRanges), onlyForBalancers);
+  if (ranges.trim() === '') return;
+  for (const range of ranges.split(',')) yield* mustFit(strictCidrErrors, path.key(sourceRanges), range.trim());
+}
+
+export function* validateService(service: Service): Findings {
+  const { spec } = service;
   const path = fieldPath('spec');
   // As upstream, which allocates addresses before it checks the rest.
   const addressErrors = [...validateAddresses(spec, path)];
   if (addressErrors.length > 0) return yield* addressErrors;
+  yield* validateOldAnnotations(service);
   if ((spec.type === 'LoadBalancer' || spec.type === 'NodePort') && isHeadless(spec)) {
     const message = `may not be set to 'None' for ${spec.type} services`;
     yield fieldErrors.invalid(path.child('clusterIPs').index(0), 'None', message);

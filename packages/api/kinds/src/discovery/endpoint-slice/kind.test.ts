@@ -45,7 +45,7 @@ describe('EndpointSlice', () => {
     [['endpoints/0/addresses', []], 'endpoints[0].addresses: Required value: must contain at least 1 address'],
     [
       ['endpoints/0/addresses', ['fd00::1']],
-      'endpoints[0].addresses[0]: Invalid value: "fd00::1": must be a valid IPv4 address',
+      'endpoints[0].addresses: Invalid value: "fd00::1": must be an IPv4 address',
     ],
     [['ports', [{ port: 1 }, { port: 2 }]], 'ports[1].name: Duplicate value: ""'],
     [

@@ -9,48 +9,57 @@ import {
   qualifiedNameErrors,
   type TextRule,
 } from '@trireme/api-machinery';
-import { getOwn, isIpv4, isIpv6 } from '@trireme/base';
+import { ipFamilyOf } from '@trireme/base';
 import type { Endpoint, EndpointPort, EndpointSlice } from '@trireme/schema/types/discovery/v1';
-import { type Findings, mustBeOneOf, mustFit, mustFitIfGiven } from '../../field-rules.ts';
-import { specialIpErrors } from '../../ip-rules.ts';
+import { type Findings, mustBeOneOf, mustFit, mustFitIfGiven, mustHaveAtMost } from '../../field-rules.ts';
+import { canonicalIpErrors, specialIpErrors, strictIpErrors } from '../../ip-rules.ts';
 
 const maxEndpoints = 1000;
 const maxPorts = 20000;
 const maxAddresses = 100;
-const maxZoneHints = 8;
+const maxHints = 8;
 
-const addressRules: Readonly<Record<string, TextRule>> = {
-  IPv4: (text) => (isIpv4(text) ? specialIpErrors(text) : ['must be a valid IPv4 address']),
-  IPv6: (text) => (isIpv6(text) ? specialIpErrors(text) : ['must be a valid IPv6 address']),
-  FQDN: (text) => {
-    const messages = dnsSubdomainErrors(text);
-    return messages.length > 0 || text.includes('.')
-      ? messages
-      : ['should be a domain with at least two segments separated by dots'];
-  },
-};
+function* validateAddress(address: string, type: string, list: FieldPath, i: number): Findings {
+  if (type === 'FQDN') yield* mustBeDomain(list.index(i), address);
+  if (type !== 'IPv4' && type !== 'IPv6') return;
+  const malformed = [...mustFit(type === 'IPv4' ? strictIpErrors : canonicalIpErrors, list.index(i), address)];
+  yield* malformed;
+  if (malformed.length > 0) return;
+  if (ipFamilyOf(address) !== type) yield fieldErrors.invalid(list, address, `must be an ${type} address`);
+  yield* mustFit(specialIpErrors, list.index(i), address);
+}
+
+function* mustBeDomain(path: FieldPath, text: string): Findings {
+  const name = text.replace(/\.$/, '');
+  const labels = name.split('.');
+  const tooLong = labels.find((label) => dnsLabelErrors(label).length > 0);
+  if (text === '') yield fieldErrors.required(path);
+  else if (dnsSubdomainErrors(name).length > 0)
+    yield fieldErrors.invalid(path, name, dnsSubdomainErrors(name).join(','));
+  else if (labels.length < 2)
+    yield fieldErrors.invalid(path, name, 'should be a domain with at least two segments separated by dots');
+  else if (tooLong) yield* mustFit(dnsLabelErrors, path, tooLong);
+}
+
+function* validateHints(hints: readonly { readonly name: string }[] = [], rule: TextRule, path: FieldPath): Findings {
+  if (hints.length > maxHints) return yield* mustHaveAtMost(path, hints, maxHints);
+  for (const [i, { name }] of hints.entries()) {
+    const place = path.index(i).child('name');
+    if (hints.findIndex((other) => other.name === name) < i) yield fieldErrors.duplicate(place, name);
+    yield* mustFit(rule, place, name);
+  }
+}
 
 function* validateEndpoint(endpoint: Endpoint, addressType: string, path: FieldPath): Findings {
   const addresses = endpoint.addresses ?? [];
   const addressesPath = path.child('addresses');
   if (addresses.length === 0) yield fieldErrors.required(addressesPath, 'must contain at least 1 address');
   else if (addresses.length > maxAddresses) yield fieldErrors.tooMany(addressesPath, addresses.length, maxAddresses);
-  const rule = getOwn(addressRules, addressType);
-  if (rule) {
-    for (const [i, address] of addresses.entries()) yield* mustFit(rule, addressesPath.index(i), address);
-  }
+  for (const [i, address] of addresses.entries()) yield* validateAddress(address, addressType, addressesPath, i);
   yield* mustFitIfGiven(dnsSubdomainErrors, path.child('nodeName'), endpoint.nodeName);
   yield* mustFitIfGiven(dnsLabelErrors, path.child('hostname'), endpoint.hostname);
-  const zones = endpoint.hints?.forZones ?? [];
-  const zonesPath = path.child('hints', 'forZones');
-  if (zones.length > maxZoneHints) yield fieldErrors.tooMany(zonesPath, zones.length, maxZoneHints);
-  const seen = new Set<string>();
-  for (const [i, { name }] of zones.entries()) {
-    const place = zonesPath.index(i).child('name');
-    if (seen.has(name)) yield fieldErrors.duplicate(place, name);
-    seen.add(name);
-    yield* mustFit(labelValueErrors, place, name);
-  }
+  yield* validateHints(endpoint.hints?.forZones, labelValueErrors, path.child('hints', 'forZones'));
+  yield* validateHints(endpoint.hints?.forNodes, dnsSubdomainErrors, path.child('hints', 'forNodes'));
 }
 
 function* validatePorts(ports: readonly EndpointPort[], path: FieldPath): Findings {
@@ -64,6 +73,7 @@ function* validatePorts(ports: readonly EndpointPort[], path: FieldPath): Findin
     if (name !== '') yield* mustFit(dnsLabelErrors, item.child('name'), name);
     if (names.has(name)) yield fieldErrors.duplicate(item.child('name'), name);
     names.add(name);
+    // Upstream accepts any number, but a proxy could not use it.
     if (port !== undefined) {
       for (const message of portNumberErrors(port)) yield fieldErrors.invalid(item.child('port'), port, message);
     }

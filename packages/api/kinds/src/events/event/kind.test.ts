@@ -37,9 +37,9 @@ describe('events.k8s.io', () => {
   test.each<[Change, string]>([
     [['eventTime', undefined], 'eventTime: Required value'],
     [['type', 'Odd'], 'type: Invalid value: "": has invalid value: Odd'],
-    [['reportingController', ''], 'reportingController: Required value'],
+    [['reportingInstance', ''], 'reportingInstance: Required value'],
     [['series', { count: 2 }], 'series.lastObservedTime: Required value'],
-    [['deprecatedCount', 2], 'deprecatedCount: Invalid value: "": needs to be unset'],
+    [['deprecatedCount', 2], 'count: Invalid value: "": needs to be unset'],
   ])('rejects %j', (change, message) => {
     expect(createFindings(eventsEventKind, withChange(event, change))).toEqual([message]);
   });

@@ -14,7 +14,7 @@ const limited = 'spec.limited';
 
 describe('PriorityLevelConfiguration', () => {
   test.each<[Change, ...unknown[]]>([
-    [['spec/type', 'Exempt'], expect.stringContaining("if and only if name is 'exempt'"), expect.anything()],
+    [['spec/type', 'Exempt'], expect.stringContaining("if and only if `name` is 'exempt'"), expect.anything()],
     [['spec/type', 'Free'], 'spec.type: Unsupported value: "Free": supported values: "Exempt", "Limited"'],
     [['spec/limited', undefined], `${limited}: Required value: must not be empty when type is Limited`],
     [['spec/exempt', {}], 'spec.exempt: Forbidden: must be nil if the type is Limited'],

@@ -7,7 +7,7 @@ import type {
   PriorityLevelConfigurationSpec,
   QueuingConfiguration,
 } from '@trireme/schema/types/flowcontrol/v1';
-import { type Findings, mustBeBetween } from '../../field-rules.ts';
+import { type Findings, mustBeBetween, mustBeOneOf } from '../../field-rules.ts';
 import { mandatoryPriorityLevels } from '../default-priority-levels.ts';
 
 const mostQueues = 10_000_000;
@@ -65,7 +65,7 @@ function* validateLimited(limited: LimitedPriorityLevelConfiguration, path: Fiel
 function* validateSpec(name: string, spec: PriorityLevelConfigurationSpec, path: FieldPath): Findings {
   const { type, exempt, limited } = spec;
   if ((name === 'exempt') !== (type === 'Exempt')) {
-    yield fieldErrors.invalid(path.child('type'), type, "type must be 'Exempt' if and only if name is 'exempt'");
+    yield fieldErrors.invalid(path.child('type'), type, "must be 'Exempt' if and only if `name` is 'exempt'");
   }
   const [exemptPath, limitedPath] = [path.child('exempt'), path.child('limited')];
   if (type === 'Exempt') {
@@ -76,7 +76,7 @@ function* validateSpec(name: string, spec: PriorityLevelConfigurationSpec, path:
     if (exempt) yield fieldErrors.forbidden(exemptPath, 'must be nil if the type is Limited');
     if (limited) yield* validateLimited(limited, limitedPath);
     else yield fieldErrors.required(limitedPath, 'must not be empty when type is Limited');
-  } else yield fieldErrors.notSupported(path.child('type'), type, ['Exempt', 'Limited']);
+  } else yield* mustBeOneOf(path.child('type'), type, ['Exempt', 'Limited']);
 }
 
 /** Administrators can change only the `exempt` part of the mandatory level 'exempt', and nothing of 'catch-all'. */

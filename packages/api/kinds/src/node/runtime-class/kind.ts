@@ -1,4 +1,4 @@
-import { dnsLabelErrors, fieldPath, validateLabels } from '@trireme/api-machinery';
+import { dnsLabelErrors, fieldErrors, fieldPath, validateLabels } from '@trireme/api-machinery';
 import { runtimeclasses } from '@trireme/schema/resources';
 import type { RuntimeClass } from '@trireme/schema/types/node/v1';
 import { ageColumn, nameColumn } from '../../cells.ts';
@@ -15,7 +15,11 @@ function* validate({ handler, overhead, scheduling }: RuntimeClass): Findings {
   if (!scheduling) return;
   const path = fieldPath('scheduling');
   yield* validateLabels(scheduling.nodeSelector, path.child('nodeSelector'));
-  yield* validateTolerations(scheduling.tolerations ?? [], path.child('tolerations'));
+  const { tolerations = [] } = scheduling;
+  yield* validateTolerations(tolerations, path.child('tolerations'));
+  const keys = tolerations.map(({ key, operator, value, effect }) => [key, operator, value, effect].join(' '));
+  for (const [i, key] of keys.entries())
+    if (keys.indexOf(key) < i) yield fieldErrors.duplicate(path.child('tolerations').index(i), tolerations[i]);
 }
 
 export const runtimeClassKind = defineKind({

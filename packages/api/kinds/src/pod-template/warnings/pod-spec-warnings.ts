@@ -2,7 +2,7 @@ import { dnsLabelErrors, type FieldPath, fieldPath, tryParseQuantity } from '@tr
 import type { ApiObject } from '@trireme/schema';
 import type { Container, EnvVar, PodSpec, PodTemplateSpec } from '@trireme/schema/types/core/v1';
 import { ipWarnings } from '../../ip-rules.ts';
-import { allContainers } from './all-containers.ts';
+import { allContainers } from '../all-containers.ts';
 import { placementWarnings } from './placement-warnings.ts';
 import { portWarnings } from './port-warnings.ts';
 import { volumeWarnings } from './volume-warnings.ts';

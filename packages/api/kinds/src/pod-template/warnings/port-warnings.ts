@@ -1,6 +1,6 @@
 import type { FieldPath } from '@trireme/api-machinery';
 import type { ContainerPort, PodSpec } from '@trireme/schema/types/core/v1';
-import { allContainers } from './all-containers.ts';
+import { allContainers } from '../all-containers.ts';
 
 interface PlacedPort {
   readonly port: ContainerPort;

@@ -1,6 +1,6 @@
 import { clusterrolebindings } from '@trireme/schema/resources';
 import { defineKind } from '../../define-kind.ts';
-import { bindingColumns, defaultBinding, validateBinding, validateBindingUpdate } from '../binding.ts';
+import { bindingColumns, defaultBinding, validateBinding } from '../binding.ts';
 
 export const clusterRoleBindingKind = defineKind({
   ref: clusterrolebindings,
@@ -8,6 +8,7 @@ export const clusterRoleBindingKind = defineKind({
   createOnUpdate: true,
   defaults: defaultBinding,
   validate: (binding) => validateBinding(binding, ['ClusterRole']),
-  validateUpdate: validateBindingUpdate,
+  // Permission to create the binding was checked for this role.
+  immutable: ['roleRef'],
   columns: bindingColumns,
 });

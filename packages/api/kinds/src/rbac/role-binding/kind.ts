@@ -1,6 +1,6 @@
 import { rolebindings } from '@trireme/schema/resources';
 import { defineKind } from '../../define-kind.ts';
-import { bindingColumns, defaultBinding, validateBinding, validateBindingUpdate } from '../binding.ts';
+import { bindingColumns, defaultBinding, validateBinding } from '../binding.ts';
 
 export const roleBindingKind = defineKind({
   ref: rolebindings,
@@ -8,6 +8,7 @@ export const roleBindingKind = defineKind({
   createOnUpdate: true,
   defaults: defaultBinding,
   validate: (binding) => validateBinding(binding, ['Role', 'ClusterRole']),
-  validateUpdate: validateBindingUpdate,
+  // Permission to create the binding was checked for this role.
+  immutable: ['roleRef'],
   columns: bindingColumns,
 });

@@ -1,11 +1,4 @@
-import {
-  equalAsType,
-  fieldErrors,
-  fieldImmutableMessage,
-  fieldPath,
-  validateAnnotations,
-  validateLabels,
-} from '@trireme/api-machinery';
+import { equalAsType, fieldErrors, fieldImmutableMessage, fieldPath } from '@trireme/api-machinery';
 import { builtinTypes } from '@trireme/schema';
 import { resourceclaimtemplates } from '@trireme/schema/resources';
 import type { ResourceClaimTemplate } from '@trireme/schema/types/resource/v1';
@@ -13,14 +6,14 @@ import { ageColumn, nameColumn } from '../../cells.ts';
 import { defineKind } from '../../define-kind.ts';
 import type { Findings } from '../../field-rules.ts';
 import { over } from '../../fill.ts';
+import { validateClaimMetadata } from '../../pod-template/validate-volume.ts';
 import { defaultClaimSpec } from '../resource-claim/defaults.ts';
 import { withoutDisabledSpec } from '../resource-claim/disabled-fields.ts';
 import { validateClaimSpec } from '../resource-claim/validate-spec.ts';
 
-function* validate({ spec: { metadata = { name: '' }, spec } }: ResourceClaimTemplate): Findings {
+function* validate({ spec: { metadata, spec } }: ResourceClaimTemplate): Findings {
   const path = fieldPath('spec');
-  yield* validateAnnotations(metadata.annotations, path.child('metadata', 'annotations'));
-  yield* validateLabels(metadata.labels, path.child('metadata', 'labels'));
+  yield* validateClaimMetadata(metadata, path.child('metadata'));
   yield* validateClaimSpec(spec, path.child('spec'));
 }
 

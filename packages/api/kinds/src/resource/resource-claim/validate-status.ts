@@ -21,7 +21,13 @@ import { interfaceAddressErrors } from '../../ip-rules.ts';
 import { validateNodeSelector } from '../../pod-template/validate-affinity.ts';
 import { mustBeDriverName } from '../../pod-template/validate-storage-volume.ts';
 import { mustBePoolName, mustBeUuid } from '../device-names.ts';
-import { maxConfigs, mustBeJsonObject, validateBinding, validateConfiguration } from '../device-rules.ts';
+import {
+  maxConfigs,
+  mustBeJsonObject,
+  validateBinding,
+  validateConfiguration,
+  validateToleration,
+} from '../device-rules.ts';
 import { validateItems, validateSet } from '../list-rules.ts';
 import { maxRequests, mustNameRequest, mustNameRequests, requestNamesOf } from './request-names.ts';
 
@@ -121,6 +127,8 @@ function* validateAllocation(
     yield* mustBePoolName(field.child('pool'), result.pool);
     yield* mustFit(dnsLabelErrors, field.child('device'), result.device);
     yield* validateBinding(result, field);
+    for (const [i, toleration] of (result.tolerations ?? []).entries())
+      yield* validateToleration(toleration, field.child('tolerations').index(i));
     if (result.shareID !== undefined) yield* mustBeUuid(field.child('shareID'), result.shareID);
   });
   // The configurations of the claim and of its classes.

@@ -3,8 +3,9 @@ import { priorityclasses } from '@trireme/schema/resources';
 import type { PriorityClass } from '@trireme/schema/types/scheduling/v1';
 import { ageColumn, nameColumn } from '../../cells.ts';
 import { defineKind } from '../../define-kind.ts';
-import { type Findings, mustBeOneOfIfSet } from '../../field-rules.ts';
+import type { Findings } from '../../field-rules.ts';
 import { fillAbsent } from '../../fill.ts';
+import { validatePreemptionPolicy } from '../../pod-template/validate-scheduling.ts';
 
 /** The highest priority that users can define. Greater values are for system classes. */
 const highestUserPriority = 1_000_000_000;
@@ -45,8 +46,7 @@ function* validate(object: PriorityClass): Findings {
     const message = `maximum allowed value of a user defined priority is ${highestUserPriority}`;
     yield fieldErrors.forbidden('value', message);
   }
-  const policies = ['PreemptLowerPriority', 'Never'];
-  yield* mustBeOneOfIfSet(fieldPath('preemptionPolicy'), object.preemptionPolicy, policies);
+  yield* validatePreemptionPolicy(object.preemptionPolicy, fieldPath('preemptionPolicy'));
 }
 
 function validateUpdate(object: PriorityClass, old: PriorityClass): readonly FieldError[] {

@@ -56,7 +56,11 @@ export function accessReviewEndpoints(core: AccessReviewDeps): readonly Endpoint
     }),
     actionEndpoint<LocalSubjectAccessReview>(core, {
       ...place('LocalSubjectAccessReview', 'localsubjectaccessreviews', true),
-      async perform(review, { info }) {
+      async perform(given, { info }) {
+        const review = {
+          ...given,
+          metadata: { ...given.metadata, namespace: given.metadata?.namespace || info.namespace },
+        };
         refuse('LocalSubjectAccessReview', validateLocalSubjectAccessReview(review));
         if (review.spec.resourceAttributes?.namespace !== info.namespace) {
           throw statusErrors.badRequest(`spec.resourceAttributes.namespace must match namespace: ${info.namespace}`);
