@@ -199,11 +199,12 @@ function fetchCopy(
   volume: PersistentVolume,
   user?: VolumeUser,
 ): Promise<FetchAnswer> {
-  const { name, annotations, creationTimestamp } = volume.metadata;
+  const { name, annotations } = volume.metadata;
   const recordedId = annotations?.[volumeIdAnnotation];
   const isFirstUse = user !== undefined && isUndeleted(user) && recordedId === unusedVolumeId;
+  const undeletedMs = parseTime(user?.claim.metadata.creationTimestamp) ?? 0;
   // `undelete` has told the person the age of its copy. A younger one shows a use that a restore of the store has taken back.
-  const isChosen = (takenAtMs: number): boolean => isFirstUse && takenAtMs < (parseTime(creationTimestamp) ?? 0) + 1000;
+  const isChosen = (takenAtMs: number): boolean => isFirstUse && takenAtMs < undeletedMs + 1000;
   return copies.fetch(name, (path, takenAtMs) =>
     mutex.run(name, async () => {
       const facts = await ledger.facts(name, volume);
