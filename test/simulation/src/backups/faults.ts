@@ -55,6 +55,7 @@ const damageVolumes =
 const hideRepository =
   (how: 'isUnmounted' | 'isUnreachable'): Fault =>
   async (cluster) => {
+    beginOutage(cluster.world);
     cluster.world.storage[how] = true;
     await lasting(cluster);
     cluster.world.storage[how] = false;
@@ -116,6 +117,7 @@ const faults = new Map<string, Fault>(
     'repository-unmounted': hideRepository('isUnmounted'),
     'repository-unreachable': hideRepository('isUnreachable'),
     async 'repository-lost'({ world }) {
+      beginOutage(world);
       world.storage.repository = undefined;
     },
     'dead-prune'(cluster, machine) {
@@ -154,4 +156,8 @@ export async function inflictFaults(cluster: Cluster, operator: Operator): Promi
     if (left > 1) await world.pause(0, 25);
   }
   await Promise.all(running);
+}
+
+function beginOutage({ storage, loop }: Cluster['world']): void {
+  if (storage.repository && !storage.isUnmounted && !storage.isUnreachable) storage.awaySinceMs = loop.now();
 }

@@ -38,6 +38,8 @@ export interface Storage {
   /** Its disk is not mounted: the place looks empty, and `repository` is hidden. */
   isUnmounted: boolean;
   isUnreachable: boolean;
+  /** The start of the last outage. Tells two apart, if the repository was back between two looks. */
+  awaySinceMs?: number;
   /** Numbers the ids. */
   made: number;
   /** The backups that `dump` has written, by file descriptor. */

@@ -40,7 +40,10 @@ export function risksOf(cluster: Cluster, bound: readonly PersistentVolume[]): r
       const works = [...servers].some(([machine, server]) => server.store.id === id && !machine.isCutOff);
       return risk(!works, `the member ${name} is down or cut off`, 0);
     }),
-    ...risk(!storage.repository || storage.isUnmounted || storage.isUnreachable, 'the repository is away'),
+    ...risk(
+      !storage.repository || storage.isUnmounted || storage.isUnreachable,
+      `the repository is away since ${storage.awaySinceMs ?? 0} ms`,
+    ),
     ...risk(isOld(oldestUnsavedWrite(world, store)), 'old writes to the store have no backup in the repository'),
     ...bound.flatMap(ofVolume),
   ];
