@@ -26,6 +26,8 @@ export default {
     '.': { entry: ['examples/*.ts'], includeEntryExports: false },
     tools: { entry: [...entry, 'pack/{prepare,older-node,package-root}.ts', 'pack/one-file/start.ts'] },
     'apps/dashboard': { entry: ['**/*.test.ts', 'src/main.tsx'] },
-    '{apps/trireme,test/*,packages/*/*}': { entry },
+    // The fuzzer loads its targets and hooks by name.
+    'test/fuzz': { entry: [...entry, 'src/targets/*.ts'], includeEntryExports: false },
+    '{apps/trireme,test/!(fuzz),packages/*/*}': { entry },
   },
 } satisfies KnipConfig;
