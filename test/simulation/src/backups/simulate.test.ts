@@ -3,7 +3,7 @@ import { runSeeds } from '../run/run-seeds.ts';
 import { describeSummary, summarize } from '../run/summary.ts';
 
 /** Each has found a fault of the product. */
-const further = [1166, 4611, 6383];
+const further = [1166, 4611, 6383, 7023];
 const seeds = Math.ceil(Number(process.env.TRIREME_SEEDS ?? 80) / 8);
 
 describe('backups under faults', () => {

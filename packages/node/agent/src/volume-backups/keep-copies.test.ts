@@ -204,6 +204,12 @@ describe('the copy that a node fetches', () => {
     expect([await fetched('shop/other', 'former'), await fetched('shop/db', 'for')]).toEqual([undefined, undefined]);
   });
 
+  it('is not one without files', async () => {
+    const node = createNode({ db: { isEmpty: true } });
+    await node.time.advance(hourMs);
+    await expect(node.copies.newest(node.work, db)).rejects.toThrow('has no files');
+  });
+
   it('is not of the data that a person gave up', async () => {
     const node = createNode({ db: {} });
     node.snapshots.push(ofRelease03('former', 1));

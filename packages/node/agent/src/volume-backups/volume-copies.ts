@@ -162,6 +162,9 @@ function copyToFetch(
   const last = own.findLast(({ state }) => state !== 'incomplete');
   // A volume that was started empty and has no copy since: those before are of the data that a person gave up.
   const isGivenUp = generation !== undefined && !copies.some((copy) => copy.generation === generation);
+  // The first copy of a new volume can precede its first file.
+  if (last?.isEmpty)
+    throw new CodedError('which-copy', 'the last whole copy has no files, and pods may have written since');
   if (last?.state === 'whole' && !isGivenUp) return last;
   const first = last || isGivenUp ? undefined : namedCopy(copies, restoreFrom);
   if (first || own.length === 0) return first;
