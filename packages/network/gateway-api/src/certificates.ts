@@ -1,4 +1,4 @@
-import { emptyBytes, fromBase64, fromUtf8 } from '@trireme/base';
+import { decodeText, emptyBytes, fromBase64, fromUtf8 } from '@trireme/base';
 import type { RoutingView } from '@trireme/http-routing';
 import type { ApiObject } from '@trireme/schema';
 import { configmaps, secrets } from '@trireme/schema/resources';
@@ -84,7 +84,7 @@ function readPair(view: RoutingView, owner: ApiObject, reference: Reference, inv
 }
 
 function textOf(base64 = ''): string {
-  return fromUtf8(fromBase64(base64) ?? emptyBytes);
+  return decodeText(fromUtf8(fromBase64(base64) ?? emptyBytes));
 }
 
 function hasBlock(pem: string, label: string): boolean {

@@ -1,5 +1,5 @@
 import { isStatus, joinObjectKey, selectorOfLabels, splitObjectKey, timeText } from '@trireme/api-machinery';
-import { emptyBytes, fromBase64, fromUtf8, invariant, pemBlocks, toBase64, utf8 } from '@trireme/base';
+import { decodeText, emptyBytes, fromBase64, fromUtf8, invariant, pemBlocks, toBase64, utf8 } from '@trireme/base';
 import type { PodCa, PodCertificates } from '@trireme/ports';
 import type { ApiObject, ResourceRef } from '@trireme/schema';
 import { clustertrustbundles, podcertificaterequests, pods, secrets, services } from '@trireme/schema/resources';
@@ -99,7 +99,7 @@ async function publishedCa(core: SigningDeps, tools: PodCertificates): Promise<P
     const data = { 'tls.crt': toBase64(utf8(certificatePem)), 'tls.key': toBase64(utf8(privateKeyPem)) };
     return { apiVersion: 'v1', kind: 'Secret', metadata: caSecret, type: 'kubernetes.io/tls', immutable: true, data };
   });
-  const text = (key: string): string => fromUtf8(fromBase64(data[key] ?? '') ?? emptyBytes);
+  const text = (key: string): string => decodeText(fromUtf8(fromBase64(data[key] ?? '') ?? emptyBytes));
   const bundle = { name: `${signerName.replace('/', ':')}:${metadata.uid}` };
   await readOrCreate(core, clustertrustbundles, bundle, async () => ({
     apiVersion: 'certificates.k8s.io/v1' as const,
