@@ -13,7 +13,7 @@ export const ipErrors: TextRule = (text) => {
   return ['must be a valid IP address, (e.g. 10.9.8.7 or 2001:db8::ffff)'];
 };
 
-export const cidrErrors: TextRule = (text) => {
+const cidrErrors: TextRule = (text) => {
   if (isCidr(text)) return [];
   if (isCidr(withoutLeadingZeros(text))) return ['must not have leading 0s in IP or prefix length'];
   return ['must be a valid CIDR value, (e.g. 10.9.8.0/24 or 2001:db8::/64)'];

@@ -50,7 +50,7 @@ export function updateFindings<T extends ApiObject>(kind: Kind<T>, object: T, ol
 }
 
 /** The errors that refuse a write. */
-export function refusalsOf<T extends ApiObject>(write: Write<T>): readonly string[] {
+function refusalsOf<T extends ApiObject>(write: Write<T>): readonly string[] {
   return writeErrors(write)
     .filter(({ isRatcheted }) => !isRatcheted)
     .map(fieldErrorMessage);
