@@ -292,12 +292,15 @@ describe('HTTP/2', () => {
   });
 
   it.each([
-    ['a path with a line end', { ':path': '/ HTTP/1.1\r\nx: y' }],
     ['a path with a space', { ':path': '/ a' }],
     ['a method with a space', { ':method': 'GET /a' }],
     ['a host with a slash', { ':authority': 'a/b' }],
   ])('%s is refused', async (_, headers) => {
     expect((await askHttp2(headers))[0]).toBe(400);
+  });
+
+  it('a path with a line end is refused', async () => {
+    await expect(askHttp2({ ':path': '/ HTTP/1.1\r\nx: y' })).rejects.toThrow(/PROTOCOL_ERROR/);
   });
 
   it('a body that is longer than announced does not reach the endpoint as another request', async () => {

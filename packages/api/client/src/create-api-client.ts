@@ -4,8 +4,9 @@ import type { Body, HttpTransport } from '@trireme/ports';
 import { type ApiObject, apiVersionOf, type ObjectList, parseExactJson, type ResourceRef } from '@trireme/schema';
 import type { Status } from '@trireme/schema/types/meta/v1';
 import type { ApiClient, ListOptions, Patch, ResourceClient, WatchEvent, WatchOptions } from './api-client.ts';
+import { objectPath } from './object-path.ts';
 import { type ApiClientOptions, createRequestSender, type RequestSender } from './request-sender.ts';
-import { deleteBody, listQuery, objectPath, resourcePath, watchQuery, withQuery, writeQuery } from './resource-path.ts';
+import { deleteBody, listQuery, resourcePath, watchQuery, withQuery, writeQuery } from './resource-path.ts';
 import { errorOfTransport } from './response-status.ts';
 
 const newline = 10;

@@ -37,9 +37,10 @@ export { createEventRecorder, type EventRecorder, referenceTo } from './event-re
 export type { Informer, InformerFactory, InformerHandler, Lister } from './informer.ts';
 export { createInformerFactory } from './informer-factory.ts';
 export { createLeaderElector, type LeaderElector } from './leader-election.ts';
+export { objectPath } from './object-path.ts';
 export { isRefusal, type JsonRequest, requestJson, requestText } from './request-json.ts';
 export { createRequestMetrics } from './request-metrics.ts';
-export { objectPath, resourcePath, withQuery } from './resource-path.ts';
+export { resourcePath, withQuery } from './resource-path.ts';
 export { errorOfResponse } from './response-status.ts';
 export { createWorkQueue, type WorkQueue, type WorkQueueObserver, type WorkQueueOptions } from './work-queue.ts';
 export { createWorkQueueMetrics } from './work-queue-metrics.ts';

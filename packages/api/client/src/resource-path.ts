@@ -1,8 +1,7 @@
-import { statusErrors } from '@trireme/api-machinery';
 import type { ApiObject, ResourceRef } from '@trireme/schema';
-import type { DeleteCallOptions, ListOptions, Target, WatchOptions, WriteOptions } from './api-client.ts';
+import type { DeleteCallOptions, ListOptions, WatchOptions, WriteOptions } from './api-client.ts';
 
-type Ref = Pick<ResourceRef<ApiObject>, 'group' | 'version' | 'resource' | 'namespaced'>;
+export type Ref = Pick<ResourceRef<ApiObject>, 'group' | 'version' | 'resource' | 'namespaced'>;
 
 /** The path of a resource, an object or a subresource: '/apis/apps/v1/namespaces/default/deployments/web/scale'. */
 export function resourcePath(ref: Ref, namespace: string | undefined, name?: string, subresource?: string): string {
@@ -13,16 +12,6 @@ export function resourcePath(ref: Ref, namespace: string | undefined, name?: str
   if (name !== undefined) parts.push(encodeURIComponent(name));
   if (subresource) parts.push(subresource);
   return parts.join('/');
-}
-
-/** The path of one object. Throws if the namespace of a namespaced object is missing, and NotFound for a name that no object has. */
-export function objectPath(ref: Ref, target: Target, subresource?: string): string {
-  if (ref.namespaced && !target.namespace) {
-    throw new TypeError(`${ref.resource} "${target.name}" needs a namespace. Set it in the target.`);
-  }
-  // Such a name can come from a reference in a user's object. Its path would be that of all objects, or of the namespace.
-  if (['', '.', '..'].includes(target.name)) throw statusErrors.notFound(ref, target.name);
-  return resourcePath(ref, target.namespace, target.name, subresource);
 }
 
 export type Query = Readonly<Record<string, string | number | boolean | undefined>>;
