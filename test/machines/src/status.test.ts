@@ -61,10 +61,10 @@ describe.skipIf(!canRunContainers('tests on several machines'))('three servers, 
     expect(whole).toMatch(/^Verdict: .*\nexit 0\n$/m);
 
     const scrape = (path: string) => second.type(`./trireme kubectl get --raw ${path}`);
-    // Only servers with --etcd-servers have trireme_etcd_up, and their test looks for it.
-    const named =
-      (await laptop.type('./trireme status --alert-rules')).match(/\b(?!trireme_etcd_up)(trireme|kubelet|etcd)_\w+/g) ??
-      [];
+    // These need --etcd-servers, a repository or a problem.
+    const conditional = /^trireme_(etcd_up|volume_backup_|backup_problem|backup_next_rehearsal)/;
+    const rules = await laptop.type('./trireme status --alert-rules');
+    const named = (rules.match(/\b(trireme|kubelet|etcd)_\w+/g) ?? []).filter((name) => !conditional.test(name));
     expect(named.length).toBeGreaterThan(15);
     await eventually('every metric of the alert rules is served', async () => {
       const served = (await scrape('/metrics')) + (await scrape('/api/v1/nodes/s1/proxy/metrics'));
