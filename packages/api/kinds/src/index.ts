@@ -40,7 +40,7 @@ export { validateBindingRequest, validateScale } from './reviews/pod-requests.ts
 export { defaultTokenRequest, tokenReviewProblem, validateTokenRequest } from './reviews/tokens.ts';
 export { type Cell, cellsAt, type Row, type TimedCell } from './row.ts';
 export { systemPriorityClasses } from './scheduling/priority-class/kind.ts';
-export { standardStorageClass } from './storage/storage-class/standard-class.ts';
+export { builtInStorageClasses } from './storage/storage-class/standard-class.ts';
 export { unstableKinds } from './unstable-versions/unstable-kinds.ts';
 export { noEffectWarning } from './without-effect.ts';
 export { type Write, writeErrors } from './write-errors.ts';

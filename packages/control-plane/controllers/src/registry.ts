@@ -36,6 +36,7 @@ import { createNodeTtlController } from './node-ttl/reconcile.ts';
 import { createPersistentVolumeController } from './persistent-volume/reconcile.ts';
 import { createPodGarbageCollector } from './pod-gc/reconcile.ts';
 import { createReplicaSetController } from './replicaset/reconcile.ts';
+import { createReplicatedVolumeController } from './replicated-volume/reconcile.ts';
 import { createReplicationControllerController } from './replicationcontroller/reconcile.ts';
 import { createResourceClaimController } from './resource-claim/reconcile.ts';
 import { createPodClaimsController } from './resource-claim/reconcile-pod.ts';
@@ -139,6 +140,7 @@ export function createOwnControllers({
   return [
     createFlowSchemaController(),
     createLocalPathProvisioner(),
+    createReplicatedVolumeController(),
     createConfigRolloutController(),
     createRollbackController(),
     createClusterDnsController(),

@@ -30,6 +30,8 @@ import { readHealthMetrics } from './health/health-metrics.ts';
 import { memberAnswers } from './health/probe-members.ts';
 import type { Identity } from './identify.ts';
 import { isWildcard, type MemberAddresses } from './member-addresses.ts';
+import { createReplicaArbiter } from './replicas/replica-arbiter.ts';
+import { replicaRoutes } from './replicas/replica-routes.ts';
 import type { ServerOptions } from './server-options.ts';
 import type { DiskMember } from './start-disk-member.ts';
 
@@ -91,6 +93,7 @@ export async function serveApi(
     [
       ...serverRoutes(world, options, member, httpsUrl({ ...advertise, port: listen[0]?.port ?? advertise.port })),
       ...backupRoutes(options, identity, client, backups),
+      ...replicaRoutes(createReplicaArbiter({ ...world, client })),
       logRoute(options, ending.signal),
     ],
     kubernetesApi,

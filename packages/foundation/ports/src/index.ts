@@ -161,6 +161,7 @@ export type {
   StateLevelSnapshot,
 } from './state-level.ts';
 export {
+  type BuiltInStorage,
   type ExpandRequest,
   type PluginInfo,
   type PublishRequest,

@@ -36,6 +36,14 @@ export interface StorageDriver {
   close(): void;
 }
 
+/** A driver inside the node's own process. It needs no registration. */
+export interface BuiltInStorage extends Omit<StorageDriver, 'nodeInfo' | 'capabilities' | 'close'> {
+  readonly name: string;
+  readonly capabilities: ReadonlySet<StorageCapability>;
+  /** The target paths of the volumes that no other node can mount before `fencingTimes.extendedKillMs` from now. */
+  exclusiveMounts(): readonly string[];
+}
+
 export type StorageCapability =
   | 'STAGE_UNSTAGE_VOLUME'
   | 'GET_VOLUME_STATS'

@@ -21,6 +21,9 @@ export const node = {
       default: 110,
     }),
     'system-reserved <amounts>': row('reserved', 'resources that pods cannot use: cpu=200m,memory=500Mi,pid=1000'),
+    'volume-group <name>': row('text', 'the LVM volume group for copies of replicated volumes', {
+      otherwise: 'sparse files in --data-dir',
+    }),
     'pod-manifest-path <path>': row('directory', 'a directory with static pods as YAML or JSON files'),
     'shutdown-grace-period <duration>': row(
       'duration',

@@ -16,7 +16,7 @@ export { announcedByAnnotation } from './announced-addresses.ts';
 export { countPaths, type PathCounts } from './between-nodes/count-paths.ts';
 export { type NodeLink, nodeLinkAnnotation, type RouteMode } from './between-nodes/node-link.ts';
 export { nodeRoutes, nodeTunnel } from './between-nodes/node-routes.ts';
-export { podMtu, tunnelDevices } from './between-nodes/tunnel.ts';
+export { bridgeAddress, podMtu, tunnelDevices } from './between-nodes/tunnel.ts';
 export { tunnelTable } from './between-nodes/tunnel-rules.ts';
 export { wireGuard, wireGuardRules } from './between-nodes/wireguard.ts';
 export { changeNft } from './change-nft.ts';

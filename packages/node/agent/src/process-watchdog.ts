@@ -20,11 +20,13 @@ export function createProcessWatchdog(clock: Clock, supervisor: Supervisor, path
   const self = thisProgram();
   const args = [...self.args, name, '--file', file];
   return {
-    async arm(podUids, deadlineMs) {
+    async arm(podUids, deadlineMs, extendedMs = new Map()) {
       if (podUids.length === 0 && !existsSync(file)) return;
-      const cgroups = podUids.flatMap((uid) => possiblePodCgroups(uid, rootCgroupOf(paths)));
+      const cgroupsOf = (uid: string) => possiblePodCgroups(uid, rootCgroupOf(paths));
       // Read the uptime first: a pause between the two readings then makes the deadline earlier, never later.
-      writeOrder(file, { cgroups, deadlineMs: uptimeMs() - clock.monotonic() + deadlineMs });
+      const offsetMs = uptimeMs() - clock.monotonic();
+      const extended = [...extendedMs].map(([uid, ms]) => ({ cgroups: cgroupsOf(uid), deadlineMs: offsetMs + ms }));
+      writeOrder(file, { cgroups: podUids.flatMap(cgroupsOf), deadlineMs: offsetMs + deadlineMs, extended });
       // Call `keep` even without pods: the watchdog of an earlier agent must be adopted before it can be dropped.
       supervisor.keep({ name, command: self.node, args, logFile: join(paths.root, 'logs', 'watchdog.log') });
       if (podUids.length > 0) return;

@@ -29,6 +29,7 @@ import { checkKernelParameters } from './kernel-parameters.ts';
 import { findNodeAddress, nodeAddresses } from './node-address.ts';
 import { nodeNameOf } from './node-name.ts';
 import { readNodeNetwork } from './node-network.ts';
+import { startReplication } from './node-replication.ts';
 import { nodeRoutes } from './node-routes.ts';
 import { readAdditions, requireContainerHost, startRealRuntime, startSimulatedRuntime } from './node-runtime.ts';
 import { checkWireGuardOptions, prepareWireGuard } from './node-wireguard.ts';
@@ -133,6 +134,12 @@ export async function runAgent(flags: AgentOptions): Promise<void> {
   const places = { directory: volumesDirectory, podsDirectory: podsDirectory(seen) };
   const keeperDeps = { ...world, files: runtime.files, records: createVolumeRecords(client, time) };
   const keeperOf = host && ((copies: VolumeSource) => createVolumeKeeper({ ...keeperDeps, copies }, places));
+  const replication =
+    host &&
+    (await startReplication(
+      { ...world, client, transport, tasks, files: runtime.files },
+      { root, nodeName, address, encryptedCidr: encrypts ? podCidr : undefined, volumeGroup: options.volumeGroup },
+    ));
   const backups = createVolumeBackups(
     { time, logger, random: world.random, transport, client, metrics, keeperOf },
     { root, nodeName, volumesDirectory },
@@ -154,7 +161,7 @@ export async function runAgent(flags: AgentOptions): Promise<void> {
   const pulling = host ? withClusterRegistries({ ...world, client, tasks }, runtime, paths, options) : runtime;
   const kubelet = await startKubelet(
     world,
-    { client, metrics, runtime: pulling, backups },
+    { client, metrics, runtime: pulling, backups, builtInStorage: replication?.storage },
     { ...place, ...registration, ...kubeletSettings(options) },
   );
   logger.log('info', 'kubelet started', { node: nodeName, address, podCidr });
@@ -169,6 +176,7 @@ export async function runAgent(flags: AgentOptions): Promise<void> {
   const node = { ...runtime, name: nodeName, address, rootDirectory: seen.rootDirectory };
   if (end.type === 'suspend') await suspendNode({ time, logger, client }, node, stopped, askedMs + end.limitMs);
   else await stopped;
+  if (end.type !== 'leave') await replication?.release();
   runtime.close();
   process.exit();
 }

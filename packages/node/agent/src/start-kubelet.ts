@@ -9,7 +9,7 @@ import type { Metrics } from '@trireme/base/metrics';
 import type { ApiClient } from '@trireme/client';
 import { durationText, type EvictionPolicy, type ImageDiskLimits } from '@trireme/kubelet';
 import { createNodeAgent, type NodeAgent } from '@trireme/kubelet/host';
-import type { HttpHandler, World } from '@trireme/ports';
+import type { BuiltInStorage, HttpHandler, World } from '@trireme/ports';
 import type { CloudNode } from '@trireme/rules/nodes';
 import type { Taint } from '@trireme/schema/types/core/v1';
 import { defaults } from '@trireme/settings';
@@ -83,11 +83,13 @@ export async function startKubelet(
     metrics,
     runtime,
     backups,
+    builtInStorage,
   }: {
     readonly client: ApiClient;
     readonly metrics: Metrics;
     readonly runtime: NodeRuntime;
     readonly backups: VolumeBackups;
+    readonly builtInStorage: BuiltInStorage | undefined;
   },
   place: KubeletPlace,
 ): Promise<Pick<NodeAgent, 'stop' | 'shutDown'>> {
@@ -105,7 +107,7 @@ export async function startKubelet(
   // The library is large, and few pods have certificates.
   const createPodKey = async (keyType: string) => (await import('@trireme/pki')).createPodKey(keyType);
   const ofMachine = { ...runtime, createPodKey, readNodeDns: readMachineResolvConf };
-  const ports = { ...ofMachine, time, random, logger, metrics, client, volumeKeeper: backups.keeper };
+  const ports = { ...ofMachine, time, random, logger, metrics, client, builtInStorage, volumeKeeper: backups.keeper };
   const agent = createNodeAgent(ports, {
     nodeName,
     facts: { ...(await readMachineFacts(root)), maxPods, reserved, internalIps: addresses, externalIps },

@@ -2,7 +2,7 @@ import { createDirectTransport, importObjects, type NodeDialer } from '@trireme/
 import { type Bytes, CodedError, hostPort } from '@trireme/base';
 import type { ResourceClient } from '@trireme/client';
 import { type ApiClient, createApiClient } from '@trireme/client';
-import { standardStorageClass } from '@trireme/kinds';
+import { builtInStorageClasses } from '@trireme/kinds';
 import { peerOf, subjects } from '@trireme/member';
 import {
   type ConnectRemoteServer,
@@ -99,8 +99,9 @@ export async function composeCluster<R extends ContainerRuntime>(
   const cluster = assembleCluster(world, members, nodes, { addNode, serve: servers.serve });
   try {
     await Promise.all(members.map((member) => member.restart()));
-    if (!wantsStandardClass(options))
-      await cluster.client.resource(storageclasses).delete({ name: standardStorageClass.metadata.name });
+    for (const { metadata } of builtInStorageClasses)
+      if (!wantsClass(options, metadata.name))
+        await cluster.client.resource(storageclasses).delete({ name: metadata.name });
     if (options.from) await Promise.all(objectsOf(options.from, nodeResource).map(pool.adopt));
     await Promise.all(Array.from({ length: options.nodes }, () => addNode()));
     if (options.controllers === 'off') return cluster;
@@ -203,9 +204,9 @@ async function isClusterReady(client: ApiClient, nodeCount: number): Promise<boo
  * A new API server creates a default storage class. In a copy, it would take over from the default of the real cluster. Without
  * controllers, nothing would provision its volumes.
  */
-function wantsStandardClass({ from, controllers }: ClusterOptions): boolean {
+function wantsClass({ from, controllers }: ClusterOptions, name: string): boolean {
   if (!from) return controllers !== 'off';
-  return objectsOf(from, storageclasses).some(({ metadata }) => metadata.name === standardStorageClass.metadata.name);
+  return objectsOf(from, storageclasses).some(({ metadata }) => metadata.name === name);
 }
 
 /** A client whose calls make virtual time pass until they are answered. A watch does not, because it has no end. */

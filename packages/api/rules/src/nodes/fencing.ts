@@ -16,7 +16,14 @@ export const fencingAnnotation = 'trireme.dev/fencing';
  * Times after the last renewal of the Lease, on monotonic clocks. The node counts from before it sent the renewal, and the
  * controller from after it saw it. Kubelets and controllers of different releases rely on these values.
  */
-export const fencingTimes = { stopMs: 40_000, killMs: 50_000, revokeMs: 55_000 } as const;
+export const fencingTimes = {
+  stopMs: 40_000,
+  killMs: 50_000,
+  revokeMs: 55_000,
+  // A pod may also run for these times after its replicated volume has last accepted writes: no replacement can mount that sooner.
+  extendedStopMs: 15_000,
+  extendedKillMs: 25_000,
+} as const;
 
 /** 'always': since the creation of the pod, so it has never run without fencing. */
 export type FencingMark = 'always' | 'added';

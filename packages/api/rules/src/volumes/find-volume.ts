@@ -7,6 +7,7 @@ import {
   zeroQuantity,
 } from '@trireme/api-machinery';
 import type { Node, PersistentVolume, PersistentVolumeClaim } from '@trireme/schema/types/core/v1';
+import { isReplicated, nodesWithGoodCopy } from './replicas.ts';
 import { isReservedFor } from './reserve-volume.ts';
 import { storageClassName } from './storage-class-name.ts';
 
@@ -46,8 +47,9 @@ export function findVolume(
 }
 
 /** True if the volume's node affinity allows the node. Without a node, every volume is usable. */
-export function isUsableOn({ spec }: PersistentVolume, node: Node | undefined): boolean {
-  const required = spec.nodeAffinity?.required;
+export function isUsableOn(volume: PersistentVolume, node: Node | undefined): boolean {
+  if (node && isReplicated(volume)) return nodesWithGoodCopy(volume).includes(node.metadata.name);
+  const required = volume.spec.nodeAffinity?.required;
   return !node || !required || matchesNodeSelector(required, node);
 }
 

@@ -14,6 +14,7 @@ export {
   namedCopy,
 } from './claim-copies.ts';
 export { awaitsNodeResize, failedResizeStatus, pendingResizeStatus, resizedStatus } from './claim-resize.ts';
+export { atRevision, decideReplicas, type ReplicaFacts } from './decide-replicas.ts';
 export { findVolume, hasSameMode, isUsableOn, storageOf, volumeMismatch } from './find-volume.ts';
 export {
   enforceSizeAnnotation,
@@ -23,6 +24,40 @@ export {
   sizeEnforcedCondition,
   volumesDirectoryAnnotation,
 } from './local-path.ts';
+export {
+  placementProblem,
+  placeReplica,
+  type ReplicaOffer,
+  replicaOfferAnnotation,
+  replicaOfferOf,
+  replicaRefusal,
+  replicaSizeBytes,
+} from './replica-placement.ts';
+export {
+  type ReplicaAnswer,
+  type ReplicaAssignment,
+  type ReplicaReport,
+  type ReplicaRequest,
+  type ReplicaVersions,
+  replicasPath,
+} from './replica-protocol.ts';
+export { defaultReplicaSettings, replicaSettingsOf, replicaSizes } from './replica-settings.ts';
+export {
+  isOutdated,
+  isReplicas,
+  isReplicated,
+  nextSerial,
+  nodesWithGoodCopy,
+  type Replica,
+  type ReplicaState,
+  type Replicas,
+  replicaConditions,
+  replicaPorts,
+  replicasOf,
+  replicatedDriver,
+  withForcedCopy,
+  withReplicas,
+} from './replicas.ts';
 export { bindingAnnotations, isReservedFor, reserveVolume } from './reserve-volume.ts';
 export { betaClassAnnotation, isDefaultStorageClass, storageClassName } from './storage-class-name.ts';
 export {

@@ -1,6 +1,6 @@
 import { dayText, isStatus, setCondition, timeText, tokenTracking } from '@trireme/api-machinery';
 import { cidrAddressAt, formatCidr, getOwn, ipFamilyOf, messageOf, parseCidr, splitRanges } from '@trireme/base';
-import { defaultFlowControl, type Kind, standardStorageClass, systemPriorityClasses } from '@trireme/kinds';
+import { builtInStorageClasses, defaultFlowControl, type Kind, systemPriorityClasses } from '@trireme/kinds';
 import { type Logger, sleep, type Time } from '@trireme/ports';
 import { type ApiObject, apiVersionOf } from '@trireme/schema';
 import type { ServiceCIDR } from '@trireme/schema/types/networking/v1';
@@ -49,7 +49,7 @@ export async function bootstrap(deps: BootstrapDeps, options: BootstrapOptions):
     kubernetesService(options),
     ...defaultRbacObjects(),
     ...systemPriorityClasses,
-    standardStorageClass,
+    ...builtInStorageClasses,
     trackingConfigMap(deps.time),
     ...defaultFlowControl,
     serviceCidr,

@@ -3,9 +3,12 @@ import type { ApiObject, ResourceRef } from '@trireme/schema';
 import type { View } from '../controller.ts';
 import { optsIn } from '../workload/opt-in.ts';
 
-/** Whether the pods of a StatefulSet or Deployment leave a failed node by themselves. */
+/** "true" or "false". Without it, only pods with a replicated volume fail over. */
+export const failoverAnnotation = 'trireme.dev/failover';
+
+/** Whether all pods of a StatefulSet or Deployment leave a failed node by themselves. */
 export function wantsFailover(workload: ApiObject): boolean {
-  return optsIn(workload, 'trireme.dev/failover');
+  return optsIn(workload, failoverAnnotation);
 }
 
 /** The controller of the object, if it is of this resource. */

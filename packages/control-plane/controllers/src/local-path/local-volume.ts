@@ -9,16 +9,21 @@ import {
 import type { Node, PersistentVolume, PersistentVolumeClaim } from '@trireme/schema/types/core/v1';
 import type { StorageClass } from '@trireme/schema/types/storage/v1';
 
+/** What the claim asks for that no built-in provisioner has. */
+export function unsupportedRequest({ spec }: PersistentVolumeClaim, provisioner: string): string | undefined {
+  if (spec.selector) return 'claim.Spec.Selector is not supported';
+  if (spec.dataSource || spec.dataSourceRef) return `${provisioner} does not support data sources`;
+  return spec.volumeAttributesClassName ? `${provisioner} does not support volume attributes classes` : undefined;
+}
+
 /** Why a directory cannot be what the claim asks for. */
 export function provisioningProblem(
-  { spec }: PersistentVolumeClaim,
+  claim: PersistentVolumeClaim,
   { mountOptions = [] }: StorageClass,
 ): string | undefined {
-  if (spec.selector) return 'claim.Spec.Selector is not supported';
-  if (spec.volumeMode === 'Block') return `${localPathProvisioner} does not support block volume provisioning`;
-  if (spec.dataSource || spec.dataSourceRef) return `${localPathProvisioner} does not support data sources`;
-  if (spec.volumeAttributesClassName) return `${localPathProvisioner} does not support volume attributes classes`;
-  return mountOptions.length > 0 ? `${localPathProvisioner} does not support mount options` : undefined;
+  if (claim.spec.volumeMode === 'Block') return `${localPathProvisioner} does not support block volume provisioning`;
+  if (mountOptions.length > 0) return `${localPathProvisioner} does not support mount options`;
+  return unsupportedRequest(claim, localPathProvisioner);
 }
 
 /** A volume for the claim: a directory in `directory` on the node. */

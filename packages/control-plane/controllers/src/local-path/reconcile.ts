@@ -1,11 +1,4 @@
-import {
-  hasFinalizer,
-  objectKey,
-  splitObjectKey,
-  withAnnotations,
-  withFinalizer,
-  withoutFinalizer,
-} from '@trireme/api-machinery';
+import { objectKey, splitObjectKey, withAnnotations, withFinalizer } from '@trireme/api-machinery';
 import {
   bindingAnnotations,
   isUsableOn,
@@ -15,14 +8,12 @@ import {
 } from '@trireme/rules/volumes';
 import { nodes, persistentvolumeclaims, persistentvolumes, storageclasses } from '@trireme/schema/resources';
 import type { PersistentVolume, PersistentVolumeClaim } from '@trireme/schema/types/core/v1';
-import { createAction, deleteAction, eventAction, inOrder, updateAction } from '../actions.ts';
+import { createAction, eventAction, inOrder, updateAction } from '../actions.ts';
 import { type Action, type Controller, nothing, type Plan, type View, watchOf, watchSelf } from '../controller.ts';
 import { localVolume, provisioningProblem } from './local-volume.ts';
+import { dataFinalizer, isReleased, reclaim } from './reclaim.ts';
 
 const { provisionedBy, selectedNode, storageProvisioner } = bindingAnnotations;
-
-/** Keeps a volume until its data is deleted. The name is that of upstream's external provisioners. */
-const dataFinalizer = 'external-provisioner.volume.kubernetes.io/finalizer';
 
 /**
  * The built-in provisioner. It creates a volume for a claim on the node that the claim names, and deletes released volumes.
@@ -56,7 +47,9 @@ export function createLocalPathProvisioner(): Controller {
         return claim ? provision(claim, view) : nothing;
       }
       const volume = view.get(persistentvolumes, name);
-      return volume?.metadata.annotations?.[provisionedBy] === localPathProvisioner ? clean(volume, view) : nothing;
+      return volume?.metadata.annotations?.[provisionedBy] === localPathProvisioner
+        ? reclaim(volume, (finish) => deleteDirectory(volume, view, finish))
+        : nothing;
     },
   };
 }
@@ -98,26 +91,7 @@ function provision(claim: PersistentVolumeClaim, view: View): Plan {
   };
 }
 
-/** True if no claim can use the volume any more. */
-function isReleased({ metadata, status }: PersistentVolume): boolean {
-  return status?.phase === 'Released' || (metadata.deletionTimestamp !== undefined && status?.phase !== 'Bound');
-}
-
-/** Deletes a released volume after its data. With the policy Retain, the data outlives the volume. */
-function clean(volume: PersistentVolume, view: View): Plan {
-  const isKept = volume.spec.persistentVolumeReclaimPolicy !== 'Delete';
-  const isMarked = hasFinalizer(volume, dataFinalizer);
-  if (isKept) {
-    return isMarked ? { actions: [updateAction(persistentvolumes, withoutFinalizer(volume, dataFinalizer))] } : nothing;
-  }
-  if (!isReleased(volume)) {
-    const canMark = !isMarked && !volume.metadata.deletionTimestamp;
-    return canMark ? { actions: [updateAction(persistentvolumes, withFinalizer(volume, dataFinalizer))] } : nothing;
-  }
-  const finish: readonly Action[] = [
-    ...(isMarked ? [updateAction(persistentvolumes, withoutFinalizer(volume, dataFinalizer))] : []),
-    ...(volume.metadata.deletionTimestamp ? [] : [deleteAction(persistentvolumes, volume)]),
-  ];
+function deleteDirectory(volume: PersistentVolume, view: View, finish: readonly Action[]): Plan {
   const node = view.list(nodes).find((each) => isUsableOn(volume, each));
   if (!node) return { actions: finish };
   const { name } = volume.metadata;

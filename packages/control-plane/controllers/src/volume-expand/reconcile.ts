@@ -2,8 +2,11 @@ import { compareQuantities, splitObjectKey, timeText, tryParseQuantity } from '@
 import {
   awaitsNodeResize,
   bindingAnnotations,
+  isReplicated,
   localPathProvisioner,
   pendingResizeStatus,
+  replicaSizeBytes,
+  replicaSizes,
   resizedStatus,
   sizeEnforcedCondition,
 } from '@trireme/rules/volumes';
@@ -11,10 +14,11 @@ import { persistentvolumeclaims, persistentvolumes } from '@trireme/schema/resou
 import type { PersistentVolume, PersistentVolumeClaim } from '@trireme/schema/types/core/v1';
 import { eventAction, inOrder, updateAction, updateStatusAction } from '../actions.ts';
 import { type Controller, nothing, type Plan, type View, watchSelf } from '../controller.ts';
+import { tooLarge } from '../replicated-volume/provision.ts';
 
 /**
  * Gives claims the larger size that their users ask for. For a directory of the built-in provisioner, the new size holds at once,
- * or when its node has raised the limit. Other volumes are resized by a program of their driver.
+ * or when its node has raised the limit. A replicated volume grows on its nodes. Others are resized by a program of their driver.
  */
 export function createVolumeExpandController(): Controller {
   return {
@@ -34,7 +38,12 @@ function expand(claim: PersistentVolumeClaim, view: View, nowMs: number): Plan {
   const volume = view.get(persistentvolumes, claim.spec.volumeName ?? '');
   if (!wanted || !volume || volume.spec.claimRef?.uid !== claim.metadata.uid) return nothing;
   if (claim.status?.phase !== 'Bound' || !isLarger(wanted, claim.status.capacity?.storage)) return nothing;
-  if (volume.metadata.annotations?.[bindingAnnotations.provisionedBy] !== localPathProvisioner) {
+  if (isReplicated(volume) && replicaSizeBytes({ storage: wanted }) > replicaSizes.maxBytes)
+    return { actions: [eventAction(claim, 'Warning', 'VolumeResizeFailed', tooLarge)] };
+  if (
+    !isReplicated(volume) &&
+    volume.metadata.annotations?.[bindingAnnotations.provisionedBy] !== localPathProvisioner
+  ) {
     const message = 'waiting for an external controller to expand this PVC';
     return { actions: [eventAction(claim, 'Normal', 'ExternalExpanding', message)] };
   }
@@ -42,7 +51,10 @@ function expand(claim: PersistentVolumeClaim, view: View, nowMs: number): Plan {
     ? [updateAction(persistentvolumes, withSize(volume, wanted))]
     : [];
   if (awaitsNodeResize(claim)) return { actions: grown };
-  const status = mayHaveLimit(claim) ? pendingResizeStatus(claim, timeText(nowMs)) : resizedStatus(claim, wanted);
+  const status =
+    isReplicated(volume) || mayHaveLimit(claim)
+      ? pendingResizeStatus(claim, timeText(nowMs))
+      : resizedStatus(claim, wanted);
   return {
     actions: inOrder([
       ...grown,

@@ -8,6 +8,7 @@ import {
 } from '@trireme/membership';
 import { json, type MemberRequest, type MemberRoute, text } from '@trireme/membership/host';
 import type { HttpResponse } from '@trireme/ports';
+import { askingNode } from '../asking-node.ts';
 import type { Identity } from '../identify.ts';
 import type { ServerOptions } from '../server-options.ts';
 import { type BackupFile, backupFilesIn } from './backup-files.ts';
@@ -75,11 +76,10 @@ export function backupRoutes(
 export async function answerNode(
   settings: Pick<ServerBackups, 'keeper' | 'host' | 'volumeIntervalMs'>,
   client: ApiClient,
-  { peer: { certificate } }: Pick<MemberRequest, 'peer'>,
+  { peer }: Pick<MemberRequest, 'peer'>,
 ): Promise<HttpResponse> {
-  const nodeName = /^system:node:(.+)$/.exec(certificate?.commonName ?? '')?.[1];
-  if (!nodeName || !certificate?.organizations.includes('system:nodes'))
-    return text(403, 'only nodes may ask for their volumes');
+  const nodeName = askingNode(peer);
+  if (!nodeName) return text(403, 'only nodes may ask for their volumes');
   const repository = await settings.keeper.access();
   const volumes = await listNodeVolumes(client, nodeName);
   const volumeNames = volumes.map(({ name }) => name);

@@ -1,7 +1,7 @@
 import { killCgroup, readCgroupHierarchies } from '@trireme/adapter-node-os';
 import { createSystemWorld } from '@trireme/adapter-system';
 import { sleep } from '@trireme/ports';
-import { readOrder, uptimeMs } from './watchdog-order.ts';
+import { dueCgroups, readOrder, uptimeMs } from './watchdog-order.ts';
 
 const checkMs = 500;
 
@@ -10,7 +10,7 @@ export async function runWatchdog(file: string): Promise<void> {
   const { time, logger } = createSystemWorld();
   const hierarchies = await readCgroupHierarchies();
   for (let order = readOrder(file); order; order = readOrder(file)) {
-    for (const cgroup of uptimeMs() >= order.deadlineMs ? order.cgroups : []) {
+    for (const cgroup of dueCgroups(order, uptimeMs())) {
       const processes = await killCgroup(hierarchies, cgroup);
       if (processes > 0)
         logger.log('warn', 'killed a pod, because the lease of the node has expired', { cgroup, processes });

@@ -2,6 +2,7 @@ import { kubernetesVersion } from '@trireme/base/kubernetes-release';
 import type { Metrics } from '@trireme/base/metrics';
 import type { ApiClient } from '@trireme/client';
 import type {
+  BuiltInStorage,
   ClaimDrivers,
   ContainerRuntime,
   CreatePodKey,
@@ -46,6 +47,8 @@ export interface NodePorts {
   readonly watchdog?: PodWatchdog | undefined;
   /** Absent: the node has no storage drivers. */
   readonly storage?: StorageDrivers | undefined;
+  /** Absent: the node has no replicated volumes. */
+  readonly builtInStorage?: BuiltInStorage | undefined;
   /** Absent: the node has no device plugins. */
   readonly devicePlugins?: DevicePlugins | undefined;
   /** Reads the resolv.conf of the node for each new sandbox. Absent: the option `nodeDns` counts. */

@@ -68,8 +68,10 @@ export function createNodeParts(
   const { rootDirectory } = settings;
   const gauge = createPressureGauge({ files, runtime, time }, { rootDirectory, facts, policy: options.eviction });
   const boundPods = () => (apiPods.resourceVersion > 0 ? apiPods.lister.list() : undefined);
+  const exclusiveMounts = ports.builtInStorage?.exclusiveMounts;
   const fencing =
-    watchdog && createPodFencing({ client, time, logger, watchdog, nodeName, boundPods, onChange: onFenceChange });
+    watchdog &&
+    createPodFencing({ client, time, logger, watchdog, nodeName, boundPods, exclusiveMounts, onChange: onFenceChange });
   const supply = createDeviceSupply({ devicePlugins: ports.devicePlugins, files, time, logger }, settings);
   const claimDrivers = createClaimDriverRegistry({ claimDrivers: ports.claimDrivers, client, time, logger }, nodeName);
   const node = createLocalNode(
@@ -113,6 +115,7 @@ export function createVolumeParts(ports: NodePorts, nodeParts: NodeParts) {
     {
       client,
       storage: ports.storage,
+      builtIn: ports.builtInStorage,
       otherPlugins: new Map([
         ['DevicePlugin', nodeParts.supply.handler],
         ['DRAPlugin', nodeParts.claimDrivers.handler],

@@ -23,6 +23,8 @@ export interface FenceState {
   readonly revoked: ReadonlySet<string>;
   /** On the monotonic clock. */
   readonly expiresAtMs: number;
+  /** When a pod was last seen with a volume that its replacement needs, and that no other node could mount. */
+  readonly exclusiveAtMs: ReadonlyMap<string, number>;
 }
 
 export const initialFenceState: FenceState = {
@@ -30,15 +32,33 @@ export const initialFenceState: FenceState = {
   armed: undefined,
   revoked: new Set(),
   expiresAtMs: Number.NEGATIVE_INFINITY,
+  exclusiveAtMs: new Map(),
 };
 
 export function fenceOf(pod: Pod, state: FenceState, monotonicMs: number): Fence | undefined {
   const uid = podUid(pod);
   if (state.revoked.has(uid)) return 'revoked';
   const isListed = state.listed.includes(uid);
+  const extendedMs = (state.exclusiveAtMs.get(uid) ?? Number.NEGATIVE_INFINITY) + fencingTimes.extendedStopMs;
   // A renewal that got no answer may have listed an armed pod.
-  if ((isListed || state.armed?.includes(uid)) && monotonicMs >= state.expiresAtMs) return 'expired';
+  if ((isListed || state.armed?.includes(uid)) && monotonicMs >= Math.max(state.expiresAtMs, extendedMs))
+    return 'expired';
   return fencingMarkOf(pod) && !isListed ? 'unlisted' : undefined;
+}
+
+/** The next `exclusiveAtMs`. A replacement gets ephemeral volumes of its own, so those keep nothing from starting. */
+export function exclusiveTimes(
+  state: FenceState,
+  pods: readonly Pod[],
+  mounts: readonly string[],
+  monotonicMs: number,
+): ReadonlyMap<string, number> {
+  const holders = pods
+    .filter(({ spec }) => !spec.volumes?.some(({ ephemeral }) => ephemeral))
+    .map(podUid)
+    .filter((uid) => mounts.some((path) => path.includes(`/pods/${uid}/`)));
+  const recent = [...state.exclusiveAtMs].filter(([, atMs]) => monotonicMs < atMs + fencingTimes.extendedKillMs);
+  return new Map([...recent, ...holders.map((uid) => [uid, monotonicMs] as const)]);
 }
 
 /** The uids that the Lease should list. */

@@ -309,6 +309,13 @@ const ownPermissions: typeof permissions = {
     rule('', 'nodes/proxy', ['create']),
     events,
   ],
+  'replicated-volume-controller': [
+    rule('', 'persistentvolumes', ['create', 'delete', 'update']),
+    rule('', 'persistentvolumeclaims', ['update']),
+    rule('', 'pods', ['delete']),
+    rule('storage.k8s.io', 'csidrivers', ['create']),
+    events,
+  ],
 };
 
 /** Service accounts in kube-system. */

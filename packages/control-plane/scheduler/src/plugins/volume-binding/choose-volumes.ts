@@ -1,5 +1,12 @@
 import { getOwn } from '@trireme/base';
-import { bindingAnnotations, findVolume, storageClassName } from '@trireme/rules/volumes';
+import {
+  bindingAnnotations,
+  findVolume,
+  replicaRefusal,
+  replicaSizeBytes,
+  replicatedDriver,
+  storageClassName,
+} from '@trireme/rules/volumes';
 import { persistentvolumes, storageclasses } from '@trireme/schema/resources';
 import type { Node, PersistentVolume, PersistentVolumeClaim } from '@trireme/schema/types/core/v1';
 import type { StorageClass } from '@trireme/schema/types/storage/v1';
@@ -56,6 +63,10 @@ function provisioningCheck(claim: PersistentVolumeClaim, objects: ObjectReader):
   const hasRoom = roomFor(claim, storageClass, objects);
   return (node) => {
     if (!allows(storageClass, node)) return noVolume;
+    const refusal =
+      storageClass.provisioner === replicatedDriver &&
+      replicaRefusal(node, replicaSizeBytes(claim.spec.resources?.requests));
+    if (refusal) return `node(s) cannot hold a replicated volume (${refusal})`;
     return hasRoom(node) ? undefined : noRoom;
   };
 }

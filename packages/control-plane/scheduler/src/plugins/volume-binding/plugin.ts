@@ -1,6 +1,13 @@
 import { semanticEqual, withAnnotations } from '@trireme/api-machinery';
 import { claimNamesOf } from '@trireme/rules/pods';
-import { bindingAnnotations, isReservedFor, isUsableOn, reserveVolume } from '@trireme/rules/volumes';
+import {
+  bindingAnnotations,
+  isReplicated,
+  isReservedFor,
+  isUsableOn,
+  replicaOfferOf,
+  reserveVolume,
+} from '@trireme/rules/volumes';
 import {
   csidrivers,
   csistoragecapacities,
@@ -39,7 +46,10 @@ export const volumeBinding = definePluginFactory<{ readonly bindTimeoutSeconds?:
       name: 'VolumeBinding',
       reads: [persistentvolumeclaims, persistentvolumes, storageclasses, csidrivers, csistoragecapacities],
       retryOn: {
-        node: (_, { node, old }) => !old || !semanticEqual(node.metadata.labels, old.metadata.labels),
+        node: (pod, { node, old }) =>
+          !old ||
+          !semanticEqual(node.metadata.labels, old.metadata.labels) ||
+          (hasClaims(pod) && !semanticEqual(replicaOfferOf(node), replicaOfferOf(old))),
         object: anyHint(
           objectHint(persistentvolumeclaims, usesClaim),
           objectHint(persistentvolumes, mayServe),
@@ -58,7 +68,10 @@ export const volumeBinding = definePluginFactory<{ readonly bindTimeoutSeconds?:
         for (const claim of bound) {
           const volume = volumeOf(claim, objects);
           const reason = volume
-            ? !isUsableOn(volume, node) && "node(s) didn't match PersistentVolume's node affinity"
+            ? !isUsableOn(volume, node) &&
+              (isReplicated(volume)
+                ? 'node(s) had no good copy of the replicated volume'
+                : "node(s) didn't match PersistentVolume's node affinity")
             : 'node(s) unavailable due to one or more pvc(s) bound to non-existent pv(s)';
           if (reason) return { reasons: [reason], unresolvable: true };
         }

@@ -5,7 +5,15 @@ import { type Fencing, fencingTimes } from '@trireme/rules/nodes';
 import { pods } from '@trireme/schema/resources';
 import type { Pod } from '@trireme/schema/types/core/v1';
 import { podUid } from '../../identity.ts';
-import { type Fence, fenceOf, initialFenceState, nextFencing, wantedUids, withRevocations } from '../../node/fence.ts';
+import {
+  exclusiveTimes,
+  type Fence,
+  fenceOf,
+  initialFenceState,
+  nextFencing,
+  wantedUids,
+  withRevocations,
+} from '../../node/fence.ts';
 import { callApi } from '../call-api.ts';
 
 /** Ties pods with failover to the Lease of the node. */
@@ -30,14 +38,34 @@ export interface PodFencingDeps {
   readonly nodeName: string;
   /** The pods of the node; undefined until they are listed. */
   readonly boundPods: () => readonly Pod[] | undefined;
+  /** See `BuiltInStorage`. The pods with these mounts outlast the Lease. */
+  readonly exclusiveMounts?: (() => readonly string[]) | undefined;
   /** Called when `fenceOf` may have new answers. */
   readonly onChange: () => void;
 }
+
+const extensionMs = 3000;
 
 export function createPodFencing(deps: PodFencingDeps): PodFencing {
   const { time, logger, watchdog, boundPods, onChange } = deps;
   let state = initialFenceState;
   let expiry: Timer | undefined;
+  let extension: Timer | undefined;
+
+  /** Runs again and again from shortly before the expiry until the next renewal. */
+  const extendByVolumes = (armed: readonly string[], killAtMs: number): void => {
+    extension = time.after(extensionMs, () => extendByVolumes(armed, killAtMs));
+    // The time is read first, so that a pause shortens the extension.
+    const nowMs = time.monotonic();
+    const exclusiveAtMs = exclusiveTimes(state, boundPods() ?? [], deps.exclusiveMounts?.() ?? [], nowMs);
+    if (exclusiveAtMs.size + state.exclusiveAtMs.size === 0) return;
+    state = { ...state, exclusiveAtMs };
+    const deadlines = new Map([...exclusiveAtMs].map(([uid, atMs]) => [uid, atMs + fencingTimes.extendedKillMs]));
+    watchdog.arm(armed, killAtMs, deadlines).catch((error: unknown) => {
+      logger.log('error', 'extending the deadline of the watchdog failed', { error: messageOf(error) });
+    });
+    onChange();
+  };
 
   const expire = (): void => {
     const leftMs = state.expiresAtMs - time.monotonic();
@@ -53,10 +81,15 @@ export function createPodFencing(deps: PodFencingDeps): PodFencing {
     const bound = boundPods();
     const wanted = wantedUids(bound ?? [], state);
     const armed = [...new Set([...state.listed, ...wanted])];
+    extension?.cancel();
     await watchdog.arm(armed, sentAtMs + fencingTimes.killMs);
     state = { ...state, armed: bound && armed, expiresAtMs: sentAtMs + fencingTimes.stopMs };
     expiry?.cancel();
     if (armed.length > 0) expire();
+    if (armed.length > 0 && deps.exclusiveMounts) {
+      const delayMs = Math.max(0, state.expiresAtMs - fencingTimes.extendedStopMs - time.monotonic());
+      extension = time.after(delayMs, () => extendByVolumes(armed, sentAtMs + fencingTimes.killMs));
+    }
     return bound !== undefined && !equalJson(wanted, written?.pods);
   };
 
@@ -76,7 +109,10 @@ export function createPodFencing(deps: PodFencingDeps): PodFencing {
       onChange();
       return hasNews;
     },
-    stop: () => expiry?.cancel(),
+    stop() {
+      expiry?.cancel();
+      extension?.cancel();
+    },
   };
 }
 

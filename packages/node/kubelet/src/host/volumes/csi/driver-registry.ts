@@ -1,8 +1,15 @@
-import type { Logger, StorageCapability, StorageDriver, StorageDrivers, StorageNodeInfo } from '@trireme/ports';
+import type {
+  BuiltInStorage,
+  Logger,
+  StorageCapability,
+  StorageDriver,
+  StorageDrivers,
+  StorageNodeInfo,
+} from '@trireme/ports';
 import type { PluginHandler } from '../../plugins/plugin-registry.ts';
 
 /** A driver that registered. Its capabilities do not change while it runs. */
-export interface RegisteredDriver extends Omit<StorageDriver, 'capabilities' | 'close'> {
+export interface RegisteredDriver extends Omit<StorageDriver, 'nodeInfo' | 'capabilities' | 'close'> {
   readonly capabilities: ReadonlySet<StorageCapability>;
 }
 
@@ -20,12 +27,13 @@ export interface DriverRecord {
 
 export interface DriverRegistryDeps {
   readonly storage: StorageDrivers | undefined;
+  readonly builtIn?: BuiltInStorage | undefined;
   readonly record: DriverRecord;
   readonly logger: Logger;
 }
 
-export function createDriverRegistry({ storage, record, logger }: DriverRegistryDeps): DriverRegistry {
-  const drivers = new Map<string, RegisteredDriver>();
+export function createDriverRegistry({ storage, builtIn, record, logger }: DriverRegistryDeps): DriverRegistry {
+  const drivers = new Map<string, RegisteredDriver>(builtIn && [[builtIn.name, builtIn]]);
   return {
     find(name) {
       const found = drivers.get(name);

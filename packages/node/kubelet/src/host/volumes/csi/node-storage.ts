@@ -1,5 +1,5 @@
 import type { ApiClient } from '@trireme/client';
-import type { Logger, NodeFiles, StorageDrivers, Time } from '@trireme/ports';
+import type { BuiltInStorage, Logger, NodeFiles, StorageDrivers, Time } from '@trireme/ports';
 import type { Node } from '@trireme/schema/types/core/v1';
 import { type PodPaths, pluginRegistryDirectory } from '../../../pod-paths.ts';
 import type { ObjectReader } from '../../object-reader.ts';
@@ -27,6 +27,7 @@ export interface NodeStorageDeps {
   readonly client: ApiClient;
   /** Absent: this node has no storage drivers. */
   readonly storage?: StorageDrivers | undefined;
+  readonly builtIn?: BuiltInStorage | undefined;
   /** Other plugins register in the same directory as storage drivers. By their type. */
   readonly otherPlugins?: ReadonlyMap<string, PluginHandler> | undefined;
   readonly objects: ObjectReader;
@@ -42,7 +43,7 @@ export function createNodeStorage(deps: NodeStorageDeps, nodeName: string, paths
   const { client, storage, objects, tokens, files, currentNode, time, logger } = deps;
   const record = createCsiNodeRecord(client, time, nodeName);
   const registryDirectory = pluginRegistryDirectory(paths);
-  const registry = createDriverRegistry({ storage, record, logger });
+  const registry = createDriverRegistry({ storage, builtIn: deps.builtIn, record, logger });
   const handlers = new Map([['CSIPlugin', registry], ...(deps.otherPlugins ?? [])]);
   const plugins =
     storage && createPluginRegistry({ registration: storage, handlers, files, time, logger }, registryDirectory);
