@@ -4,7 +4,7 @@ import { isJsonObject } from '@trireme/base';
 import type { PersistentVolume } from '@trireme/schema/types/core/v1';
 
 /** The provisioner of the class `replicated`, the CSI driver of its volumes, and a label of each of them. */
-export const replicatedDriver = 'trireme.dev/replicated';
+export const replicatedDriver = 'replicated.trireme.dev';
 
 /** On a replicated volume: its `Replicas`, as JSON. */
 const replicasAnnotation = 'trireme.dev/replicas';
