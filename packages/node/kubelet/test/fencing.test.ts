@@ -1,4 +1,4 @@
-import { sleep } from '@trireme/ports';
+import { type BuiltInStorage, sleep } from '@trireme/ports';
 import { fencingAnnotation, fencingOf, nodeLeaseNamespace, withFencing } from '@trireme/rules/nodes';
 import { leases, pods } from '@trireme/schema/resources';
 import { expect, it } from 'vitest';
@@ -10,7 +10,9 @@ const podName = { name: 'db-0', namespace: 'default' };
 /** A node with a marked pod and an ordinary one. Only the renewals of its Lease go through `link`. */
 async function fencedNode() {
   const link = { isCut: false, answerMs: 0 };
-  const node = await createTestNode(undefined, {}, (_, api, time) => {
+  const mounts: string[] = [];
+  const builtInStorage = { name: 'replicated', exclusiveMounts: (): readonly string[] => mounts } as BuiltInStorage;
+  const node = await createTestNode(undefined, { builtInStorage }, (_, api, time) => {
     const { resource } = api;
     api.resource = (ref) => {
       const client = resource(ref);
@@ -47,7 +49,7 @@ async function fencedNode() {
   const unmark = () => api.resource(pods).patch(podName, { type: 'merge', body: { metadata: { annotations: null } } });
   expect(await runningAfter(1000)).toEqual(['db-0', 'web']);
   expect(fencingOf(await lease())?.pods).toEqual([uid]);
-  return { ...node, link, create, lease, runningAfter, revoke, unmark };
+  return { ...node, link, uid, mounts, create, lease, runningAfter, revoke, unmark };
 }
 
 it('stops marked pods 40 s after it sent the last renewal, and starts them after the next one', async () => {
@@ -60,6 +62,21 @@ it('stops marked pods 40 s after it sent the last renewal, and starts them after
   expect(await runningAfter(60_000)).toEqual(['web']);
   Object.assign(link, { isCut: false, answerMs: 0 });
   expect(await runningAfter(3000)).toEqual(['db-0', 'db-1', 'web']);
+});
+
+it.each([
+  ['its volume freezes', 18_000],
+  ['the kubelet ends', 25_000],
+])('runs a pod with a replicated volume beyond the Lease, until %s', async (end, limitMs) => {
+  const { link, uid, mounts, kubelet, create, runningAfter } = await fencedNode();
+  await create('db-1');
+  mounts.push(`/var/lib/kubelet/pods/${uid}/volumes/kubernetes.io~csi/data/mount`);
+  expect(await runningAfter(2000)).toEqual(['db-0', 'db-1', 'web']);
+  link.isCut = true;
+  expect(await runningAfter(120_000)).toEqual(['db-0', 'web']);
+  if (end === 'its volume freezes') mounts.pop();
+  else await kubelet.stop();
+  expect(await runningAfter(limitMs)).toEqual(['web']);
 });
 
 it('keeps pods running through a restart of the kubelet', async () => {

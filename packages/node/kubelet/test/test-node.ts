@@ -67,9 +67,10 @@ export async function createTestNode(
     createPodKey,
     devicePlugins,
     claimDrivers,
+    builtInStorage,
     ...options
   }: Partial<KubeletOptions> &
-    Pick<NodePorts, 'restoreVolume' | 'createPodKey' | 'devicePlugins' | 'claimDrivers'> & {
+    Pick<NodePorts, 'restoreVolume' | 'createPodKey' | 'devicePlugins' | 'claimDrivers' | 'builtInStorage'> & {
       /** With this, the node keeps the identities of its volumes. */
       readonly copies?: VolumeSource;
     } = {},
@@ -101,6 +102,7 @@ export async function createTestNode(
     createPodKey,
     devicePlugins,
     claimDrivers,
+    builtInStorage,
     time,
     random,
     logger: silentLogger,

@@ -126,16 +126,16 @@ function switches(world: World): Omit<SimulatedRuntime, keyof ContainerRuntime> 
 }
 
 function createWatchdog(world: World): PodWatchdog {
-  let timer: Timer | undefined;
+  let timers: readonly Timer[] = [];
   return {
-    async arm(podUids, deadlineMs) {
-      timer?.cancel();
-      if (podUids.length === 0) return;
-      timer = world.time.after(Math.max(0, deadlineMs - world.time.monotonic()), () => {
+    async arm(podUids, deadlineMs, extendedMs) {
+      for (const timer of timers) timer.cancel();
+      const byDeadline = Map.groupBy(podUids, (uid) => Math.max(deadlineMs, extendedMs?.get(uid) ?? deadlineMs));
+      timers = [...byDeadline].map(([dueMs, uids]) => world.time.after(Math.max(0, dueMs - world.time.monotonic()), () => {
         for (const sandbox of world.sandboxes.values()) {
-          if (sandbox.ready && podUids.includes(sandbox.config.uid)) stopSandbox(world, sandbox);
+          if (sandbox.ready && uids.includes(sandbox.config.uid)) stopSandbox(world, sandbox);
         }
-      });
+      }));
     },
   };
 }

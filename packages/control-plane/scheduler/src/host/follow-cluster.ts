@@ -1,6 +1,7 @@
 import { semanticEqual } from '@trireme/api-machinery';
 import type { InformerFactory } from '@trireme/client';
 import { isPodTerminal, mayBeResizing } from '@trireme/rules/pods';
+import { replicaOfferAnnotation } from '@trireme/rules/volumes';
 import type { ApiObject, ResourceRef } from '@trireme/schema';
 import { nodes, pods } from '@trireme/schema/resources';
 import type { Node, Pod } from '@trireme/schema/types/core/v1';
@@ -109,4 +110,4 @@ const factsOfPod = (pod: Pod) => [
   mayBeResizing(pod),
   pod.status?.conditions?.flatMap(({ type, reason }) => (type.startsWith('PodResize') ? [type, reason] : [])) ?? [],
 ];
-const factsOfNode = ({ metadata, spec, status }: Node) => [metadata.labels, spec, status?.allocatable];
+const factsOfNode = ({ metadata, spec, status }: Node) => [metadata.labels, metadata.annotations?.[replicaOfferAnnotation], spec, status?.allocatable];
