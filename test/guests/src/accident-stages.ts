@@ -41,7 +41,7 @@ async function setUp({ m1, nas, follow, untilAllReady }: Scene): Promise<string>
 
 async function startDatabase({ m1, writer }: Scene): Promise<string> {
   await m1.type(loadDatabaseImage);
-  await m1.type(`${kubectl} apply -f -`, databaseManifest);
+  await m1.type(`${kubectl} apply -f -`, databaseManifest());
   writer.start();
   return await writer.expectNoLostRow();
 }

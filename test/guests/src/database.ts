@@ -8,7 +8,7 @@ export const databasePort = 30432;
 export const databaseClaim = 'default/data-db-0';
 export const loadDatabaseImage = 'sudo trireme load /mnt/nas/database.tar';
 
-const image = 'example.test/database:1';
+export const image = 'example.test/database:1';
 const eventDirectory = '/var/log/database';
 
 /** Like other databases, it starts anew in an empty directory. It notes each start and each orderly stop on its machine. */
@@ -29,8 +29,8 @@ export async function writeDatabaseImage(directory: string): Promise<void> {
   renameSync(await writeImage(recipe, directory), join(directory, 'database.tar'));
 }
 
-/** A StatefulSet on the node m3 with a claim of the default class, and a Service on `databasePort` of each node. */
-export const databaseManifest = `apiVersion: apps/v1
+/** A StatefulSet with a claim of this class, and a Service on `databasePort` of each node. With `standard`, it runs on m3. */
+export const databaseManifest = (storageClass = 'standard'): string => `apiVersion: apps/v1
 kind: StatefulSet
 metadata: {name: db}
 spec:
@@ -39,7 +39,7 @@ spec:
   template:
     metadata: {labels: {app: db}}
     spec:
-      nodeSelector: {kubernetes.io/hostname: m3}
+      nodeSelector: {${storageClass === 'standard' ? 'kubernetes.io/hostname: m3' : ''}}
       containers:
         - name: db
           image: ${image}
@@ -47,7 +47,7 @@ spec:
       volumes: [{name: events, hostPath: {path: ${eventDirectory}, type: DirectoryOrCreate}}]
   volumeClaimTemplates:
     - metadata: {name: data}
-      spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}
+      spec: {storageClassName: ${storageClass}, accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}
 ---
 apiVersion: v1
 kind: Service

@@ -13,6 +13,8 @@ import { user } from './system-disk.ts';
 export interface Guest {
   readonly name: string;
   readonly address: string;
+  /** Its port on the bridge of the guests. */
+  readonly tap: string;
   /** Runs a line in the shell of `user`, over SSH. */
   run(line: string, input?: string): Promise<Done>;
   /** As `run`, but returns the output, and throws if the line fails. */
@@ -45,6 +47,7 @@ export function createGuest(plan: RunPlan, name: string, card: Card, processor: 
   const guest: Guest = {
     name,
     address: card.address,
+    tap: card.tap,
     async run(line, input) {
       const startedAt = new Date().toISOString();
       const done = await ssh(line, input);

@@ -16,6 +16,9 @@ export interface Rig {
   readonly router: Router;
   /** /mnt/nas of the guests. */
   readonly nas: string;
+  /** For files that end with the run. */
+  readonly scratch: string;
+  readonly logs: string;
   /** Boots guests, and waits until they answer. */
   boot(...guests: readonly Guest[]): Promise<void>;
   /** Follows lines of a guide. Returns the last output of each. */
@@ -51,6 +54,8 @@ export async function createRig(plan: RunPlan): Promise<Rig> {
     guests,
     router,
     nas: plan.nas,
+    scratch: plan.scratch,
+    logs: plan.logs,
     boot,
     follow: (lines) =>
       followGuide(lines, {

@@ -11,35 +11,43 @@ export interface RowWriter {
   start(): void;
   /** Resolves after the last answer. */
   stop(): Promise<void>;
+  /** Waits until a row is acknowledged that was sent after this call. */
+  untilNextRow(): Promise<void>;
+  count(): number;
   /** Waits for further acknowledged rows, and then checks that the database has all acknowledged ones. */
   expectNoLostRow(): Promise<string>;
 }
 
-/** It uses the Service at each address in turn. */
-export function createRowWriter(addresses: readonly string[]): RowWriter {
+/** It uses the Service at all addresses at once, with `pauseMs` between two rows of one address. */
+export function createRowWriter(addresses: readonly string[], pauseMs = 3000): RowWriter {
   const acknowledged: number[] = [];
-  let nextId = 0;
+  let round = 0;
   let isWriting = false;
-  let writing = Promise.resolve();
+  let writing: Promise<unknown> = Promise.resolve();
   const addressFor = (id: number): string => addresses[id % addresses.length] ?? '';
-  const write = async (): Promise<void> => {
+  const write = async (position: number): Promise<void> => {
     while (isWriting) {
-      const id = nextId++;
+      const id = round++ * addresses.length + position;
       // Only with `extra` does a commit survive a power cut.
       const sql = `pragma synchronous = extra; insert into rows values (${id}); select 'stored';`;
       if ((await ask(addressFor(id), sql).catch(() => '')) === 'stored\n') acknowledged.push(id);
-      await sleep(1000);
+      await sleep(pauseMs);
     }
   };
   return {
     start() {
       isWriting = true;
-      writing = write();
+      writing = Promise.all(addresses.map((_, position) => write(position)));
     },
     async stop() {
       isWriting = false;
       await writing;
     },
+    async untilNextRow() {
+      const firstId = round * addresses.length;
+      await eventually('the database acknowledges a row', async () => acknowledged.find((id) => id >= firstId), limitMs);
+    },
+    count: () => acknowledged.length,
     async expectNoLostRow() {
       const former = acknowledged.length;
       const usedAll = async () =>
@@ -61,5 +69,7 @@ export function createRowWriter(addresses: readonly string[]): RowWriter {
 /** After an error in `sql`, the database runs no further statement. */
 function ask(host: string, sql: string): Promise<string> {
   const socket = connect({ host, port: databasePort, signal: AbortSignal.timeout(15_000) });
+  // The Service can still lead to a dead machine.
+  socket.setTimeout(1500, () => socket.connecting && socket.destroy(new Error('no connection')));
   return text(socket.end(`.timeout 10000\n${sql}\n`));
 }

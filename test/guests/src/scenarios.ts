@@ -2,12 +2,18 @@ import { deepEqual } from 'node:assert/strict';
 import { consoleBlocks } from '@trireme/machines';
 import { accidentStages } from './accident-stages.ts';
 import { offerProgram } from './fill-nas.ts';
+import { faultStages } from './replicas/fault-stages.ts';
+import { featureStages } from './replicas/feature-stages.ts';
+import { replicaStages } from './replicas/scene.ts';
+import { speedStages } from './replicas/speed-stages.ts';
 import { type Rig, readGuide, type Stage } from './rig.ts';
 
 /** Each scenario gets new guests. Its stages build on each other, so it ends at the first failure. */
 export const scenarios: ReadonlyMap<string, (rig: Rig) => readonly Stage[]> = new Map([
   ['database', (rig: Rig) => [bootStage(rig), ...accidentStages(rig)]],
   ['guide', (rig: Rig) => [bootStage(rig), ...guideStages(rig)]],
+  ['replicas', (rig: Rig) => [bootStage(rig), ...replicaStages(rig, { ...featureStages, ...speedStages })]],
+  ['replica-faults', (rig: Rig) => [bootStage(rig), ...replicaStages(rig, faultStages())]],
 ]);
 
 function bootStage({ router, boot, guests }: Rig): Stage {

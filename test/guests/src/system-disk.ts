@@ -11,7 +11,8 @@ export const user = 'ada';
 const packages = [
   'systemd-sysv udev dbus kmod libnss-myhostname e2fsprogs procps openssh-server sudo ca-certificates',
   // `setup` would install these, but a guest reaches no mirror.
-  'libatomic1 containerd runc containernetworking-plugins nftables iptables conntrack iproute2 busybox-static restic',
+  'libatomic1 containerd runc containernetworking-plugins nftables iptables conntrack iproute2 busybox-static restic rsync',
+  'drbd-utils lvm2 wireguard-tools sqlite3',
 ].join(' ');
 
 const files = {
