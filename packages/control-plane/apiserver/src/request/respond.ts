@@ -44,8 +44,30 @@ export function headersFor(shown: Pick<AnswerOptions, 'output' | 'warnings'>): H
  */
 export function warningHeader(warnings: readonly string[]): Headers {
   if (warnings.length === 0) return {};
-  const values = [...new Set(warnings)].map((text) => `299 - "${escapeWarning(text)}"`);
+  const values = withinLimit([...new Set(warnings)]).map((text) => `299 - "${escapeWarning(text)}"`);
   return { warning: values.join('\n') };
+}
+
+/** Upstream's limits, which it counts in characters. Node's client drops an answer with more than 16 KiB of headers. */
+const maxWarningsBytes = 4096;
+const maxCutWarningCharacters = 256;
+/** Python's client drops an answer with more than 100 headers. */
+const maxWarnings = 80;
+
+/** If the warnings are too long together, cuts each and replaces the last ones by their number. */
+function withinLimit(warnings: readonly string[]): readonly string[] {
+  if (warnings.length <= maxWarnings && utf8(warnings.join('')).length <= maxWarningsBytes) return warnings;
+  const kept: string[] = [];
+  let sizeBytes = 0;
+  for (const warning of warnings) {
+    if (sizeBytes >= maxWarningsBytes || kept.length === maxWarnings) {
+      return [...kept, `warnings not shown: ${warnings.length - kept.length}`];
+    }
+    const cut = [...warning.slice(0, 2 * maxCutWarningCharacters)].slice(0, maxCutWarningCharacters).join('');
+    kept.push(cut);
+    sizeBytes += utf8(cut).length;
+  }
+  return kept;
 }
 
 function escapeWarning(text: string): string {
