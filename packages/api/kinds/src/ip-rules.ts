@@ -7,9 +7,12 @@ const withoutLeadingZeros = (text: string): string => text.replace(/(?<=^|[./])0
 /** '::ffff:10.9.8.7': some programs treat it as an IPv4 address, others do not. */
 const isMapped = ({ value, bits }: IpAddress): boolean => bits === 128 && value >> 32n === 0xffffn;
 
+/** True if any program reads the text as an address. */
+export const looksLikeIp = (text: string): boolean => parseIp(withoutLeadingZeros(text)) !== undefined;
+
 export const ipErrors: TextRule = (text) => {
   if (parseIp(text)) return [];
-  if (parseIp(withoutLeadingZeros(text))) return ['must not have leading 0s'];
+  if (looksLikeIp(text)) return ['must not have leading 0s'];
   return ['must be a valid IP address, (e.g. 10.9.8.7 or 2001:db8::ffff)'];
 };
 
@@ -50,6 +53,7 @@ export const canonicalCidrErrors: TextRule = (text) => {
 export const interfaceAddressErrors: TextRule = (text) => {
   if (!isCidr(text)) return ['must be a valid address in CIDR form, (e.g. 10.9.8.7/24 or 2001:db8::1/64)'];
   const [ip = '', length = ''] = text.split('/');
+  if (strictIpErrors(ip).length > 0) return strictIpErrors(ip);
   const canonical = `${shortestIp(ip)}/${Number(length)}`;
   return canonical === text ? [] : [`must be in canonical form ("${canonical}")`];
 };

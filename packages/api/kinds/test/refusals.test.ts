@@ -1,20 +1,28 @@
-import { fieldErrorMessage } from '@trireme/api-machinery';
+import { fieldErrorMessage, fieldPath } from '@trireme/api-machinery';
+import { pemText, toBase64, utf8 } from '@trireme/base';
 import type { ResourceAttributes, SelfSubjectAccessReview } from '@trireme/schema/types/authorization/v1';
 import type { Binding } from '@trireme/schema/types/core/v1';
 import { describe, expect, it } from 'vitest';
+import { validatingAdmissionPolicyKind } from '../src/admissionregistration/validating-admission-policy/kind.ts';
+import { validatingWebhookConfigurationKind } from '../src/admissionregistration/validating-webhook-configuration/kind.ts';
 import { customResourceDefinitionKind } from '../src/apiextensions/custom-resource-definition/kind.ts';
 import { deploymentKind } from '../src/apps/deployment/kind.ts';
 import { statefulSetKind } from '../src/apps/stateful-set/kind.ts';
 import { horizontalPodAutoscalerKind } from '../src/autoscaling/horizontal-pod-autoscaler/kind.ts';
+import { jobKind } from '../src/batch/job/kind.ts';
+import { clusterTrustBundleKind } from '../src/certificates/cluster-trust-bundle/kind.ts';
 import { endpointsKind } from '../src/core/endpoints/kind.ts';
 import { eventKind } from '../src/core/event/kind.ts';
 import { limitRangeKind } from '../src/core/limit-range/kind.ts';
 import { nodeKind } from '../src/core/node/kind.ts';
+import { secretKind } from '../src/core/secret/kind.ts';
 import { serviceKind } from '../src/core/service/kind.ts';
 import { endpointSliceKind } from '../src/discovery/endpoint-slice/kind.ts';
 import { eventsEventKind } from '../src/events/event/kind.ts';
 import type { Kind } from '../src/kind.ts';
+import { ingressKind } from '../src/networking/ingress/kind.ts';
 import { runtimeClassKind } from '../src/node/runtime-class/kind.ts';
+import { validateFieldRef } from '../src/pod-template/validate-env.ts';
 import { resourceClaimKind } from '../src/resource/resource-claim/kind.ts';
 import { resourceClaimTemplateKind } from '../src/resource/resource-claim-template/kind.ts';
 import { validateSelfSubjectAccessReview } from '../src/reviews/access-review.ts';
@@ -78,7 +86,10 @@ refuses(serviceKind, { spec: { ports: [{ port: 80 }] } }, [
 refuses(
   serviceKind,
   { spec: { type: 'LoadBalancer', externalTrafficPolicy: 'Local', healthCheckNodePort: 30002, ports: [{ port: 80 }] } },
-  [['provided port is already allocated', '', { 'spec/ports/0/nodePort': 30002 }]],
+  [
+    ['provided port is already allocated', '', { 'spec/ports/0/nodePort': 30002 }],
+    ['not an IP address', 'status', { 'status/loadBalancer/ingress': [{ hostname: '010.0.0.1' }] }],
+  ],
 );
 
 refuses(limitRangeKind, { spec: { limits: [{ type: 'Container' }] } }, [
@@ -86,6 +97,7 @@ refuses(limitRangeKind, { spec: { limits: [{ type: 'Container' }] } }, [
 ]);
 
 refuses(resourceClaimTemplateKind, { spec: { spec: {} } }, [
+  ['deletionGracePeriodSeconds: Forbidden', 'create', { 'spec/metadata/deletionGracePeriodSeconds': 0 }],
   ['spec.metadata.name: Forbidden', 'create', { 'spec/metadata/name': 'a' }],
 ]);
 
@@ -150,9 +162,15 @@ const template = 'spec/template/spec';
 
 refuses(statefulSetKind, workload, [
   ['maxUnavailable: Invalid value: 0: cannot be 0', '', { 'spec/updateStrategy/rollingUpdate/maxUnavailable': 0 }],
+  ['a valid percent string', '', { 'spec/updateStrategy/rollingUpdate/maxUnavailable': '' }],
   ['must not be greater than 100%', '', { 'spec/updateStrategy/rollingUpdate/maxUnavailable': '101%' }],
   ['spec.podManagementPolicy: Invalid', '', { 'spec/podManagementPolicy': 'Parallel' }],
 ]);
+
+it('a variable may name the node by spec.host', () => {
+  const ref = { apiVersion: 'v1', fieldPath: 'spec.host' };
+  expect([...validateFieldRef(ref, fieldPath('env'), ['spec.nodeName'])]).toEqual([]);
+});
 
 refuses(deploymentKind, workload, [
   ['status.terminatingReplicas: Invalid', 'status', { 'status/terminatingReplicas': -1 }],
@@ -193,6 +211,7 @@ refuses(runtimeClassKind, { handler: 'a' }, [
 const result = { request: 'gpu', driver: 'a', pool: 'a', device: 'a' };
 
 refuses(resourceClaimKind, { spec: { devices: { requests: [{ name: 'gpu', exactly: { deviceClassName: 'a' } }] } } }, [
+  ['IPv4-mapped', 'status', { 'status/devices': [{ ...result, networkData: { ips: ['::ffff:1.2.3.0/120'] } }] }],
   [
     'results[0].tolerations[0].key: Invalid',
     'status',
@@ -223,4 +242,70 @@ it.each<[string, ResourceAttributes]>([
 ])('SelfSubjectAccessReview: %s', (text, resourceAttributes) => {
   const review = { spec: { resourceAttributes } } as SelfSubjectAccessReview;
   expect(validateSelfSubjectAccessReview(review).map(fieldErrorMessage)).toEqual([expect.stringContaining(text)]);
+});
+
+refuses(ingressKind, { spec: { rules: [{ host: '010.example' }] } }, [
+  ['host: Invalid value: "010.0.0.1"', '', { 'spec/rules/0/host': '010.0.0.1' }],
+  ['hostname: Invalid', 'status', { 'status/loadBalancer/ingress': [{ hostname: '010.0.0.1' }] }],
+]);
+
+refuses(secretKind, { type: 'kubernetes.io/dockercfg', data: { '.dockercfg': toBase64(utf8('null')) } }, [
+  ['cannot unmarshal', '', { 'data/.dockercfg': toBase64(utf8('[]')) }],
+]);
+
+it('only a new Job needs the generated labels', () => {
+  const spec = { ...workload.spec, manualSelector: true };
+  const job = { apiVersion: '', kind: '', metadata: { name: 'a', uid: '1' }, spec };
+  expect(changeFindings(jobKind as Kind, job, '', [['spec/manualSelector', false]])).toEqual([]);
+});
+
+const anchor = pemText('CERTIFICATE', 'AAAA');
+
+refuses(clusterTrustBundleKind, { spec: { trustBundle: anchor } }, [
+  ['at least one trust anchor', '', { 'spec/trustBundle': ` ${anchor}` }],
+]);
+
+const resourceRules = [{ operations: ['*'], apiGroups: [''], apiVersions: ['v1'], resources: ['pods'] }];
+
+refuses(
+  validatingAdmissionPolicyKind,
+  { spec: { matchConstraints: { resourceRules }, validations: [{ expression: 'true' }] } },
+  [['invalid JSONPath', 'status', { 'status/typeChecking/expressionWarnings': [{ fieldRef: 'spec[', warning: 'a' }] }]],
+);
+
+describe('the URL of a webhook', () => {
+  const kind: Kind = validatingWebhookConfigurationKind;
+  const calling = (address: string) => ({
+    apiVersion: '',
+    kind: '',
+    metadata: { name: 'a' },
+    webhooks: [
+      {
+        name: 'a.example.com',
+        sideEffects: 'None',
+        admissionReviewVersions: ['v1'],
+        clientConfig: { url: `https://${address}` },
+      },
+    ],
+  });
+
+  it.each(['a_b:8443/c d', 'a:', '[::1]:1/%2f', '[fe80::1%25eth0]', 'é%c3%a9'])('may be %s', (address) => {
+    expect(createFindings(kind, calling(address))).toEqual([]);
+  });
+
+  it.each([
+    ['a b', 'invalid character " " in host name'],
+    ['a\\b', 'in host name'],
+    ['a/\n', 'invalid control character'],
+    ['a:b', 'invalid port ":b"'],
+    ['::1', 'invalid port'],
+    ['[::1', 'invalid IP-literal'],
+    ['[10.0.0.1]', 'invalid IP-literal'],
+    ['a%2eb', 'invalid URL escape "%2e"'],
+    ['a/%z', 'invalid URL escape "%z"'],
+    ['@a', 'user information'],
+  ])('may be %j only if it is stored already', (address, text) => {
+    expect(createFindings(kind, calling(address))).toEqual([expect.stringContaining(text)]);
+    expect(changeFindings(kind, calling(address), '', [['webhooks/0/timeoutSeconds', 5]])).toEqual([]);
+  });
 });

@@ -61,6 +61,25 @@ describe('a certificate signing request', () => {
     expect(await outcome()).toMatchObject([{ type: 'Approved' }, { type: 'Failed', message }]);
   });
 
+  it('keeps its decision when a signer sends another version of it', async () => {
+    await ask({ commonName: 'ann' }, { signerName: 'example.com/own' });
+    const { json } = await decide('Approved');
+    const status = { conditions: [{ type: 'Approved', status: 'False' }] };
+    expect((await test.ask('PUT', `${requests}/ann/status`, { ...json, status })).json.status).toEqual(json.status);
+  });
+
+  it.each([
+    ['readable', 200],
+    ['damaged', 422],
+  ])('answers a signer whose second certificate is %s with %i', async (content, code) => {
+    const readCertificate = async (base64: string) => (base64 === toBase64(utf8('readable')) ? {} : undefined);
+    const pods = { readCertificate } as CertificateIssuer['pods'];
+    test = await startTestServer({ options: { certificates: { ...issuer, pods } } });
+    const { json } = await ask({ commonName: 'ann' }, { signerName: 'example.com/own' });
+    const status = { certificate: toBase64(utf8(certificate('readable') + certificate(content))) };
+    expect((await test.ask('PUT', `${requests}/ann/status`, { ...json, status })).status).toBe(code);
+  });
+
   it('cannot ask for all rights', async () => {
     const { status, json } = await ask({ commonName: 'ann', organizations: ['system:masters'] });
     expect([status, json.message]).toEqual([

@@ -126,3 +126,13 @@ it('a cluster that gains a second range extends its ServiceCIDR, and Services ke
 it.each(['10.96.0.0/16,10.97.0.0/16', 'fd00::/48', 'none'])('the range %s is refused', async (serviceCidr) => {
   await expect(startTestServer({ options: { serviceCidr } })).rejects.toThrow('read the service range');
 });
+
+it.each([
+  ['IPv4', 422],
+  ['both', 200],
+] as const)('a headless Service with both families gains a selector in the cluster %s: %i', async (cluster, code) => {
+  const test = serverOf(cluster);
+  const { json } = await create(test, { clusterIP: 'None', selector: undefined }, 'selecting');
+  const spec = { ...json.spec, selector: { app: 'web' } };
+  expect((await test.ask('PUT', `${services}/selecting`, { ...json, spec })).status).toBe(code);
+});

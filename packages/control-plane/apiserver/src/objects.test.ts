@@ -505,3 +505,11 @@ describe('metadata is as free as upstream', () => {
     expect((await test.ask('POST', budgets, { metadata: { name: 'system:Web_1' } })).status).toBe(201);
   });
 });
+
+it('stores an owner once if a write repeats it', async () => {
+  const owner = { apiVersion: 'v1', kind: 'Pod', name: 'a', uid: '1', controller: true };
+  const other = { ...owner, uid: '2', controller: false };
+  const map = configMap('a', {}, { ownerReferences: [owner, other, owner] });
+  expect((await test.ask('POST', maps, map)).json.metadata?.ownerReferences).toEqual([owner, other]);
+  expect((await test.ask('PUT', `${maps}/a`, map)).json.metadata?.ownerReferences).toEqual([owner, other]);
+});

@@ -41,7 +41,7 @@ export function fillForCreate<T extends ApiObject>(object: T, facts: CreateFacts
     ...kept
   } = object.metadata ?? { name: '' };
   const metadata: ObjectMeta = {
-    ...kept,
+    ...withDistinctOwners(kept),
     name: kept.name || facts.generatedName || '',
     ...(facts.namespace !== undefined && { namespace: facts.namespace }),
     uid: facts.uid,
@@ -49,6 +49,16 @@ export function fillForCreate<T extends ApiObject>(object: T, facts: CreateFacts
     ...(facts.countsGeneration && { generation: 1 }),
   };
   return { ...object, metadata };
+}
+
+const ownerFields = ['apiVersion', 'kind', 'name', 'uid', 'controller', 'blockOwnerDeletion'];
+
+/** Some controllers append their reference at each sync. */
+function withDistinctOwners(metadata: ObjectMeta): ObjectMeta {
+  const owners = metadata?.ownerReferences;
+  if (!owners || owners.length < 2) return metadata;
+  const distinct = new Map(owners.map((owner) => [JSON.stringify(owner, ownerFields), owner]));
+  return distinct.size === owners.length ? metadata : { ...metadata, ownerReferences: [...distinct.values()] };
 }
 
 const serverOwned = [
@@ -65,7 +75,7 @@ const serverOwned = [
  * Generation, deletion time and grace period are always those of `old`; `withGeneration` sets a new generation.
  */
 export function fillForUpdate<T extends ApiObject>(object: T, old: T): T {
-  const metadata: Record<string, unknown> = { ...object.metadata };
+  const metadata: Record<string, unknown> = { ...withDistinctOwners(object.metadata) };
   for (const name of serverOwned) {
     const stored = old.metadata[name];
     if (name === 'generation' || name === 'deletionTimestamp' || name === 'deletionGracePeriodSeconds') {

@@ -71,15 +71,16 @@ export function* validateFieldRef(ref: ObjectFieldSelector, path: FieldPath, all
   const unconverted = (reason: string): FieldError =>
     fieldErrors.invalid(path.child('fieldPath'), ref.fieldPath, `error converting fieldPath: ${reason}`);
   const subscripted = /^(.+?)\['(.*)'\]$/.exec(ref.fieldPath);
+  const name = ref.fieldPath === 'spec.host' ? 'spec.nodeName' : ref.fieldPath;
   if (ref.apiVersion !== 'v1') yield unconverted(`unsupported pod version: ${ref.apiVersion}`);
   else if (subscripted) {
     const [, field = '', key = ''] = subscripted;
     if (field === 'metadata.annotations') yield* mustFit(qualifiedNameErrors, path, key.toLowerCase());
     else if (field === 'metadata.labels') yield* mustFit(qualifiedNameErrors, path, key);
     else yield unconverted(`field label does not support subscript: ${ref.fieldPath}`);
-  } else if (!knownFieldPaths.has(ref.fieldPath)) {
+  } else if (!knownFieldPaths.has(name)) {
     yield unconverted(`field label not supported: ${ref.fieldPath}`);
-  } else if (!allowed.includes(ref.fieldPath)) {
+  } else if (!allowed.includes(name)) {
     yield fieldErrors.notSupported(path.child('fieldPath'), ref.fieldPath, allowed);
   }
 }

@@ -204,7 +204,8 @@ export function* validateClaimMetadata(metadata: Partial<ObjectMeta> = {}, path:
   yield* validateAnnotations(metadata.annotations, path.child('annotations'));
   yield* validateLabels(metadata.labels, path.child('labels'));
   for (const [name, value] of Object.entries(metadata)) {
-    if (value && name !== 'annotations' && name !== 'labels')
+    const isSet = name === 'deletionGracePeriodSeconds' ? value !== undefined : value;
+    if (isSet && name !== 'annotations' && name !== 'labels')
       yield fieldErrors.forbidden(path.child(name), 'cannot be set');
   }
 }

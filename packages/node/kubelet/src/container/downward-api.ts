@@ -30,6 +30,7 @@ export function fieldValue(pod: Pod, fieldPath: string, facts: DownwardFacts): s
       return mapText(pod.metadata.labels);
     case 'metadata.annotations':
       return mapText(pod.metadata.annotations);
+    case 'spec.host': // The earlier name.
     case 'spec.nodeName':
       return pod.spec.nodeName ?? '';
     case 'spec.serviceAccountName':

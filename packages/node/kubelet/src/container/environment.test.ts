@@ -111,6 +111,7 @@ describe('resolveEnvironment', () => {
     ['the pod name', field('metadata.name'), { ...service, X: 'web' }],
     ['a label', field("metadata.labels['tier']"), { ...service, X: 'front' }],
     ['the addresses', field('status.podIPs'), { ...service, X: '10.244.0.5,fd00::5' }],
+    ['the node by its earlier field', field('spec.host'), { ...service, X: 'node1' }],
     ['the node address', field('status.hostIP'), { ...service, X: '192.0.2.10' }],
     ['the service account', field('spec.serviceAccountName'), { ...service, X: 'robot' }],
     ['cpu in whole cores, rounded up', resource('limits.cpu'), { ...service, X: '2' }],

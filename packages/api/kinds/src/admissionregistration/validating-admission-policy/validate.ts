@@ -4,6 +4,7 @@ import type {
   ValidatingAdmissionPolicy,
   Validation,
 } from '@trireme/schema/types/admissionregistration/v1';
+import { parseJsonPath } from '@trireme/structural-schema';
 import { validateConditions } from '../../condition-rules.ts';
 import { type Findings, mustBeOneOfIfSet, mustFit } from '../../field-rules.ts';
 import { validatePolicy } from '../validate-policy.ts';
@@ -69,7 +70,9 @@ export function* validatePolicyStatus({ status = {} }: ValidatingAdmissionPolicy
   const warningsPath = path.child('typeChecking', 'expressionWarnings');
   for (const [i, { warning, fieldRef }] of (status.typeChecking?.expressionWarnings ?? []).entries()) {
     if (warning === '') yield fieldErrors.required(warningsPath.index(i).child('warning'));
-    if (fieldRef.trim() === '') yield fieldErrors.required(warningsPath.index(i).child('fieldRef'));
+    const [field, text] = [warningsPath.index(i).child('fieldRef'), fieldRef.trim()];
+    if (text === '') yield fieldErrors.required(field);
+    else if (!parseJsonPath(text.replace(/^\w/, '.$&'))) yield fieldErrors.invalid(field, text, 'invalid JSONPath');
   }
   yield* validateConditions(status.conditions ?? [], path.child('conditions'));
 }

@@ -1,14 +1,14 @@
 import type { StatefulSet, StatefulSetSpec, StatefulSetUpdateStrategy } from '@trireme/schema/types/apps/v1';
 import type { PersistentVolumeClaim } from '@trireme/schema/types/core/v1';
 import { defaultClaim } from '../../core/persistent-volume-claim/defaults.ts';
-import { chain, each, fill, over } from '../../fill.ts';
+import { chain, each, fill, fillAbsent, over } from '../../fill.ts';
 import { defaultPodTemplate } from '../../pod-template/default-pod-spec.ts';
 
 function defaultStrategy(strategy: StatefulSetUpdateStrategy): StatefulSetUpdateStrategy {
   // As upstream, a strategy that names its type gets no `rollingUpdate`.
   const typed = strategy.type ? strategy : fill(strategy, { type: 'RollingUpdate', rollingUpdate: {} });
   if (typed.type !== 'RollingUpdate') return typed;
-  return over(typed, 'rollingUpdate', (rolling) => fill(rolling, { partition: 0, maxUnavailable: 1 }));
+  return over(typed, 'rollingUpdate', (rolling) => fillAbsent(rolling, { partition: 0, maxUnavailable: 1 }));
 }
 
 /** A claim in a template also gets the type of the object that the controller creates from it. */

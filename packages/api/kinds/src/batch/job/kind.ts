@@ -4,7 +4,7 @@ import { defineKind } from '../../define-kind.ts';
 import { jobColumns } from './columns.ts';
 import { defaultJob } from './defaults.ts';
 import { prepareJob } from './prepare.ts';
-import { validateJob } from './validate.ts';
+import { validateGeneratedSelector, validateJob } from './validate.ts';
 import { validateJobStatus } from './validate-status.ts';
 import { validateJobUpdate } from './validate-update.ts';
 import { jobWarnings } from './warnings.ts';
@@ -17,6 +17,7 @@ export const jobKind = defineKind({
   orphanByDefault: true,
   defaults: defaultJob,
   prepareForCreate: prepareJob,
+  validateCreate: validateGeneratedSelector,
   validate: validateJob,
   validateUpdate: validateJobUpdate,
   validateStatusUpdate: validateJobStatus,

@@ -12,7 +12,7 @@ import { controllerUidLabel, jobNameLabel, legacyControllerUidLabel, legacyJobNa
 import { validateJobTemplateSpec } from './validate-spec.ts';
 
 /** The labels and the selector that the server generated must not contradict labels that the user has set. */
-function* validateGeneratedSelector({ metadata, spec }: Job): Findings {
+export function* validateGeneratedSelector({ metadata, spec }: Job): Findings {
   if (spec.manualSelector || !spec.selector) return;
   const { uid = '', name = '' } = metadata;
   if (uid === '') yield fieldErrors.required('metadata.uid');
@@ -49,7 +49,6 @@ function* validateSelector({ spec: { selector, template } }: Job, path: FieldPat
 export function* validateJob(job: Job): Findings {
   const path = fieldPath('spec');
   const { name = '' } = job.metadata;
-  yield* validateGeneratedSelector(job);
   yield* validateJobTemplateSpec(job.spec, path);
   yield* validateSelector(job, path);
   const { completionMode, completions = 0 } = job.spec;

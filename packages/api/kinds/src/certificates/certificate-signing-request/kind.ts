@@ -4,7 +4,7 @@ import type { CertificateSigningRequest } from '@trireme/schema/types/certificat
 import { ageColumn, nameColumn, orNone } from '../../cells.ts';
 import { defineKind } from '../../define-kind.ts';
 import { validateSigningRequest } from './validate.ts';
-import { validateApproval, validateIssue } from './validate-status.ts';
+import { keepDecision, validateApproval, validateIssue } from './validate-status.ts';
 
 type Request = CertificateSigningRequest;
 
@@ -21,6 +21,7 @@ export const certificateSigningRequestKind = defineKind<Request>({
   nameRule: 'path-segment',
   hasStatus: true,
   prepareForUpdate: (request, old) => ({ ...request, spec: old.spec }),
+  prepareForStatusUpdate: keepDecision,
   validateCreate: validateSigningRequest,
   validateStatusUpdate: validateIssue,
   subresources: {

@@ -1,9 +1,10 @@
-import { fieldErrors, fieldPath, semanticEqual } from '@trireme/api-machinery';
+import { fieldErrors, fieldPath } from '@trireme/api-machinery';
 import type {
   CertificateSigningRequest,
   CertificateSigningRequestCondition,
 } from '@trireme/schema/types/certificates/v1';
 import type { Findings } from '../../field-rules.ts';
+import { each, over } from '../../fill.ts';
 import { encodedPemBlocks } from '../pem.ts';
 
 type Request = CertificateSigningRequest;
@@ -53,15 +54,19 @@ function certificateProblem(base64: string): string | undefined {
   return blocks.length === 0 ? 'must contain at least one CERTIFICATE PEM block' : undefined;
 }
 
+/** An update of /status keeps the stored decision, so a signer may send it back without the fields that it does not know. */
+export function keepDecision(request: Request, old: Request): Request {
+  const stored = (condition: Condition): Condition =>
+    (decisions.includes(condition.type) && conditionsOf(old, condition.type)[0]) || condition;
+  return over(request, 'status', (status) => over(status, 'conditions', each(stored)));
+}
+
 /** Checks an update of /status, with which a signer issues the certificate. It cannot decide about the request. */
 export function* validateIssue(request: Request, old: Request): Findings {
   yield* validateConditions(request, old);
   for (const type of decisions) {
-    const [next, before] = [conditionsOf(request, type), conditionsOf(old, type)];
-    if (next.length > before.length) {
+    if (conditionsOf(request, type).length > conditionsOf(old, type).length) {
       yield fieldErrors.forbidden(path, `updates may not add a condition of type "${type}"`);
-    } else if (next.length === before.length && !semanticEqual(next, before)) {
-      yield fieldErrors.forbidden(path, `updates may not modify a condition of type "${type}"`);
     }
   }
   const [certificate = '', present = ''] = [request.status?.certificate, old.status?.certificate];

@@ -1,10 +1,10 @@
 import { fieldErrors, fieldPath } from '@trireme/api-machinery';
-import { pemBlocks } from '@trireme/base';
 import { clustertrustbundles } from '@trireme/schema/resources';
 import type { ClusterTrustBundle } from '@trireme/schema/types/certificates/v1';
 import { nameColumn, orNone } from '../../cells.ts';
 import { defineKind } from '../../define-kind.ts';
 import { type Findings, mustFit } from '../../field-rules.ts';
+import { readablePemBlocks } from '../pem.ts';
 import { trustBundleNameRule, validateSignerName } from '../validate-signer-name.ts';
 
 const maxBundleBytes = 2 ** 20;
@@ -14,7 +14,7 @@ const invalid = (detail: string) => fieldErrors.invalid(path, '<value omitted>',
 /** Admission reads the certificates themselves, since that takes cryptography. */
 function validateAnchors(text: string): Findings {
   if (text.length > maxBundleBytes) return [fieldErrors.tooLong(path, maxBundleBytes)];
-  const blocks = pemBlocks(text);
+  const blocks = readablePemBlocks(text);
   if (blocks.length === 0) return [invalid('at least one trust anchor must be provided')];
   const malformed = blocks.flatMap(({ label, hasHeaders }, i) => {
     if (label !== 'CERTIFICATE') return [invalid(`entry ${i} has bad block type: ${label}`)];

@@ -6,11 +6,11 @@ import {
   parseTime,
   semanticEqual,
 } from '@trireme/api-machinery';
-import { pemBlocks } from '@trireme/base';
 import type { PodCertificateRequest, PodCertificateRequestStatus } from '@trireme/schema/types/certificates/v1';
 import type { Condition } from '@trireme/schema/types/meta/v1';
 import { validateConditions } from '../../condition-rules.ts';
 import { type Findings, mustBeSet } from '../../field-rules.ts';
+import { readablePemBlocks } from '../pem.ts';
 
 const decisions = ['Issued', 'Denied', 'Failed'];
 const path = fieldPath('status');
@@ -58,7 +58,7 @@ function* validateDecisionConditions(conditions: readonly Condition[]): Findings
 function* validateIssued(status: PodCertificateRequestStatus): Findings {
   const { certificateChain: chain = '', notBefore, notAfter, beginRefreshAt } = status;
   const [chainPath, refreshPath] = [path.child('certificateChain'), path.child('beginRefreshAt')];
-  const blocks = pemBlocks(chain);
+  const blocks = readablePemBlocks(chain);
   if (chain.length > maxChainBytes) yield fieldErrors.tooLong(chainPath, maxChainBytes);
   else if (blocks.length === 0) {
     yield fieldErrors.invalid(chainPath, chain, 'issued certificate chain must contain at least one certificate');

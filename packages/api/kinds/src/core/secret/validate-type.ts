@@ -14,12 +14,12 @@ const requiredKeys: Readonly<Record<string, readonly string[]>> = {
   'kubernetes.io/tls': ['tls.crt', 'tls.key'],
 };
 
-/** The error of Go's JSON decoder; undefined if the bytes are a JSON object. */
+/** The error of Go's JSON decoder; undefined if the bytes are a JSON object or null. */
 function jsonProblem(base64: string): string | undefined {
   const text = fromUtf8(fromBase64(base64) ?? emptyBytes).trimStart();
   if (text === '') return 'unexpected end of JSON input';
   try {
-    return isJsonObject(JSON.parse(text)) ? undefined : 'json: cannot unmarshal value into a map';
+    return isJsonObject(JSON.parse(text) ?? {}) ? undefined : 'json: cannot unmarshal value into a map';
   } catch {
     return `invalid character '${text.charAt(0)}' looking for beginning of value`;
   }

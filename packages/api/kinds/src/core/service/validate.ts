@@ -8,7 +8,7 @@ import {
 } from '@trireme/api-machinery';
 import type { LoadBalancerIngress, Service, ServiceSpec } from '@trireme/schema/types/core/v1';
 import { type Findings, mustBeOneOf, mustBeOneOfIfSet, mustBeSetAndFit, mustFit } from '../../field-rules.ts';
-import { ipErrors, specialIpErrors, strictCidrErrors, strictIpErrors } from '../../ip-rules.ts';
+import { looksLikeIp, specialIpErrors, strictCidrErrors, strictIpErrors } from '../../ip-rules.ts';
 import { isHeadless, needsHealthCheckPort, validateAddresses } from './addresses.ts';
 import { isExternallyAccessible } from './defaults.ts';
 import { validateServicePorts } from './validate-ports.ts';
@@ -178,7 +178,7 @@ function* validateIngress({ ip, ipMode, hostname }: LoadBalancerIngress, path: F
   if (!hostname) return;
   const hostPath = path.child('hostname');
   yield* mustFit(dnsSubdomainErrors, hostPath, hostname);
-  if (ipErrors(hostname).length === 0) {
+  if (looksLikeIp(hostname)) {
     yield fieldErrors.invalid(hostPath, hostname, 'must be a DNS name, not an IP address');
   }
 }

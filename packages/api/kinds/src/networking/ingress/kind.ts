@@ -3,7 +3,7 @@ import { ingresses } from '@trireme/schema/resources';
 import type { Ingress } from '@trireme/schema/types/networking/v1';
 import { defineKind } from '../../define-kind.ts';
 import { type Findings, mustFit } from '../../field-rules.ts';
-import { ipErrors, ipWarnings, strictIpErrors } from '../../ip-rules.ts';
+import { ipWarnings, looksLikeIp, strictIpErrors } from '../../ip-rules.ts';
 import { ingressColumns } from './columns.ts';
 import { classAnnotation, tolerancesFor, validateClassAnnotation, validateIngress } from './validate.ts';
 
@@ -45,7 +45,7 @@ function* validateBalancer({ status }: Ingress, old: Ingress): Findings {
     if (!hostname) continue;
     const hostPath = path.index(i).child('hostname');
     yield* mustFit(dnsSubdomainErrors, hostPath, hostname);
-    if (ipErrors(hostname).length === 0) {
+    if (looksLikeIp(hostname)) {
       yield fieldErrors.invalid(hostPath, hostname, 'must be a DNS name, not an IP address');
     }
   }

@@ -7,7 +7,7 @@ import {
 } from '@trireme/api-machinery';
 import type { HTTPIngressPath, Ingress, IngressRule, IngressTLS } from '@trireme/schema/types/networking/v1';
 import { type Findings, mustBeOneOfIfSet, mustFit, mustFitIfGiven, mustFitIfSet } from '../../field-rules.ts';
-import { ipErrors } from '../../ip-rules.ts';
+import { looksLikeIp } from '../../ip-rules.ts';
 import { validateBackend } from './validate-backend.ts';
 
 const types = ['Exact', 'ImplementationSpecific', 'Prefix'];
@@ -39,7 +39,7 @@ function* validateRule(rule: IngressRule, path: FieldPath, tolerances: Tolerance
   const { host = '' } = rule;
   if (host !== '') {
     const hostPath = path.child('host');
-    if (ipErrors(host).length === 0) {
+    if (looksLikeIp(host)) {
       yield fieldErrors.invalid(hostPath, host, 'must be a DNS name, not an IP address');
     }
     yield* mustBeHost(hostPath, host);

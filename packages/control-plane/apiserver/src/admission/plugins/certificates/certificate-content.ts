@@ -1,21 +1,27 @@
 import { type FieldError, fieldErrors, isConditionTrue, parseTime, statusErrors } from '@trireme/api-machinery';
-import { hourMs, pemBlocks } from '@trireme/base';
+import { emptyBytes, fromBase64, fromUtf8, hourMs, pemBlocks } from '@trireme/base';
 import { podKeyTypes } from '@trireme/kinds';
 import type { CertificateFacts, PodCertificates, Time } from '@trireme/ports';
 import { clustertrustbundles, podcertificaterequests } from '@trireme/schema/resources';
-import type { ClusterTrustBundle, PodCertificateRequest } from '@trireme/schema/types/certificates/v1';
+import type {
+  CertificateSigningRequest,
+  ClusterTrustBundle,
+  PodCertificateRequest,
+} from '@trireme/schema/types/certificates/v1';
 import type { AdmissionPlugin, AdmissionRequest } from '../../admission.ts';
-import { isOf } from './certificate-request.ts';
+import { isOf, isOfRequests } from './certificate-request.ts';
 
 /**
- * The rules of ClusterTrustBundles and PodCertificateRequests that take cryptography. A server without it warns that it has not
- * checked them.
+ * The rules of trust bundles and issued certificates that take cryptography. A server without it warns that it has not checked
+ * a ClusterTrustBundle or a PodCertificateRequest.
  */
 export function certificateContent(tools: PodCertificates | undefined, time: Time): AdmissionPlugin {
   return {
     name: 'CertificateContent',
-    handles: ({ kind, operation }) =>
-      operation !== 'DELETE' && (isOf(clustertrustbundles, kind) || isOf(podcertificaterequests, kind)),
+    handles: ({ kind, operation, subresource }) =>
+      isOfRequests(kind)
+        ? tools !== undefined && subresource === 'status'
+        : operation !== 'DELETE' && (isOf(clustertrustbundles, kind) || isOf(podcertificaterequests, kind)),
     async validate(request) {
       const { kind, name, warnings } = request;
       if (!tools) warnings.push('this server cannot read certificates, so it has checked only their form');
@@ -30,6 +36,7 @@ async function errorsOf(
   request: AdmissionRequest,
   nowMs: number,
 ): Promise<readonly FieldError[]> {
+  if (isOfRequests(request.kind)) return await issuedErrors(tools, request);
   if (isOf(clustertrustbundles, request.kind)) {
     const [text, before] = [request.object, request.old].map(
       (each) => (each as ClusterTrustBundle | undefined)?.spec.trustBundle,
@@ -45,6 +52,15 @@ async function errorsOf(
 
 const readAll = (tools: PodCertificates, text: string): Promise<(CertificateFacts | undefined)[]> =>
   Promise.all(pemBlocks(text).map(({ base64 }) => tools.readCertificate(base64)));
+
+async function issuedErrors(tools: PodCertificates, { object, old }: AdmissionRequest): Promise<readonly FieldError[]> {
+  const [base64 = '', before = ''] = [object, old].map(
+    (each) => (each as CertificateSigningRequest).status?.certificate,
+  );
+  const chain = base64 === before ? [] : await readAll(tools, fromUtf8(fromBase64(base64) ?? emptyBytes));
+  if (!chain.includes(undefined)) return [];
+  return [fieldErrors.invalid('status.certificate', '<certificate data>', 'x509: malformed certificate')];
+}
 
 async function anchorErrors(tools: PodCertificates, text: string): Promise<readonly FieldError[]> {
   return (await readAll(tools, text)).flatMap((anchor, i) => {

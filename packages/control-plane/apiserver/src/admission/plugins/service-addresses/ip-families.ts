@@ -14,6 +14,8 @@ export type FamilyChoice =
 /** A Service keeps its addresses when the cluster gains or loses a family, until a client changes one of these fields. */
 export function keepsFamilies(spec: ServiceSpec, old: ServiceSpec): boolean {
   const fields = ['type', 'ipFamilyPolicy', 'ipFamilies', 'clusterIPs'] as const;
+  // With a selector, the endpoints must have the families of the cluster.
+  if (isOpen(old) && !isOpen(spec)) return false;
   return old.ipFamilyPolicy !== undefined && fields.every((field) => semanticEqual(spec[field], old[field]));
 }
 
