@@ -55,6 +55,7 @@ describe('a resize of a running pod', () => {
     });
     await resize('web', sized('1'));
     const after = await node.until('web', (pod) => first(pod)?.resources?.limits?.cpu === '1', 10_000, 'the resize');
+    expect([before, after].map(({ status }) => status?.allocatedResources)).toEqual([{ cpu: '500m' }, { cpu: '1' }]);
     expect(updates).toMatchObject([{ cpuShares: 1024, cpuQuota: 100_000 }]);
     expect(first(after)?.containerID).toBe(first(before)?.containerID);
     expect(groupOf(after)).toMatchObject({ cpuQuotaUs: 100_000 });

@@ -64,10 +64,13 @@ function disruptionMessage(failure: Failure | undefined): string | undefined {
   return failure?.maxGraceSeconds === undefined || failure.isOwnFault ? undefined : failure.message;
 }
 
-/** For a pod with `spec.resources`: the requests that the node has granted, and the resources of its control group. */
+/** The requests that the node has granted and, for a pod with `spec.resources`, the resources of its control group. */
 function sharedResources({ pod, memory }: PodStatusInput): Pick<PodStatus, 'allocatedResources' | 'resources'> {
-  if (!pod.spec.resources) return {};
-  return { allocatedResources: formatResources(podRequests(pod)), resources: actualPodResources(pod, memory) ?? {} };
+  const requests = podRequests(pod);
+  return {
+    ...(requests.size > 0 && { allocatedResources: formatResources(requests) }),
+    ...(pod.spec.resources && { resources: actualPodResources(pod, memory) ?? {} }),
+  };
 }
 
 /** The exit code of an interrupted container is no result of the pod. */
