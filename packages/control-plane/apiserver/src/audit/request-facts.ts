@@ -55,9 +55,20 @@ export function userAgentOf({ 'user-agent': text }: Headers): string | undefined
   return `${text.slice(0, mostUserAgentLength)}...TRUNCATED`;
 }
 
-const secretParameter = /([?&][^=&]*(?:token|password|secret|api[-_]?key)[^=&]*=)[^&]*/gi;
+const secretName = /token|password|secret|api[-_]?key/i;
 
 /** Hides the values of query parameters whose names say that they are secret. Requests through a proxy may have them. */
 export function uriWithoutSecrets(uri: string): string {
-  return uri.includes('?') ? uri.replace(secretParameter, '$1REDACTED') : uri;
+  const at = uri.indexOf('?');
+  if (at < 0) return uri;
+  // Each parameter is read once, because a client without credentials can send a long query. A value can be a URL with a query.
+  const parameters = uri
+    .slice(at)
+    .split('&')
+    .map((text) => {
+      const names = [...text.matchAll(/(?:^|\?)[^=?]*=/g)];
+      const secret = names.find(([name]) => secretName.test(name));
+      return secret ? `${text.slice(0, secret.index)}${secret[0]}REDACTED` : text;
+    });
+  return uri.slice(0, at) + parameters.join('&');
 }
