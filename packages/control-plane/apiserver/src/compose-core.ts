@@ -20,6 +20,7 @@ import { createApiCatalogue } from './catalogue/api-catalogue.ts';
 import { configuredKinds } from './catalogue/runtime-config.ts';
 import { encryptStore } from './encryption/encrypt-store.ts';
 import { createPause } from './handlers/pause.ts';
+import { withStoredSecretsHidden } from './handlers/secret-writes.ts';
 import { openHistory } from './history/open-history.ts';
 import { measureSteps } from './metrics/admission-metrics.ts';
 import { measureStore } from './metrics/measure-store.ts';
@@ -101,7 +102,7 @@ export function composeCore(deps: ApiServerDeps): ServerCore {
     store,
     time,
     random,
-    admission: measureSteps(metrics.all, time.monotonic, createAdmission(plugins)),
+    admission: measureSteps(metrics.all, time.monotonic, withStoredSecretsHidden(createAdmission(plugins))),
     fields: createFieldTracker(types),
     checkObject: createObjectChecks(store, options.checkElsewhere),
   });

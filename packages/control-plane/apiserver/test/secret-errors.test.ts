@@ -43,6 +43,7 @@ it.each<[string, string, unknown, string]>([
   ],
   ['POST', 'yaml', `data: {a: *${marker}}`, 'unknown anchor'],
   ['POST', 'yaml', `${head}stringData: {password:${marker}}`, 'data[password:***]'],
+  ['POST', 'json', `\ufeff{"metadata":{"name":"a"},"stringData":{"a:${marker}":""}}`, 'data[a:***]'],
   ['POST', 'vnd.kubernetes.protobuf', marker, 'unrecognized'],
   ['PATCH', 'merge-patch+json', { data: { other: 'not base64' } }, 'illegal base64'],
   ['PATCH', 'merge-patch+json', { stringdata: { a: marker } }, 'unknown field'],
@@ -63,17 +64,16 @@ it('keeps names that are also values', async () => {
   expect((await ask('POST', 'json', secret)).text).toContain('Secret \\"postgres\\" is invalid');
 });
 
-it.each(['Deny', 'Warn', 'Audit'])('hides the values that a policy quotes for the action %s', async (action) => {
+async function addQuotingPolicy(name: string, action: string, quoted: string): Promise<void> {
   const root = '/apis/admissionregistration.k8s.io/v1/validatingadmissionpolic';
-  const name = action.toLowerCase();
   const rule = {
-    operations: ['CREATE'],
+    operations: ['*'],
     apiGroups: [''],
     apiVersions: ['v1'],
     resources: ['secrets'],
     resourceNames: [name],
   };
-  const validations = [{ expression: 'object.data[object.data.password] == ""' }];
+  const validations = [{ expression: `${quoted}.data[${quoted}.data.password] == ""` }];
   await test.ask('POST', `${root}ies`, {
     metadata: { name },
     spec: { matchConstraints: { resourceRules: [rule] }, validations },
@@ -83,6 +83,11 @@ it.each(['Deny', 'Warn', 'Audit'])('hides the values that a policy quotes for th
     spec: { policyName: name, validationActions: [action] },
   });
   await test.time.advance(2000);
+}
+
+it.each(['Deny', 'Warn', 'Audit'])('hides the values that a policy quotes for the action %s', async (action) => {
+  const name = action.toLowerCase();
+  await addQuotingPolicy(name, action, 'object');
   recorded.length = 0;
   const { status, text, headers } = await test.ask('POST', path, {
     metadata: { name },
@@ -122,5 +127,31 @@ it('hides the values in the answer of a webhook that fails', async () => {
     ]);
   } finally {
     await cluster.stop();
+  }
+});
+
+it.each([
+  ['PUT', (guess: string) => ({ metadata: { name: 'db', labels: { a: `${guess}!` } } })],
+  ['DELETE', (guess: string) => ({ preconditions: { uid: guess } })],
+])('does not tell a client of %s whether it has guessed a stored value', async (method, bodyWith) => {
+  const answerTo = async (guess: string) =>
+    (await test.ask(method, `${path}/db`, bodyWith(guess))).text.replaceAll(guess, 'GUESS');
+  expect(await answerTo(marker)).toBe(await answerTo('mistaken'));
+});
+
+it.each(['Deny', 'Warn', 'Audit'])('hides the stored values that a policy quotes for the action %s', async (action) => {
+  const name = `stored-${action.toLowerCase()}`;
+  await test.ask('POST', path, { metadata: { name, labels: { name } }, stringData: { password: marker } });
+  await addQuotingPolicy(name, action, 'oldObject');
+  for (const [method, rest, body] of [
+    ['PUT', `/${name}?`, { metadata: { name } }],
+    ['DELETE', `/${name}?`],
+    ['DELETE', `?labelSelector=name=${name}&`],
+  ] as const) {
+    recorded.length = 0;
+    const { status, text, headers } = await test.ask(method, `${path}${rest}dryRun=All`, body);
+    const shown = JSON.stringify([status === 200 ? '' : text, headers, recorded]);
+    expect(shown).not.toMatch(leak);
+    expect(shown).toContain('no such key: ***');
   }
 });

@@ -11,6 +11,7 @@ it.each([
   ['around a NUL', 'before\0after', 'bad: "before\\x00 after"', 'bad: "***\\x00 ***"'],
   ['cut at its end', '0123456789abcdefghijklmnop', 'bad: 0123456789abcdefghi...', 'bad: ***...'],
   ['that is short only as a word', 'user', 'no users for user', 'no users for ***'],
+  ['that is short after a quoted line end', 'pw123', '"password:\\npw123"', '"password:\\n***"'],
   ['never with less than four characters', '80', 'port 80', 'port 80'],
 ])('hides a value %s', (_, value, text, shown) => {
   expect(hideSecrets(text, [value])).toBe(shown);
@@ -37,3 +38,10 @@ it.each(['hunter22', '{"password":hunter22}', `{"a":"${'x'.repeat(99)}","passwor
     expect(`${messageOf(error)} ${stackOf(error)}`).not.toContain('hunter');
   },
 );
+
+it('cuts a text that would take long to search, and shows no part of a value at the cut', () => {
+  const lines = (count: number): string => Array.from({ length: count }, (_, i) => `password${i}`).join('\n');
+  expect(hideSecrets('bad: password1', [lines(5000)])).toBe('bad: ***');
+  expect(hideSecrets(`bad: ${'password1'.repeat(1000)}`, [lines(5000)])).toMatch(/^bad: \*\*\*\[cut/);
+  expect(hideSecrets('bad: password39999', [lines(40_000)])).toMatch(/^\[cut/);
+});

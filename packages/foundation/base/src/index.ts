@@ -52,7 +52,7 @@ export { createDeferred, type Deferred } from './deferred.ts';
 export { dialErrors, dialFailure } from './dial-failure.ts';
 export { escapeControls } from './escape-controls.ts';
 export { createHeap, type Heap } from './heap.ts';
-export { hideSecrets, rethrowWithout } from './hide-secrets.ts';
+export { createSecretHider, hideSecrets, rethrowWithout } from './hide-secrets.ts';
 export { fullImageName, type ImageReference, parseImageReference, withDefaultTag } from './image-reference.ts';
 export { InvariantError, invariant, unreachable } from './invariant.ts';
 export { formatIp, type IpAddress, isIpv4, isIpv6, parseIp } from './ip-address.ts';

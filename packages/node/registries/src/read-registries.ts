@@ -47,7 +47,9 @@ function mapAt(value: Value, path: string): JsonObject {
 function fields(value: Value, path: string, known: readonly string[], warnings: string[]): JsonObject {
   const map = mapAt(value, path);
   for (const key of Object.keys(map).filter((each) => !known.includes(each))) {
-    warnings.push(`${path && `${path}.`}${key} is unknown and has no effect. Known here: ${known.join(', ')}`);
+    // YAML reads `{token:text}` as one key.
+    const name = key.replace(/([:=\s]).+/s, '$1***');
+    warnings.push(`${path && `${path}.`}${name} is unknown and has no effect. Known here: ${known.join(', ')}`);
   }
   return map;
 }

@@ -111,3 +111,9 @@ capabilities = ["pull","resolve"]
 header.Authorization = "Bearer x\\"y"
 `);
 });
+
+it('quotes no token that a missing space has made a part of its key', () => {
+  expect(readRegistries('configs: {a.test: {auth: {token:hunter22}}}').warnings.join()).toContain(
+    'token:*** is unknown',
+  );
+});

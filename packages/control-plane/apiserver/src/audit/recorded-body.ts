@@ -1,6 +1,6 @@
-import { type Bytes, concatBytes, fromUtf8, isJsonObject, type JsonObject, type JsonValue } from '@trireme/base';
+import { type Bytes, concatBytes, isJsonObject, type JsonObject, type JsonValue } from '@trireme/base';
 import type { Body } from '@trireme/ports';
-import { decodeProtobuf, parseExactJson, type TypeTable } from '@trireme/schema';
+import { decodeProtobuf, parseJson, type TypeTable } from '@trireme/schema';
 import { parseYaml } from '@trireme/schema/yaml';
 
 /** Keeps a copy of a body while another part reads it. */
@@ -32,7 +32,7 @@ export function objectIn(types: TypeTable, bytes: Bytes, contentType = ''): Json
   try {
     if (contentType.includes('protobuf')) return decodeProtobuf(types, bytes).value;
     if (contentType.includes('yaml')) return parseYaml(bytes).value;
-    return parseExactJson(fromUtf8(bytes));
+    return parseJson(bytes).value;
   } catch {
     return undefined;
   }

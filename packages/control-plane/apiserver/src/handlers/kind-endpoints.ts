@@ -24,7 +24,7 @@ const handlers: Readonly<Record<string, Handler>> = {
   deletecollection: handleDeleteCollection,
 };
 
-const writing = new Set(['create', 'update', 'patch', 'delete']);
+const writing = new Set(['create', 'update', 'patch']);
 const needsName = new Set(['get', 'update', 'patch', 'delete']);
 
 /** The endpoints of a kind: its objects, /status, /scale, and the subresources that it declares. */

@@ -1,9 +1,9 @@
 import { StatusError } from '@trireme/api-machinery';
 import {
+  createSecretHider,
   emptyBytes,
   fromBase64,
   fromUtf8,
-  hideSecrets,
   isJsonObject,
   type JsonObject,
   type JsonValue,
@@ -11,39 +11,41 @@ import {
 import type { HttpResponse } from '@trireme/ports';
 import type { Secret } from '@trireme/schema/types/core/v1';
 import type { Status } from '@trireme/schema/types/meta/v1';
+import type { Admission, AdmissionRequest } from '../admission/admission.ts';
 import { objectIn, recordBody } from '../audit/recorded-body.ts';
 import { contentTypeOf } from '../request/body.ts';
 import type { RequestContext } from '../request/context.ts';
 import { warningHeader } from '../request/respond.ts';
+import { isSecretKind } from '../request/secret-kind.ts';
 import type { Handler, Served } from './served.ts';
 
 /** The server's own messages for these name only the object and its fields, and clients match their text. */
 const plainReasons: ReadonlySet<string> = new Set(['NotFound', 'AlreadyExists']);
 
 /**
- * Handles a write of a Secret, and hides its new and stored values in the error, the warnings and the audit annotations. Decoders,
+ * Handles a write of a Secret, and hides its values in the error, the warnings and the audit annotations. Decoders,
  * webhooks and policies quote values, and their texts reach the audit log and the logs and events of clients.
  */
 export async function writeSecret(handler: Handler, served: Served, context: RequestContext): Promise<HttpResponse> {
   const { request, info, warnings, auditAnnotations } = context;
   const sent = request.body && recordBody(request.body, Number.POSITIVE_INFINITY);
-  const stored = info.name === '' ? undefined : served.core.store.cached(served.kind.ref, info.namespace, info.name);
-  let values: readonly string[] | undefined;
-  const hide = (text: string): string => {
-    values ??= hiddenValues(
+  // The place of *** tells a client whether it has guessed a value. Only a patch can read the stored values anyway.
+  const stored =
+    info.verb === 'patch' ? served.core.store.cached(served.kind.ref, info.namespace, info.name) : undefined;
+  const hide = createSecretHider(() =>
+    hiddenValues(
       objectIn(served.core.types, sent?.bytes() ?? emptyBytes, contentTypeOf(request)),
       stored?.object as Secret | undefined,
       [info.namespace, info.name],
-    );
-    return hideSecrets(text, values);
-  };
+    ),
+  );
   try {
     const response = await handler(served, sent ? { ...context, request: { ...request, body: sent.body } } : context);
     return { ...response, headers: { ...response.headers, ...warningHeader(warnings.map(hide)) } };
   } catch (error) {
-    warnings.splice(0, warnings.length, ...warnings.map(hide));
-    if (!(error instanceof StatusError) || plainReasons.has(error.code)) throw error;
-    throw new StatusError(statusWith(error.status, hide));
+    const shown = errorWith(error, hide);
+    for (const [i, text] of warnings.entries()) warnings[i] = hide(text);
+    throw shown;
   } finally {
     // The decision of the authorizer is older than the reading of the body.
     for (const [key, text] of auditAnnotations)
@@ -51,13 +53,44 @@ export async function writeSecret(handler: Handler, served: Served, context: Req
   }
 }
 
+/** Hides the stored values of a Secret in the texts of webhooks and policies, which see them as the old object. */
+export function withStoredSecretsHidden(admission: Admission): Admission {
+  const guarded = <T>(request: AdmissionRequest, admit: () => Promise<T>): Promise<T> =>
+    request.old && isSecretKind(request.kind) ? admitSecret(request, admit) : admit();
+  return {
+    ...admission,
+    mutate: (request) => guarded(request, () => admission.mutate(request)),
+    validate: (request, writes) => guarded(request, () => admission.validate(request, writes)),
+  };
+}
+
+async function admitSecret<T>(request: AdmissionRequest, admit: () => Promise<T>): Promise<T> {
+  const { old, namespace, name, warnings, auditAnnotations } = request;
+  const hide = createSecretHider(() => hiddenValues(undefined, old as Secret, [namespace, name]));
+  const earlier = new Set([...warnings, ...auditAnnotations.values()]);
+  try {
+    return await admit();
+  } catch (error) {
+    throw errorWith(error, hide);
+  } finally {
+    for (const [i, text] of warnings.entries()) if (!earlier.has(text)) warnings[i] = hide(text);
+    for (const [key, text] of auditAnnotations) if (!earlier.has(text)) auditAnnotations.set(key, hide(text));
+  }
+}
+
+function errorWith(error: unknown, hide: (text: string) => string): unknown {
+  const mayQuote = error instanceof StatusError && !plainReasons.has(error.code);
+  return mayQuote ? new StatusError(statusWith(error.status, hide)) : error;
+}
+
 function statusWith({ message = '', details, ...rest }: Status, hide: (text: string) => string): Status {
+  const shown = hide(message);
   const causes = details?.causes?.map((cause) => ({
     ...cause,
     ...(cause.message && { message: hide(cause.message) }),
     ...(cause.field && { field: hide(cause.field) }),
   }));
-  return { ...rest, message: hide(message), ...(details && { details: { ...details, ...(causes && { causes }) } }) };
+  return { ...rest, message: shown, ...(details && { details: { ...details, ...(causes && { causes }) } }) };
 }
 
 /** A value that equals the name of the Secret or one of its keys is no secret, and the message needs that name. */
