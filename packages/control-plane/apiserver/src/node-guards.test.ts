@@ -509,3 +509,17 @@ describe('the Secret of a persistent volume', () => {
     expect((await test.ask('GET', `${core}/secrets/${name}`, undefined, { user: n1 })).status).toBe(status);
   });
 });
+
+it.each([
+  ['n1', 200],
+  ['n1.example', 200],
+  ['n2', 'the name of another node'],
+])('answers a node that sets its host name to %s with %s', (host, expected) =>
+  check([
+    '',
+    'PATCH',
+    `/api/v1/nodes/n1/status${dry}`,
+    { metadata: { labels: { 'kubernetes.io/hostname': host } } },
+    expected,
+  ]),
+);

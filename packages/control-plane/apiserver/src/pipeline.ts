@@ -117,8 +117,8 @@ export function createPipeline(deps: PipelineDeps): HttpHandler {
         onInitialized: passage.leaveSeat,
         nowMs: deps.time.now(),
       });
-      // As upstream, watches and proxied requests are authorized once.
-      if (info.verb === 'watch' || info.subresource === 'proxy') return answer;
+      // As upstream, watches and requests to pods and Services are authorized once. The proxy of a node serves logs.
+      if (info.verb === 'watch' || (info.subresource === 'proxy' && info.resource !== 'nodes')) return answer;
       return whileAllowed(deps.time, answer, () => checkAgain(deps, info, request, peer));
     };
     let response: HttpResponse;

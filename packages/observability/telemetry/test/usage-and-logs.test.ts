@@ -2,7 +2,7 @@ import { fromUtf8, utf8 } from '@trireme/base';
 import { createCluster, type SimulatedCluster } from '@trireme/cluster/node';
 import { recordsRoot } from '@trireme/history-client/wire';
 import { type HttpTransport, readBody } from '@trireme/ports';
-import { namespaces, pods, rolebindings } from '@trireme/schema/resources';
+import { clusterrolebindings, namespaces, pods, rolebindings } from '@trireme/schema/resources';
 import type { ImageBehaviour } from '@trireme/simulated-runtime';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { choosePods, readLogs, readUsage } from '../src/client/index.ts';
@@ -321,4 +321,25 @@ it('limits the open queries of a user, and frees them when clients leave', async
   expect((await cluster.run(cluster.transport.request(request))).status).toBe(429);
   for (const followed of open) followed.stop();
   expect(await logs('default', {})).toEqual([]);
+});
+
+it("ends logs through a node's proxy when their reader loses the role", async () => {
+  const binding = `
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRoleBinding
+metadata: { name: bob }
+roleRef: { apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: cluster-admin }
+subjects: [{ kind: User, name: bob }]`;
+  await inNewNamespace('proxied', pod('proxied', 'web', 0), binding);
+  const { spec } = await cluster.client.resource(pods).get({ namespace: 'proxied', name: 'web' });
+  const path = `/api/v1/nodes/${spec.nodeName}/proxy/containerLogs/proxied/web/${spec.containers[0]?.name}?follow=true`;
+  const { body } = await cluster.client.raw({ method: 'GET', path, headers: { 'impersonate-user': 'bob' } });
+  const errors: unknown[] = [];
+  readBody(body, 2 ** 20).catch((error: unknown) => errors.push(error));
+  await cluster.sleep(5000);
+  expect(errors).toEqual([]);
+  await cluster.client.resource(clusterrolebindings).delete({ name: 'bob' });
+  await cluster.sleep(5000);
+  expect(errors).toHaveLength(1);
+  await remove('proxied');
 });

@@ -44,8 +44,12 @@ function keyOf({ kind: { ref } }: AdmissionRequest): string {
 }
 
 const rules: Readonly<Record<string, Rule>> = {
-  '/nodes': async ({ name, object, old }, node) => {
+  '/nodes': async ({ name, object, old }, node, store) => {
     if (name !== node) return `node ${JSON.stringify(node)} is not allowed to modify node ${JSON.stringify(name)}`;
+    // With the host name of another node, it would get the pods of that node's volumes, and so their Secrets.
+    const [host, oldHost] = [object, old].map((each) => each?.metadata.labels?.['kubernetes.io/hostname']);
+    if (host && host !== oldHost && host !== node && (await store.read(nodes, undefined, host)))
+      return `node ${JSON.stringify(node)} is not allowed to set kubernetes.io/hostname to the name of another node`;
     return object && ownNodeProblem(object as Node, old as Node | undefined, node);
   },
   '/pods': podProblem,
