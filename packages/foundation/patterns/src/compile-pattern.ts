@@ -35,9 +35,14 @@ export type PatternUse = keyof typeof limits;
 const compiled = createCache<Pattern | PatternProblem>(500_000);
 const problems = createCache<PatternProblem | null>(8_000_000);
 
-export function compilePattern(source: string, use: PatternUse): Pattern | PatternProblem {
+/** `onCompile` gets the cost before the work begins, and can throw to prevent it. It is not called for a known expression. */
+export function compilePattern(
+  source: string,
+  use: PatternUse,
+  onCompile?: (cost: number) => void,
+): Pattern | PatternProblem {
   return compiled(`${use} ${source}`, () => {
-    const pattern = compile(source, use);
+    const pattern = compile(source, use, onCompile);
     // The floor limits the number of automatons, which grow while they match.
     return [pattern, Math.max(source.length, 'size' in pattern ? pattern.size : 0, use === 'schema' ? 1000 : 50)];
   });
@@ -56,10 +61,11 @@ const tooLarge: PatternProblem = { problem: 'too-large', message: 'error parsing
 /** For an expression that begins with ^, the compiler tries a faster form, in a time cubic in the number of choices. */
 const maxChoices = 64;
 
-function compile(source: string, use: PatternUse): Pattern | PatternProblem {
+function compile(source: string, use: PatternUse, onCompile?: (cost: number) => void): Pattern | PatternProblem {
   const { maxCost, maxSize } = limits[use];
   const cost = source.length > maxCost ? source.length : patternCost(source);
   if (cost > maxCost) return tooLarge;
+  onCompile?.(cost);
   // An empty group in front prevents that attempt. It would make a repetition at the start valid.
   const prefix = source.replace(/[^?*|]/g, '').length > maxChoices && !/^[?*+{]/.test(source) ? '()' : '';
   try {

@@ -65,12 +65,16 @@ export function timeCheck(precision: TimePrecision): Check {
   };
 }
 
+/** A million digits take a second at each conversion, also in the scheduler and the controllers. */
+const maxQuantityLength = 10_000;
+
 /** Accepts a quantity as text or as a number. The result is text. */
 export const checkQuantity: Check = (value, context) => {
   const text = typeof value === 'string' ? value.trim() : isNumber(value) ? String(value) : undefined;
   const parts = splitQuantity(text ?? formatJson(value));
   if (typeof parts === 'string') return context.refuse(parts);
   if (text === undefined) return context.refuse('unable to parse quantity');
+  if (text.length > maxQuantityLength) return context.refuse(`a quantity has at most ${maxQuantityLength} characters`);
   return context.canonicalQuantity ? context.canonicalQuantity(text) : text;
 };
 

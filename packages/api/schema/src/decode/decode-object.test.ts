@@ -299,3 +299,11 @@ describe('empty values that Go omits', () => {
     expect(decodeObject(builtinTypes, pod, value).value).toEqual({ ...podParts, ...(expected as object) });
   });
 });
+
+test.each([
+  ['', 'at most 10000 characters'],
+  ['!', 'must match'],
+])('refuses a quantity of a million digits and %j without hanging', (end, message) => {
+  const hard = { cpu: '1'.repeat(1e6) + end };
+  expect(() => decodeObject(builtinTypes, 'api.core.v1.ResourceQuotaSpec', { hard })).toThrow(message);
+});

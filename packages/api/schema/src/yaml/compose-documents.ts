@@ -1,4 +1,5 @@
-import { Composer, type Document, Lexer, type LineCounter, Parser } from 'yaml';
+import { Composer, type CST, type Document, Lexer, type LineCounter, Parser } from 'yaml';
+import { YamlSyntaxError } from './yaml-syntax-error.ts';
 
 const options = {
   schema: 'failsafe',
@@ -8,21 +9,44 @@ const options = {
   logLevel: 'silent',
 } as const;
 
-/** Parses the documents of a YAML text, each with its errors. Allows any indentation within brackets and quotes. */
-export function composeDocuments(text: string, lineCounter: LineCounter): readonly Document.Parsed[] {
+/** Parses the documents of a YAML text, with their first errors. Allows any indentation within brackets and quotes. */
+export function composeDocuments(
+  text: string,
+  lineCounter: LineCounter,
+  maxTokens = Infinity,
+): readonly Document.Parsed[] {
   lineCounter.addNewLine(0);
   const parser = new Parser(lineCounter.addNewLine);
   const composer = new Composer({ ...options, lineCounter });
-  const documents: Document.Parsed[] = [];
+  keepFirstError(composer as unknown as ComposerState);
+  const tokens: CST.Token[] = [];
+  let count = 0;
   for (const lexeme of lexemes(text)) {
-    for (const token of parser.next(lexeme)) documents.push(...composer.next(token));
+    // A document takes the time of several tokens.
+    count += lexeme === '---' || lexeme === '...' ? 10 : 1;
+    if (count > maxTokens) throw new YamlSyntaxError(`the text has more than ${maxTokens} tokens: send it as JSON`);
+    tokens.push(...parser.next(lexeme));
   }
-  for (const token of parser.end()) documents.push(...composer.next(token));
-  documents.push(...composer.end());
-  // Upstream needs no space between a closing quote or bracket and a comment.
-  for (const document of documents)
-    document.errors = document.errors.filter(({ message }) => !message.startsWith('Comments must be separated'));
-  return documents;
+  tokens.push(...parser.end());
+  const firstError = tokens.find(({ type }) => type === 'error');
+  return [...composer.compose(tokens.filter((token) => token.type !== 'error' || token === firstError))];
+}
+
+interface ComposerState {
+  onError(source: unknown, code: string, message: string, isWarning?: boolean): void;
+}
+
+/** Each error costs a stack trace, and a text can have one for each character. */
+function keepFirstError(composer: ComposerState): void {
+  const { onError } = composer;
+  let hasError = false;
+  composer.onError = (source, code, message, isWarning) => {
+    // Upstream needs no space between a closing quote or bracket and a comment.
+    if (hasError || isWarning || message.startsWith('Comments must be separated')) return;
+    onError(source, code, message);
+    // Only now: the report of a full stack can overflow it again, and is then repeated one level higher.
+    hasError = true;
+  };
 }
 
 /** The library's messages that quote the text. The first group is the part before the quote. */

@@ -19,6 +19,12 @@ const float = /^[-+]?(?:\.\d+|\d+(?:\.\d*)?)(?:[eE][-+]?\d+)?$/;
 
 /** Limits the nodes that aliases expand to: without a limit, a small text could exhaust the memory. */
 const maxAliasedValues = 100_000;
+/** An aliased text counts as one more value for this many characters. */
+const charactersPerValue = 100;
+/** About 25,000 lines of keys and values, in less than a second. A request is parsed on the thread that carries Raft. */
+const maxRequestTokens = 200_000;
+/** A longer number is beyond the range of a float, and stays text. */
+const maxDigits = 308;
 
 export interface ParsedYaml extends ParsedJson {
   /** Repeated keys in the words of Go's parser: 'line 3: key "a" already set in map'. */
@@ -33,7 +39,10 @@ export function parseYaml(input: Bytes | string): ParsedYaml {
   const text = readYamlText(input);
   const json = text.startsWith('{') ? tryJson(text) : undefined;
   if (json?.duplicates.length === 0) return { ...json, repeatedKeys: [] };
-  const [first = { value: null, duplicates: [], repeatedKeys: [] }] = parseDocuments(text, { keepsEnd: true });
+  const [first = { value: null, duplicates: [], repeatedKeys: [] }] = parseDocuments(text, {
+    keepsEnd: true,
+    maxTokens: maxRequestTokens,
+  });
   return withoutLine(first);
 }
 
@@ -64,6 +73,7 @@ export interface DocumentOptions {
   readonly keepsEnd: boolean;
   /** The number of the text's first line in its file. Default 1. */
   readonly firstLine?: number;
+  readonly maxTokens?: number;
   /** Returns the reason to refuse a key or a value. */
   readonly checkScalar?: ((text: string, isPlainKey: boolean) => string | undefined) | undefined;
 }
@@ -75,7 +85,7 @@ export function parseDocuments(text: string, options: DocumentOptions): readonly
   const lineAt = (offset: number): number => firstLine - 1 + lineCounter.linePos(offset).line;
   const openEnd = keepsEnd && !text.endsWith('\n') ? text.length : Number.POSITIVE_INFINITY;
   const parsed: PlacedYaml[] = [];
-  for (const document of composeDocuments(text, lineCounter)) {
+  for (const document of composeDocuments(text, lineCounter, options.maxTokens)) {
     const [error] = document.errors;
     if (error) {
       const line = lineAt(error.pos[0]);
@@ -131,8 +141,9 @@ class Conversion {
   }
 
   private convert(node: unknown, isKey = false): JsonValue {
-    if (this.expanding.size > 0 && ++this.aliasedValues > maxAliasedValues) {
-      throw this.errorAt(node, 'document contains excessive aliasing');
+    if (this.expanding.size > 0) {
+      this.aliasedValues += 1 + (isScalar(node) ? Math.floor(String(node.value).length / charactersPerValue) : 0);
+      if (this.aliasedValues > maxAliasedValues) throw this.errorAt(node, 'document contains excessive aliasing');
     }
     if (this.path.length > maxJsonDepth) throw this.errorAt(node, 'exceeded max depth');
     if (isAlias(node)) return this.expand(node);
@@ -236,7 +247,7 @@ function resolvePlain(text: string): JsonValue {
   const first = text.charCodeAt(0);
   if (first > 57 || first < 43) return text;
   const digits = text.replaceAll('_', '');
-  if (integer.test(digits)) return parseInteger(digits);
+  if (digits.length <= maxDigits && integer.test(digits)) return parseInteger(digits);
   return float.test(digits) && Number.isFinite(Number(digits)) ? Number(digits) : text;
 }
 

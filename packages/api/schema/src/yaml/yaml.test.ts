@@ -164,3 +164,21 @@ test('has the format of kubectl', () => {
     'a:\n  "on": "yes"\n  t: "2024-01-01T00:00:00Z"\nb:\n- x\n',
   );
 });
+
+describe('a request that would hold the server', () => {
+  test('is refused for its tokens', () => {
+    expect(() => parseYaml(`a: b${'\n---'.repeat(20_000)}`)).toThrow('send it as JSON');
+  });
+
+  test('is refused for the aliases of a long text', () => {
+    expect(() => parseYaml(`a: &a ${'x'.repeat(100_000)}\nb: [${'*a,'.repeat(200)}]`)).toThrow('excessive aliasing');
+  });
+
+  test('is refused for a depth that fills the stack', () => {
+    expect(() => parseYaml(`a: ${'['.repeat(5000)}`)).toThrow('error converting YAML');
+  });
+
+  test('has a huge number as text', () => {
+    expect(parseYaml('1'.repeat(400)).value).toBe('1'.repeat(400));
+  });
+});
