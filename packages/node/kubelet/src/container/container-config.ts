@@ -8,7 +8,7 @@ import { stopSettingsOf } from '../node/suspension.ts';
 import { containerLogName } from '../pod-paths.ts';
 import { type PodSettings, podAnnotations, podLabels } from '../sandbox/sandbox-config.ts';
 import { containerHash } from './container-hash.ts';
-import { expand } from './expansion.ts';
+import { expandAll } from './expansion.ts';
 import { linuxResources } from './linux-resources.ts';
 import { containerSecurityContext } from './security-context.ts';
 
@@ -35,8 +35,7 @@ export interface ContainerConfigInput {
 export function containerConfig(input: ContainerConfigInput, settings: PodSettings): ContainerConfig {
   const { pod, container, restartCount, image, users, deviceAccess } = input;
   const { variables, mounts, devices } = withDeviceAccess(input);
-  const expanded = (texts: readonly string[] = []): readonly string[] =>
-    texts.map((text) => expand(text, (name) => variables.get(name)));
+  const expanded = (texts: readonly string[] = []): readonly string[] => expandAll(texts, variables);
   return {
     name: container.name,
     attempt: restartCount,

@@ -3,7 +3,7 @@ import type { ConfigMap, Container, Secret, Service } from '@trireme/schema/type
 import { describe, expect, it } from 'vitest';
 import { makeContainer, makePod } from '../testing/pod-fixture.ts';
 import { resolveEnvironment } from './environment.ts';
-import { expand } from './expansion.ts';
+import { expand, expandAll } from './expansion.ts';
 import { serviceEnvironment } from './service-environment.ts';
 
 describe('expand', () => {
@@ -164,4 +164,15 @@ describe('serviceEnvironment', () => {
     expect(names.every((name) => name.startsWith('KUBERNETES_'))).toBe(true);
     expect(names.length).toBeGreaterThan(0);
   });
+});
+
+it('refuses variables and arguments that expand to more than a process can take', () => {
+  const value = 'x'.repeat(100_000);
+  const env = [{ name: 'A', value }, ...Array.from({ length: 100 }, (_, i) => ({ name: `B${i}`, value: '$(A)' }))];
+  const container = { name: 'c', env };
+  expect(() =>
+    resolveEnvironment({} as never, container, { serviceVariables: new Map() } as never, {} as never),
+  ).toThrow('8 MiB');
+  expect(() => expand('$(A)'.repeat(100), () => value)).toThrow('8 MiB');
+  expect(() => expandAll(Array(100).fill('$(A)'), new Map([['A', value]]))).toThrow('8 MiB');
 });

@@ -2,7 +2,7 @@ import { fromBase64, getOwn, rawText } from '@trireme/base';
 import type { ConfigMap, Container, EnvVar, FileKeySelector, Pod, Secret } from '@trireme/schema/types/core/v1';
 import { findContainer } from '../identity.ts';
 import { type DownwardFacts, fieldValue, resourceFieldValue } from './downward-api.ts';
-import { expand } from './expansion.ts';
+import { createSizeGuard, expand } from './expansion.ts';
 
 /** The sources of a container's environment. Objects are keyed by name, and missing objects are absent. */
 export interface EnvironmentSources {
@@ -38,7 +38,7 @@ export type Environment =
   /** The message for CreateContainerConfigError. */
   | { readonly problem: string };
 
-/** Variables of `env` override those of `envFrom`, and both override those of services. */
+/** Variables of `env` override those of `envFrom`, and both override those of services. Throws if they are too large. */
 export function resolveEnvironment(
   pod: Pod,
   container: Container,
@@ -46,6 +46,7 @@ export function resolveEnvironment(
   facts: DownwardFacts,
 ): Environment {
   const variables = new Map<string, string>();
+  const counted = createSizeGuard();
   for (const from of container.envFrom ?? []) {
     const prefix = from.prefix ?? '';
     const values = from.configMapRef
@@ -54,12 +55,12 @@ export function resolveEnvironment(
         ? secretValues(from.secretRef, sources)
         : new Map<string, string>();
     if (typeof values === 'string') return { problem: values };
-    for (const [key, value] of values) variables.set(prefix + key, value);
+    for (const [key, value] of values) variables.set(counted(prefix + key), counted(value));
   }
   for (const variable of container.env ?? []) {
     const value = variableValue(pod, container, variable, sources, facts, variables);
     if (typeof value === 'object') return value;
-    if (value !== undefined) variables.set(variable.name, value);
+    if (value !== undefined) variables.set(variable.name, counted(value));
   }
   for (const [name, value] of sources.serviceVariables) if (!variables.has(name)) variables.set(name, value);
   return { variables };

@@ -8,14 +8,22 @@ export interface PullCredential {
   readonly secretUid: string;
 }
 
+/** For all patterns of a pod together. They are compiled on the thread that serves all pods of the node. */
+const maxGlobCharacters = 10_000;
+
 /** The credentials for an image in these pull secrets, most specific first. Ignores invalid secrets. */
 export function credentialsFor(image: string, secrets: readonly Secret[]): readonly PullCredential[] {
   const reference = parseImageReference(image);
   if (!reference) return [];
   const wanted = `${reference.registry}/${reference.repository}`;
   const found: (PullCredential & { readonly key: string })[] = [];
+  let room = maxGlobCharacters;
   for (const secret of secrets) {
     for (const [key, entry] of Object.entries(entriesOf(secret))) {
+      if (/[*?[]/.test(key)) {
+        if (key.length > room) continue;
+        room -= key.length;
+      }
       const auth = authOf(entry);
       const name = registryKey(key);
       if (auth && matches(name, wanted)) found.push({ key: name, auth, secretUid: secret.metadata.uid ?? '' });

@@ -2,7 +2,7 @@ import { fromUtf8, hasCode, messageOf } from '@trireme/base';
 import type { EventRecorder } from '@trireme/client';
 import type { ContainerRuntime, ProbeOutcome, Prober, Time, Timer } from '@trireme/ports';
 import type { Container, Pod, Probe } from '@trireme/schema/types/core/v1';
-import { expand } from '../../container/expansion.ts';
+import { expandAll } from '../../container/expansion.ts';
 import { containerReference, podContainers, podUid } from '../../identity.ts';
 import type { ObservedContainer, ObservedPod } from '../../sync/observed.ts';
 import {
@@ -212,9 +212,10 @@ async function runExec(
 ): Promise<Outcome> {
   // As upstream, only values that stand in the pod count. A variable with `valueFrom` is empty.
   const values = new Map(container.env?.map(({ name, value = '' }) => [name, value]));
-  const command = words.map((word) => expand(word, (name) => values.get(name)));
+  let command = words;
   const seconds = Math.max(1, Math.ceil(timeoutMs / 1000));
   try {
+    command = expandAll(words, values);
     const { exitCode, stdout, stderr } = await runtime.execSync(observed.id, command, seconds);
     const output = `${fromUtf8(stdout)}${fromUtf8(stderr)}`.slice(0, maxOutputChars);
     return { result: exitCode === 0 ? 'success' : 'failure', output };
