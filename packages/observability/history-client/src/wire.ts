@@ -70,6 +70,8 @@ export interface ChangeList<Body = Record<string, unknown>> {
   readonly items: readonly Change<Body>[];
   /** Present if there may be more: repeat the query with this value. */
   readonly continue?: string;
+  /** Present if changes may be missing, because a full history has left out a namespace. */
+  readonly warning?: string;
 }
 
 export interface ActivityQuery {

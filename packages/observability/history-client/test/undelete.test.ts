@@ -1,4 +1,5 @@
-import { createCluster, exitAfter, type SimulatedCluster } from '@trireme/cluster/node';
+import { utf8 } from '@trireme/base';
+import { createCluster, createVirtualTime, exitAfter, type SimulatedCluster } from '@trireme/cluster/node';
 import type { ApiObject, ResourceRef } from '@trireme/schema';
 import {
   configmaps,
@@ -14,8 +15,10 @@ import {
 } from '@trireme/schema/resources';
 import { expect, it } from 'vitest';
 import { performUndelete, prepareUndelete, readHistoryStatus, transportAt } from '../src/host/index.ts';
+import { readCopies } from '../src/host/prepare-undelete.ts';
 
 type Ref = ResourceRef<ApiObject>;
+const answer = (status: number, body: object) => ({ status, headers: {}, body: utf8(JSON.stringify(body)) });
 const inShop = (name: string) => ({ namespace: 'shop', name });
 const read = <T extends ApiObject>(cluster: SimulatedCluster, ref: ResourceRef<T>, name: string) =>
   cluster.client.resource(ref).get(inShop(name));
@@ -178,4 +181,20 @@ it('fails at a server that answers with the present', async () => {
   const request = { method: 'GET', path: '/api/v1/pods', headers: {} };
   await expect(transportAt(answer(200), { atRevision: 1 }).request(request)).rejects.toThrow('keeps no history');
   await expect(readHistoryStatus(answer(404))).rejects.toThrow('keeps no history');
+});
+
+it('says that a full history may have lost the deletion', async () => {
+  const transport = { request: async () => answer(200, { items: [], warning: 'it was full' }) };
+  const plan = prepareUndelete({ transport, time: createVirtualTime() }, { ref: configmaps, ...inShop('a') });
+  await expect(plan).rejects.toThrow('no finished deletion of it; it was full');
+});
+
+it.each([
+  [200, { canFillVolumes: true }, true],
+  [200, { canFillVolumes: false }, false],
+  [404, {}, false],
+])('learns without the repository whether nodes fill volumes: %i %j', async (status, body, canFillVolumes) => {
+  const request = async ({ path }: { path: string }) =>
+    path.endsWith('/nodes') ? answer(status, body) : answer(500, {});
+  expect(await readCopies({ transport: { request }, time: createVirtualTime() })).toMatchObject({ canFillVolumes });
 });

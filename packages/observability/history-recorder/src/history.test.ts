@@ -194,6 +194,7 @@ describe('limits', () => {
         }
       const first = await member.history.at({ revision: quiet[0]?.revision ?? 0 }, async ({ lacking }) => lacking);
       expect(first.toSorted()).toEqual(busy);
+      expect(member.history.lacksUntilMs('')).toBeDefined();
       expect(member.history.lacksUntilMs('quiet')).toBeUndefined();
       expect(await member.known(lab.seen.slice(-5))).toHaveLength(5);
     },

@@ -89,9 +89,11 @@ export class History {
     return { periods, bytes: this.#archive.bytes, problem: this.#recorder.problem };
   }
 
-  /** The end of the last period without this namespace, which took too much of the history. Undefined if there is none. */
+  /** The end of the last period that leaves out this namespace, or any for ''. Undefined if there is none. */
   lacksUntilMs(namespace: string): number | undefined {
-    const last = this.#spans().findLast(({ lacking }) => lacking?.includes(namespace));
+    const last = this.#spans().findLast(({ lacking }) =>
+      namespace === '' ? lacking?.length : lacking?.includes(namespace),
+    );
     return last && Math.min(last.untilMs, Math.floor(this.#deps.time.now()));
   }
 

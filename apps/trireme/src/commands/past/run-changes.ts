@@ -15,6 +15,8 @@ import type { ChangesOptions, ConfirmedOptions, HistoryOptions } from './command
 import { formatAuthor, formatDiff, formatMoment, labelOf, printJson } from './format-past.ts';
 import { type Connection, withConnection } from './with-connection.ts';
 
+const warn = (text: string): void => console.error(`Warning: ${escapeControls(text)}.`);
+
 /** Prints the last changes, oldest first: of one object as diffs, of several as a table. */
 export function runHistory(object: string | undefined, options: HistoryOptions): Promise<void> {
   return withConnection(`read the history${object ? ` of ${object}` : ''}`, options, async (connection) => {
@@ -22,7 +24,7 @@ export function runHistory(object: string | undefined, options: HistoryOptions):
     const noise = { hasStatus: options.status };
     const changes: Change[] = [];
     let hasMore = false;
-    for await (const change of readChanges(connection.transport, { ...query, limit: 100 })) {
+    for await (const change of readChanges(connection.transport, { ...query, limit: 100 }, warn)) {
       const { before, after } = change;
       if (isHidden(change, object, options) || (before && after && changedFields(before, after, noise).length === 0))
         continue;
@@ -62,7 +64,7 @@ export function runDiff(object: string | undefined, options: ChangesOptions): Pr
     const query = await queryOf(connection, object, options);
     const noise = { hasStatus: options.status };
     const changes: Change[] = [];
-    for await (const change of readChanges(connection.transport, query))
+    for await (const change of readChanges(connection.transport, query, warn))
       if (!isHidden(change, object, options)) changes.push(change);
     const differences: readonly ObjectDifference[] = compareMoments(changes, noise);
     if (options.output === 'json') return printJson({ since: query.since, until: query.until, items: differences });

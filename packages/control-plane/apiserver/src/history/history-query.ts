@@ -53,8 +53,11 @@ export function historyStatusOf(history: History, nowMs: number): HistoryStatus 
 }
 
 export function lackingText(namespaces: readonly string[], when: string): string {
-  const names = `namespace${namespaces.length > 1 ? 's' : ''} ${namespaces.join(', ')}`;
-  return `the history does not have the ${names} ${when}: it was full, and the largest namespace gives way. An administrator can raise --history-max-size`;
+  const names =
+    namespaces.length === 0
+      ? 'all namespaces'
+      : `the namespace${namespaces.length > 1 ? 's' : ''} ${namespaces.join(', ')}`;
+  return `the history does not have ${names} ${when}: it was full, and the largest namespace gives way. An administrator can raise --history-max-size`;
 }
 
 /** Turns the failures of the history that pass into 503. */

@@ -36,8 +36,12 @@ export async function listChanges(core: ChangesDeps, context: RequestContext): P
   const filter = { ...(await filterOf(core, context, name)), name, uid: query.get('uid') || undefined, includesUser };
   const namespace = query.get('namespace') ?? '';
   const lacksUntilMs = core.history.lacksUntilMs(namespace);
-  if (lacksUntilMs !== undefined && lacksUntilMs > filter.sinceMs)
-    context.warnings.push(lackingText([namespace], `until ${timeTextOf(lacksUntilMs)}`));
+  // Any user may ask for all namespaces, so that answer names none.
+  const warning =
+    lacksUntilMs !== undefined &&
+    lacksUntilMs > filter.sinceMs &&
+    lackingText(namespace ? [namespace] : [], `until ${timeTextOf(lacksUntilMs)}`);
+  if (warning) context.warnings.push(warning);
   const { changes, hasMore } = await core.history.changes(filter, {
     order,
     limit: countParameter(query, 'limit'),
@@ -51,7 +55,7 @@ export async function listChanges(core: ChangesDeps, context: RequestContext): P
     if (found.before ?? found.after) await pause();
   }
   const last = changes.at(-1);
-  return { items, ...(hasMore && last && { continue: last.position.join('_') }) };
+  return { items, ...(warning && { warning }), ...(hasMore && last && { continue: last.position.join('_') }) };
 }
 
 export async function countChanges(core: ChangesDeps, context: RequestContext): Promise<Activity> {

@@ -14,7 +14,7 @@ import type { ServerOptions } from '../server-options.ts';
 import { type BackupFile, backupFilesIn } from './backup-files.ts';
 import { createCopyLister } from './list-copies.ts';
 import { type MemberSettings, readMemberSettings } from './member-settings.ts';
-import { listNodeVolumes } from './node-volumes.ts';
+import { canFillVolumes, listNodeVolumes } from './node-volumes.ts';
 import { repositoryRoutes } from './repository-api.ts';
 import type { ServerBackups } from './server-backups.ts';
 
@@ -28,6 +28,8 @@ export const backupPaths = {
   files: `${backupPath}/files`,
   /** GET: `CopyList`. */
   copies: `${backupPath}/copies`,
+  /** GET: `canFillVolumes` of `CopyList`, also while the repository is away. */
+  nodes: `${backupPath}/nodes`,
 } as const;
 
 /** All of a backup but the snapshot of the store. */
@@ -63,6 +65,11 @@ export function backupRoutes(
     { method: 'POST', path: backupPaths.passphrase, answer: async () => json(settings.keeper.passphrase()) },
     { method: 'GET', path: backupPaths.files, answer: async () => json(files()) },
     { method: 'GET', path: backupPaths.copies, answer: async () => json(await listCopies()) },
+    {
+      method: 'GET',
+      path: backupPaths.nodes,
+      answer: async () => json({ canFillVolumes: await canFillVolumes(client, AbortSignal.timeout(8000)) }),
+    },
     {
       method: 'GET',
       path: volumeBackupPath,

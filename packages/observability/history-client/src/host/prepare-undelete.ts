@@ -38,7 +38,7 @@ interface Search extends PastDeps {
 
 /** The garbage collector deletes dependents after their owner. It has this long. */
 const cascadeMs = 3_600_000;
-const copiesPath = '/trireme/v1/backup/copies';
+const backupPath = '/trireme/v1/backup';
 /** Objects of these resources describe a past moment, so they do not return. */
 const passingResources = ['events', 'leases'];
 
@@ -80,13 +80,14 @@ async function findDeletion({ transport }: PastDeps, { ref, name, namespace }: U
   };
   const label = labelOf(ref.kind, namespace, name);
   let end: Change | undefined;
-  for await (const change of readChanges(transport, query)) {
+  const warnings: string[] = [];
+  for await (const change of readChanges(transport, query, (text) => warnings.push(text))) {
     end ??= change.type === 'deleted' ? change : undefined;
     const before = change.before as ApiObject | undefined;
     if (end && before && !before.metadata.deletionTimestamp) return { start: change, end };
   }
   const problem = end ? 'its deletion began before the history' : 'the history has no finished deletion of it';
-  throw new CodedError('not-deleted', `undelete ${label}: ${problem}`);
+  throw new CodedError('not-deleted', `undelete ${label}: ${[problem, ...warnings].join('; ')}`);
 }
 
 /** Nothing can be created in a namespace that is gone or going. */
@@ -218,13 +219,18 @@ async function readVolumes(search: Search, all: readonly PastObject[]) {
 }
 
 /** Never throws: objects also return while the repository is unreachable. The plan then says that their copies are unknown. */
-async function readCopies({ transport, time }: PastDeps): Promise<CopyFacts> {
+export async function readCopies({ transport, time }: PastDeps): Promise<CopyFacts> {
   try {
-    return { ...(await requestJson<CopyFacts>(transport, { path: copiesPath })), nowMs: time.now() };
+    return { ...(await requestJson<CopyFacts>(transport, { path: `${backupPath}/copies` })), nowMs: time.now() };
   } catch (cause) {
     if (isStatus(cause, 'NotFound')) return { snapshots: [] };
     const isRefused = isStatus(cause, 'Forbidden') || isStatus(cause, 'Unauthorized');
-    return { snapshots: [], isRefused, problem: isRefused ? 'only administrators may list them' : messageOf(cause) };
+    if (isRefused) return { snapshots: [], isRefused, problem: 'only administrators may list them' };
+    // Servers of 0.3 lack this route.
+    const { canFillVolumes } = await requestJson<Partial<CopyFacts>>(transport, { path: `${backupPath}/nodes` }).catch(
+      (error: unknown) => ({ canFillVolumes: isStatus(error, 'NotFound') ? false : undefined }),
+    );
+    return { snapshots: [], canFillVolumes, problem: messageOf(cause) };
   }
 }
 

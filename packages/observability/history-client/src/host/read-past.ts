@@ -35,11 +35,16 @@ export function readHistoryStatus(transport: HttpTransport): Promise<HistoryStat
 }
 
 /** All pages of the feed. `limit` is the size of a page. */
-export async function* readChanges(transport: HttpTransport, query: ChangeQuery): AsyncGenerator<Change> {
+export async function* readChanges(
+  transport: HttpTransport,
+  query: ChangeQuery,
+  onWarning?: (text: string) => void,
+): AsyncGenerator<Change> {
   let next: string | undefined;
   do {
     const path = changesPath({ limit: 500, ...query, continue: next });
     const page = await requestJson<ChangeList>(transport, { path, parse: parseExactJson });
+    if (page.warning && !next) onWarning?.(page.warning);
     yield* page.items;
     next = page.continue;
   } while (next);

@@ -51,6 +51,11 @@ it.each<[string, CopyFacts, RegExp]>([
   ['no copy is whole', { ...copies, snapshots: snapshots.slice(2) }, /only incomplete ones/],
   ['the copies are of another volume', { ...copies, snapshots: snapshots.slice(0, 1) }, /earlier volumes/],
   ['the user may not list the copies', { snapshots: [], isRefused: true, problem: 'refused' }, /unknown \(refused\)/],
+  [
+    'a node cannot wait for the repository',
+    { snapshots: [], problem: 'away', canFillVolumes: false },
+    /start on an empty/,
+  ],
   ['a node cannot fill volumes', { ...copies, canFillVolumes: false }, /restore-claim shop\/data --snapshot whole/],
 ])('names the data as lost if %s', (_, copies, reason) => {
   const { steps, lost } = plan({ copies });

@@ -45,11 +45,15 @@ export function planLostData(
 ): { readonly restoreFrom?: string; readonly text: string } {
   const { copy, text } = findCopy(former, facts);
   const volume = former.spec.volumeName;
-  if (volume && facts?.problem !== undefined && !facts.isRefused && hadBuiltInVolume(former))
+  if (volume && facts?.problem !== undefined && !facts.isRefused && hadBuiltInVolume(former)) {
+    if (facts.canFillVolumes === false)
+      return { text: `Its pods start on an empty volume, because the upgrade is not complete. ${text}` };
+    const unless = facts.canFillVolumes ? '' : ', but start empty on a node of 0.3';
     return {
       restoreFrom: volume,
-      text: `gets a new volume. Its pods wait for the last whole copy of ${volume}. ${text}`,
+      text: `gets a new volume. Its pods wait for the last whole copy of ${volume}${unless}. ${text}`,
     };
+  }
   if (!copy) return { text };
   if (facts?.canFillVolumes)
     return { restoreFrom: copy.id, text: `gets a new volume, filled before its pods start. ${text}` };
