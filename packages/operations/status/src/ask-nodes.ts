@@ -1,7 +1,7 @@
 import { clockOffset } from '@trireme/adapter-system';
 import type { HttpTransport } from '@trireme/ports';
 import { isNodeReady } from '@trireme/rules/nodes';
-import type { Node, PersistentVolume, Pod } from '@trireme/schema/types/core/v1';
+import type { Node, PersistentVolume, PersistentVolumeClaim, Pod } from '@trireme/schema/types/core/v1';
 import { countPaths } from '@trireme/service-proxy';
 import { isForeignNode, versionOfKubelet, versionText } from '@trireme/upgrade-api';
 import { claimStatusesOf, type NodeCopies, nodeCopiesOf } from './claim-status.ts';
@@ -15,11 +15,12 @@ const kubeletsAtOnce = 16;
 export async function askNodes(
   transport: HttpTransport,
   expected: readonly string[] = [],
-): Promise<Pick<ClusterFacts, 'nodes' | 'nodesProblem' | 'podsProblem' | 'claims' | 'claimsProblem'>> {
-  const [listed, podList, volumeList] = await Promise.all([
+): Promise<Pick<ClusterFacts, 'nodes' | 'nodesProblem' | 'podsProblem' | 'claims' | 'lostClaims' | 'claimsProblem'>> {
+  const [listed, podList, volumeList, claimList] = await Promise.all([
     measure(transport, '/api/v1/nodes', patientTimeoutMs),
     measure(transport, '/api/v1/pods', patientTimeoutMs),
     measure(transport, '/api/v1/persistentvolumes', patientTimeoutMs),
+    measure(transport, '/api/v1/persistentvolumeclaims', patientTimeoutMs),
   ]);
   const items = jsonOf<{ items?: readonly Node[] }>(listed)?.items;
   const pods = jsonOf<{ items?: readonly Pod[] }>(podList)?.items;
@@ -49,12 +50,16 @@ export async function askNodes(
     };
   });
   const volumes = jsonOf<{ items?: readonly PersistentVolume[] }>(volumeList)?.items;
+  const claims = jsonOf<{ items?: readonly PersistentVolumeClaim[] }>(claimList)?.items;
   return {
     nodes,
     nodesProblem: items ? undefined : (listed.problem ?? 'the answer is no list of nodes'),
     podsProblem: pods ? undefined : (podList.problem ?? 'the answer is no list of pods'),
     claims: volumes && claimStatusesOf(volumes, (name) => kubelets.get(name)?.copies),
-    claimsProblem: volumes ? undefined : (volumeList.problem ?? 'the answer is no list of volumes'),
+    lostClaims: claims?.flatMap(({ metadata, spec, status }) =>
+      status?.phase === 'Lost' ? { name: `${metadata.namespace}/${metadata.name}`, volume: spec.volumeName ?? '' } : [],
+    ),
+    claimsProblem: volumes && claims ? undefined : (volumeList.problem ?? claimList.problem ?? 'the answer is no list'),
   };
 }
 

@@ -55,6 +55,8 @@ export interface ClusterFacts {
   readonly podsProblem?: string | undefined;
   /** The bound claims of the class standard. Absent if they could not be listed. */
   readonly claims?: readonly ClaimStatus[] | undefined;
+  /** The claims of any class in the phase Lost, with the names of their PersistentVolumes. */
+  readonly lostClaims?: readonly Pick<ClaimStatus, 'name' | 'volume'>[] | undefined;
   readonly claimsProblem?: string | undefined;
   /** The kubeconfig in use, and when its certificate expires or why it could not be read. */
   readonly kubeconfig?:

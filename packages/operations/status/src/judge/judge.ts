@@ -8,7 +8,7 @@ import { checkMajority } from './majority.ts';
 import { checkKeeper, checkMembers, checkNodes, checkProcesses, checkVersions } from './parts.ts';
 import { checkAlarms, checkDiskSpeed, checkFreeSpace, checkPause, checkRepairs } from './storage.ts';
 import { checkCertificates, checkClocks } from './times.ts';
-import { checkStrayVolumes, checkVolumes } from './volumes.ts';
+import { checkLostClaims, checkStrayVolumes, checkVolumes } from './volumes.ts';
 
 const checks: readonly Check[] = [
   checkMajority,
@@ -27,6 +27,7 @@ const checks: readonly Check[] = [
   checkClocks,
   checkCertificates,
   checkVolumes,
+  checkLostClaims,
   checkStrayVolumes,
   checkBackups,
   checkClaims,

@@ -1,5 +1,7 @@
+import { utf8 } from '@trireme/base';
 import type { PersistentVolume } from '@trireme/schema/types/core/v1';
 import { expect, it } from 'vitest';
+import { askNodes } from '../ask-nodes.ts';
 import { claimStatusesOf } from '../claim-status.ts';
 import type { ClusterFacts } from '../cluster-status.ts';
 import { judge } from './judge.ts';
@@ -44,4 +46,22 @@ it.each([
 
 it('has no finding for a volume with its data', () => {
   expect(checkVolumes(factsOf('m1'), 0)).toEqual([]);
+});
+
+it('warns for a claim in the phase Lost', async () => {
+  const claims = ['Lost', 'Bound'].map((phase) => ({
+    metadata: { namespace: 'shop', name: phase },
+    spec: { volumeName: 'pvc-1' },
+    status: { phase },
+  }));
+  const asked = await askNodes({
+    request: async ({ path }) => ({
+      status: 200,
+      headers: {},
+      body: utf8(JSON.stringify({ items: path.endsWith('claims') ? claims : [] })),
+    }),
+  });
+  expect(judge({ ...factsOf('m1'), ...asked }, 0).findings.filter(({ topic }) => topic === 'claim')).toMatchObject([
+    { level: 'warning', message: expect.stringContaining('shop/Lost has lost its PersistentVolume pvc-1') },
+  ]);
 });

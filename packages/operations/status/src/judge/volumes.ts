@@ -25,3 +25,10 @@ export const checkStrayVolumes: Check = ({ nodes }) =>
           `The node ${name} has data that no PersistentVolume names: ${namesOf(strayVolumes.map((path) => ({ name: path })))}. After a restore of the cluster, its claim may be using an empty or older volume. Copy the files that you need, then delete or move the directory.`,
         ),
   );
+
+export const checkLostClaims: Check = ({ lostClaims = [] }) =>
+  lostClaims.flatMap(({ name, volume }) =>
+    warning(
+      `The claim ${name} has lost its PersistentVolume ${volume}, so no pod starts on it. If the data still exists, create that PersistentVolume again. Otherwise delete the claim, create it again, and restore a copy; for the class standard: ./trireme backup restore-claim ${name}`,
+    ),
+  );
