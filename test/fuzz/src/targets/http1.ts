@@ -6,6 +6,7 @@ import {
   fieldLines,
   fieldOf,
   HeadReader,
+  parseLooseHead,
   parseRequestHead,
   parseResponseHead,
   type RequestHead,
@@ -27,13 +28,18 @@ const buffers: ByteType<Buffer> = {
 };
 const declaredErrors = ['MalformedHead', 'MalformedBody', 'HeadTooLarge'];
 
-const parseHead = (text: string): Head =>
-  text.startsWith('HTTP/') ? parseResponseHead(text, 'GET') : parseRequestHead(text);
+/** The program whose leniency applies. Undefined: none. */
+type Like = 'go' | 'nginx' | undefined;
+
+function parseHead(text: string, like?: Like): Head {
+  if (!text.startsWith('HTTP/')) return parseRequestHead(text);
+  return like ? parseLooseHead(text, 'GET', like) : parseResponseHead(text, 'GET');
+}
 
 /** The messages of a connection, up to the first error. */
-function readAll(pieces: readonly Buffer[], allowsBareLf: boolean): readonly Message[] {
+function readAll(pieces: readonly Buffer[], like: Like): readonly Message[] {
   const messages: Message[] = [];
-  const heads = new HeadReader(buffers, { maxBytes: 1_024, allowsBareLf });
+  const heads = new HeadReader(buffers, { maxBytes: 1_024, allowsBareLf: like !== undefined });
   let open: { readonly message: Message; readonly body: BodyReader<Buffer> } | undefined;
   const read = (bytes: Buffer): Buffer | undefined => {
     if (open) {
@@ -44,7 +50,7 @@ function readAll(pieces: readonly Buffer[], allowsBareLf: boolean): readonly Mes
     }
     const found = heads.read(bytes);
     if (!found) return undefined;
-    const head = parseHead(found.text);
+    const head = parseHead(found.text, like);
     const message = { head, body: '', isComplete: head.framing.type === 'none' };
     messages.push(message);
     const keep = (part: Buffer): void => {
@@ -93,9 +99,9 @@ export const target: FuzzTarget = {
       'HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n1\r\na\r\n0\r\n\r\nHTTP/1.0 404 No\nServer: a\n\nrest',
     ].map((text) => Buffer.from(text)),
   check(input) {
-    const counts = [false, true].map((allowsBareLf) => {
-      const messages = readAll([input], allowsBareLf);
-      deepStrictEqual(readAll(piecesOf(input), allowsBareLf), messages);
+    const counts = ([undefined, 'go', 'nginx'] as const).map((like) => {
+      const messages = readAll([input], like);
+      deepStrictEqual(readAll(piecesOf(input), like), messages);
       for (const { head } of messages) checkForwarding(head);
       return messages.length;
     });
