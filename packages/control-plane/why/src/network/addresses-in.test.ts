@@ -24,3 +24,7 @@ it.each([
       .join(),
   ).toBe(expected);
 });
+
+it('does not hang on a command with many options', () => {
+  expect(addressesIn(`nc${' -w1'.repeat(60)}; wget -T 2 -O - web`)).toEqual([{ host: 'web' }]);
+});

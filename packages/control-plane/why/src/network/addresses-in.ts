@@ -7,7 +7,7 @@ export interface Address {
 }
 
 const lookupError =
-  /no such host|bad address|ENOTFOUND|EAI_AGAIN|NXDOMAIN|(could not|couldn't|can't|cannot|unable to|failed to) (resolve|translate host)|can't find \S+: |UnknownHost|name or service not known|name resolution|name does not resolve|host not found|unknown (\w+ )*host|no servers could be reached|\blookup \S+ on /i;
+  /no such host|bad address|ENOTFOUND|EAI_AGAIN|NXDOMAIN|(could not|couldn't|can't|cannot|unable to|failed to) (resolve|translate host)|can't find \S+: |UnknownHost|name or service not known|name resolution|name does not resolve|host not found|unknown (\w+ ){0,5}host|no servers could be reached|\blookup \S+ on /i;
 const connectError =
   /connection (refused|reset)|ECONNREFUSED|ETIMEDOUT|E(HOST|NET)UNREACH|timed? ?out|deadline exceeded|no route to host|network is unreachable|(could not|couldn't|can't|cannot|unable to|failed to) (connect|reach)|dial tcp/i;
 
@@ -24,8 +24,9 @@ const lookedUp = new RegExp(
   `(?:lookup(?= [^ ]+(?: on |: ))|bad address|ENOTFOUND|EAI_AGAIN|resolve(?= ['"])|resolve host(?: address)?:?|UnknownHostException:|host name|server can't find|in upstream|server host(?= ')|server at(?= ")|remote host(?= [(])) [("'‘]?(${host})`,
   'g',
 );
+/** Each word may fit only one form of an option. Otherwise the time doubles with each option. */
 const client = new RegExp(
-  String.raw`\b(?:nc|ncat|telnet|nslookup|dig|ping|wget|curl|getent hosts)(?: -[wTcmOot] ?\S+| -\S+)* (${host})(?![\w.-]*:/)(?:[ :](\d+))?|(?:\b(?:pg_isready|psql|mysql\w*|redis-cli)(?: \S+){0,6}? -h|--host)[ =](${host})(?: (?:-p|-P|--port)[ =](\d+))?`,
+  String.raw`\b(?:nc|ncat|telnet|nslookup|dig|ping|wget|curl|getent hosts)(?: -[wTcmOot] (?:-|[^\s-]\S*)| -\S+){0,30} (${host})(?![\w.-]*:/)(?:[ :](\d+))?|(?:\b(?:pg_isready|psql|mysql\w*|redis-cli)(?: \S+){0,6}? -h|--host)[ =](${host})(?: (?:-p|-P|--port)[ =](\d+))?`,
   'g',
 );
 const defaultPorts: Readonly<Record<string, number>> = {
@@ -54,7 +55,7 @@ export function addressesIn(text: string): readonly Address[] {
       port: portOf(port),
     })),
     ...[...text.matchAll(lookedUp)].map(([, name = '']) => ({ host: name })),
-    ...[...text.matchAll(client)].map(([, name, port, flagged, flaggedPort]) => ({
+    ...[...text.slice(0, 8000).matchAll(client)].map(([, name, port, flagged, flaggedPort]) => ({
       host: name ?? flagged ?? '',
       port: portOf(port ?? flaggedPort),
     })),

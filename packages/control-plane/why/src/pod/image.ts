@@ -41,7 +41,7 @@ const pullErrors: readonly (readonly [pattern: RegExp, reason: string, next: str
     `The registry speaks plain HTTP. Allow that with mirrors: {"HOST": {endpoint: ["http://HOST"]}} ${setRegistries}.`,
   ],
   [
-    /x509: .*unknown authority/,
+    /x509: .{0,200}unknown authority/,
     'RegistryUntrusted',
     `Name the CA of the registry with configs: {"HOST": {tls: {ca_file: FILE}}} ${setRegistries}.`,
   ],

@@ -117,7 +117,7 @@ const requestErrors: readonly (readonly [pattern: RegExp, reason: string, messag
     'Set scheme: HTTPS in the PROBE.',
   ],
   [
-    /executable file not found|sh: .*not found/,
+    /executable file not found|sh: .{0,200}not found/,
     'ProbeCommandNotFound',
     'probes with a program that its image does not have',
     'Correct the command of the PROBE, or use httpGet or tcpSocket.',
