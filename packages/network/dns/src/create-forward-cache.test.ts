@@ -30,6 +30,7 @@ it.each<[string, number, Uint8Array]>([
   ['a missing name without SOA', 0, reply({ code: 'NXDOMAIN' })],
   ['an error', 0, reply({ code: 'SERVFAIL', authorities })],
   ['a truncated answer', 0, reply({ answers: Array(50).fill(address(20)) })],
+  ['an answer that counts no question', 0, found.with(5, 0)],
   ['a cookie', 0, withEdns(found, 0, [0, 10, 0, 0])],
   ['the answer to another question', 0, reply({ answers: [address(20)] }, encodeQuestion(1, 'example.org', 'A'))],
 ])('keeps %s for %i seconds', (_, seconds, answer) => {

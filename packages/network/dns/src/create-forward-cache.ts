@@ -73,7 +73,7 @@ function entryOf(answer: Uint8Array, nowMs: number): Entry | undefined {
   const code = flags & 15;
   const isFinal = (code === responseCodes.NOERROR || code === responseCodes.NXDOMAIN) && !(flags & truncatedFlag);
   const all = recordPlaces(view, headerBytes + questionOf(answer).length);
-  if (!isFinal || !all || answer.length > udpLimitBytes) return undefined;
+  if (!isFinal || !all || view.getUint16(4) !== 1 || answer.length > udpLimitBytes) return undefined;
   // Options of EDNS, such as cookies, are for one client. The first byte of its TTL extends the response code.
   if (all.some(({ type, dataBytes, ttlAt }) => type === types.OPT && (dataBytes > 0 || answer[ttlAt] !== 0)))
     return undefined;
