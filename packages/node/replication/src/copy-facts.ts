@@ -11,7 +11,7 @@ export interface DeviceState {
   readonly isPeerPrimary: boolean;
   readonly disk: DiskState;
   readonly peerDisk: DiskState;
-  /** The primary has lost its peer, and holds all requests until the peer returns or is marked. */
+  /** The primary has lost its peer or its last good disk, and holds all requests. */
   readonly isFrozen: boolean;
   readonly syncedPercent?: number | undefined;
   readonly sizeBytes: number;
@@ -52,6 +52,8 @@ export interface CopyFacts extends LocalCopy {
   readonly isWanted: boolean;
   /** Since the peer may last have been a connected primary. */
   readonly sincePeerPrimaryMs: number;
+  /** How long this copy has been equal to its connected peer. */
+  readonly pairedMs: number;
   /** Since the peer was last connected, with a disk. */
   readonly withoutPeerMs: number;
   /** Since the disk has last failed. */
@@ -62,8 +64,11 @@ export interface CopyFacts extends LocalCopy {
 /** DRBD asks a silent peer after the first time, and gives it up after the second. */
 export const pingTimes = { intervalMs: 7000, timeoutMs: 3000 } as const;
 
+/** By this time, a device has noticed that its connection is broken. */
+export const noticeMs = pingTimes.intervalMs + pingTimes.timeoutMs + 1000;
+
 /** By this time, a lost primary has frozen, and its node has killed the pods whose lease the volume extended. */
-export const takeOverMs = pingTimes.intervalMs + pingTimes.timeoutMs + fencingTimes.extendedKillMs + 1000;
+export const takeOverMs = noticeMs + fencingTimes.extendedKillMs;
 
 /** A failed disk is tried again after this time: it may only have been full. */
 export const diskRetryMs = 60_000;

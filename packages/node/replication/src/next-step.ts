@@ -11,6 +11,7 @@ import {
   isPaired,
   isWritable,
   type Link,
+  noticeMs,
   pairOf,
   wantsPromotion,
 } from './copy-facts.ts';
@@ -27,7 +28,8 @@ export type Step =
    * - 'skip-sync': declares two empty disks equal.
    * - 'confirm': sets `isConfirmed`.
    * - 'resume': tells a frozen primary that its peer is outdated.
-   * - 'abort': fails the requests of a primary, which acknowledges none of them. Only then can its pod be killed.
+   * - 'abort': disconnects and detaches a primary, sends SIGKILL to its pods, and only then thaws it. DRBD reports success for
+   *   each held write that the disk has taken, and no pod may see that.
    * - 'format': creates a file system, unless there is one.
    * - 'grow-disk', 'grow-device': to the size in the assignment.
    */
@@ -76,19 +78,21 @@ function replace({ assignment, node, id, isStray }: CopyFacts): Step | undefined
   return isSpare && retired.some((copy) => copy.node === node && copy.id === id) ? { type: 'remove' } : undefined;
 }
 
-/** This primary has lost the vote, or a person has chosen another copy. */
+/** This primary has lost the vote or its data, or a person has chosen another copy. */
 function mustAbort(facts: CopyFacts, device: DeviceState): boolean {
   const { own } = pairOf(facts);
   const hasLost = !facts.assignment.record.confirmedBy && !facts.isStray && (!own || isOutdated(own));
   const isAlone = device.isPrimary && device.connection !== 'connected';
-  if (device.disk === 'Diskless') return isAlone && (device.isFrozen || device.connection === 'connecting');
+  if (device.disk === 'Diskless') return device.isFrozen || (isAlone && device.connection === 'connecting');
   // No server can ever mark the peer of a stray copy.
   return isAlone && (hasLost || (facts.isStray && device.isFrozen));
 }
 
-function confirm(facts: CopyFacts, { connection }: DeviceState): Step | undefined {
+function confirm(facts: CopyFacts, { connection, isPeerPrimary }: DeviceState): Step | undefined {
+  // A primary can have hung up in the handshake, or missed the end of the resync. It then acknowledges writes that this copy lacks.
+  const isEqual = isPaired(facts) && (!isPeerPrimary || facts.pairedMs >= noticeMs);
   // A disk that was put back from a snapshot can believe that it is ahead.
-  const isProven = isPaired(facts) || (isAhead(facts) && (connection === 'connected' || isOnlyGood(facts)));
+  const isProven = isEqual || (isAhead(facts) && (connection === 'connected' || isOnlyGood(facts)));
   return isProven && !facts.isConfirmed ? { type: 'confirm' } : undefined;
 }
 

@@ -25,12 +25,14 @@ export interface ReplicaDecision {
 /** A restore or recovery raises the store's revision by more than this: see `nextRevision`. */
 const leap = 500_000;
 
-/** Keeps the record's revision close to that of the store, and doubts the record after a leap. Apply it before `decideReplicas`. */
-export function atRevision(record: Replicas, revision: number): Replicas {
-  if (record.revision === 0) return { ...record, revision };
-  const distance = Math.abs(revision - record.revision);
+/**
+ * Keeps the record's revision close to that of the store, and doubts the record after a leap. Apply it before `decideReplicas`.
+ * `writtenAt`: the revision of the volume, which stands in for that of a new record.
+ */
+export function atRevision(record: Replicas, revision: number, writtenAt = revision): Replicas {
+  const distance = Math.abs(revision - (record.revision || writtenAt));
   if (distance > leap) return { ...record, revision, confirmedBy: [] };
-  return distance > leap / 10 ? { ...record, revision } : record;
+  return distance > leap / 10 || record.revision === 0 ? { ...record, revision } : record;
 }
 
 /** The record after the report of a node. */

@@ -54,7 +54,7 @@ export function createReplicaArbiter(deps: ArbiterDeps): ReplicaArbiter {
     if (!names(stored, node) && request.known?.secret !== secretOf(key, volume)) return {};
     const readNode = nodeReader(client);
     const peer = await readNode(peerOf(stored, node));
-    const { record, mayWriteAlone } = decideReplicas(atRevision(stored, revision), {
+    const { record, mayWriteAlone } = decideReplicas(atRevision(stored, revision, revisionOf(volume)), {
       nowMs: time.now(),
       node,
       known: request.known?.record,
@@ -78,7 +78,7 @@ export function createReplicaArbiter(deps: ArbiterDeps): ReplicaArbiter {
         const stored = replicasOf(volume);
         if (!stored) continue;
         // Also for the volumes of other nodes, which may be away for long.
-        const record = atRevision(stored, revision);
+        const record = atRevision(stored, revision, revisionOf(volume));
         await save(client, volume, record).catch((error) =>
           isStatus(error, 'Conflict') ? undefined : Promise.reject(error),
         );
@@ -111,6 +111,8 @@ async function save(client: ApiClient, volume: PersistentVolume, record: Replica
   if (JSON.stringify(record) !== JSON.stringify(replicasOf(volume)))
     await client.resource(persistentvolumes).update(withReplicas(volume, record));
 }
+
+const revisionOf = ({ metadata }: PersistentVolume): number => Number(metadata.resourceVersion);
 
 const names = ({ copies, retired }: Replicas, node: string): boolean =>
   [...copies, ...retired].some((copy) => copy.node === node);

@@ -2,7 +2,7 @@ import { type NextRun, RetryLoop, withTimeout } from '@trireme/async';
 import { backoffMs, CodedError, messageOf } from '@trireme/base';
 import type { Logger, Time } from '@trireme/ports';
 import type { ReplicaAssignment } from '@trireme/rules/volumes';
-import { type CopyFacts, isAhead } from '../copy-facts.ts';
+import { type CopyFacts, isPaired } from '../copy-facts.ts';
 import { nextStep, type Step } from '../next-step.ts';
 import { firstReport, reportOf } from '../report.ts';
 import type { Arbiter, CopyDevices } from './ports.ts';
@@ -46,6 +46,9 @@ export class CopyWorker {
   #last: { readonly type: Step['type']; readonly count: number; readonly atMs: number } | undefined;
   #problem: string | undefined;
   #peerPrimaryAtMs: number;
+  #wasPeerPrimary = false;
+  #pairedAtMs: number | undefined;
+  #formatting: Promise<unknown> | undefined;
   #peerAtMs: number;
   #failedAtMs = never;
 
@@ -54,9 +57,8 @@ export class CopyWorker {
     this.#volume = volume;
     this.#assignment = saved;
     this.#peerAtMs = deps.time.monotonic();
-    // An earlier agent may have lost a primary peer a moment ago.
-    const local = deps.devices.observe(volume);
-    this.#peerPrimaryAtMs = local.device && !isAhead(local) ? this.#peerAtMs : never;
+    // An earlier agent may have lost a primary peer a moment ago, also before a boot. Only a mount proves that it has waited.
+    this.#peerPrimaryAtMs = deps.devices.observe(volume).mounts.length > 0 ? never : this.#peerAtMs;
     this.#loop = new RetryLoop(deps.time, {
       run: (signal) => this.#run(signal),
       onFailure: (error) => this.#noteProblem(messageOf(error)),
@@ -76,6 +78,10 @@ export class CopyWorker {
     const local = devices.observe(this.#volume);
     const [{ device }, nowMs] = [local, time.monotonic()];
     if (device?.connection === 'connected') this.#peerPrimaryAtMs = device.isPeerPrimary ? nowMs : never;
+    // The last look can be long ago.
+    else if (this.#wasPeerPrimary) this.#peerPrimaryAtMs = nowMs;
+    this.#wasPeerPrimary = device?.isPeerPrimary ?? false;
+    this.#pairedAtMs = isPaired(local) ? (this.#pairedAtMs ?? nowMs) : undefined;
     if (device?.connection === 'connected' && device.peerDisk !== 'Diskless') this.#peerAtMs = nowMs;
     return {
       ...local,
@@ -85,6 +91,7 @@ export class CopyWorker {
       isStray: this.#isStray,
       isWanted: this.wanted.size > 0,
       sincePeerPrimaryMs: nowMs - this.#peerPrimaryAtMs,
+      pairedMs: nowMs - (this.#pairedAtMs ?? nowMs),
       withoutPeerMs: nowMs - this.#peerAtMs,
       sinceFailureMs: nowMs - this.#failedAtMs,
       problem: this.#problem,
@@ -116,6 +123,7 @@ export class CopyWorker {
     const isWanted = this.wanted.size > 0;
     const { mounts } = this.#deps.devices.observe(this.#volume);
     const step = nextStep({ ...facts, assignment, isStray: this.#isStray, isWanted, mounts }, mayWriteAlone);
+    if (step?.type === 'format') return this.#format(step, facts);
     if (step) return this.#perform(step, facts);
     if (facts.device) this.#problem = undefined;
     return assignment.record.serial === facts.assignment.record.serial || mayWriteAlone ? { afterMs: lookMs } : 'now';
@@ -146,6 +154,15 @@ export class CopyWorker {
     this.#hasAsked = true;
     this.#reported = { text, atMs: time.monotonic() };
     return isValid && answer.mayWriteAlone === true;
+  }
+
+  /** The device can freeze under this step, and only another step thaws it. */
+  #format(step: Step, facts: CopyFacts): NextRun {
+    this.#formatting ??= this.#perform(step, facts).then((next) => {
+      this.#formatting = undefined;
+      if (next === 'now') this.wake();
+    });
+    return { afterMs: lookMs };
   }
 
   /** A step that is needed again has failed or had no effect, so it waits. Other steps do not wait for it. */

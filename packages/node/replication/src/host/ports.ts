@@ -16,7 +16,7 @@ export interface CopyDevices {
   save(volume: string, assignment: ReplicaAssignment | undefined): void;
   /** Quick, also while a device is frozen or a step runs. */
   observe(volume: string): LocalCopy;
-  /** Uses the saved assignment. One step at a time for each volume. DRBD gets no answer "outdated" after the step has ended. */
+  /** Uses the saved assignment. One step at a time for each volume, and 'format' beside it. DRBD gets no answer "outdated" after the step has ended. */
   perform(volume: string, step: Step): Promise<void>;
   /** Both calls can be repeated. */
   mount(volume: string, path: string, options: readonly string[]): Promise<void>;
