@@ -33,6 +33,7 @@ export function reportOf(facts: CopyFacts): ReplicaReport {
     isPrimary: device?.isPrimary ?? false,
     syncedPercent: synced === undefined ? undefined : Math.floor(synced / 10) * 10,
     problem,
+    diskBytes: facts.diskBytes,
     needsMark: needsMark(facts),
     standsAlone: device?.connection === 'standalone' && isAhead(facts),
     isFormatted: isFormatted || assignment.isBlock,

@@ -78,10 +78,11 @@ function newestOf(stored: Replicas, { node, known }: ReplicaFacts): Replicas {
 function withReport(record: Replicas, { node, known, report }: ReplicaFacts): Replicas {
   if (known?.serial !== record.serial) return record;
   const { id, condition, isPrimary, syncedPercent, problem } = report;
+  const diskBytes = Number.isSafeInteger(report.diskBytes) ? report.diskBytes : undefined;
   const noted = (copy: Replica): Replica => {
     if (copy.node !== node) return copy;
     if (copy.id !== id) return { ...copy, state: { condition: 'Missing', isPrimary: false, problem } };
-    return { ...copy, state: { condition, isPrimary, syncedPercent, problem } };
+    return { ...copy, state: { condition, isPrimary, syncedPercent, problem, diskBytes } };
   };
   const retired = record.retired.filter((copy) => copy.node !== node || copy.id === id);
   return { ...record, copies: record.copies.map(noted), retired: retired.map(noted) };

@@ -69,6 +69,8 @@ export interface ReplicaState {
   readonly isPrimary: boolean;
   /** While the copy receives a resync, in steps of ten. */
   readonly syncedPercent?: number | undefined;
+  /** Can exceed the capacity of the volume, if a restore has forgotten its growth. */
+  readonly diskBytes?: number | undefined;
   /** The error of the node's last step. */
   readonly problem?: string | undefined;
 }

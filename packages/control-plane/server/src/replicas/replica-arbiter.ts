@@ -18,6 +18,7 @@ import {
   replicaOfferOf,
   replicaSettingsOf,
   replicaSizeBytes,
+  replicaSizes,
   replicasOf,
   replicatedDriver,
   withReplicas,
@@ -163,10 +164,12 @@ function assignmentOf(
   peerNode: Node | undefined,
 ): ReplicaAssignment {
   const offer = peerNode && replicaOfferOf(peerNode);
+  // DRBD refuses a new copy that is smaller than the other.
+  const sizes = record.copies.map(({ state }) => Math.min(state?.diskBytes ?? 0, replicaSizes.maxBytes));
   const content = {
     record,
     secret: secretOf(key, volume),
-    sizeBytes: replicaSizeBytes(volume.spec.capacity),
+    sizeBytes: Math.max(replicaSizeBytes(volume.spec.capacity), ...sizes),
     isBlock: volume.spec.volumeMode === 'Block',
     rebuildBytesPerSecond: settingsOf(volume).rebuildBytesPerSecond,
     peer:

@@ -2,7 +2,7 @@ import { type NextRun, RetryLoop, withTimeout } from '@trireme/async';
 import { backoffMs, CodedError, messageOf } from '@trireme/base';
 import type { Logger, Time } from '@trireme/ports';
 import type { ReplicaAssignment } from '@trireme/rules/volumes';
-import { type CopyFacts, isPaired } from '../copy-facts.ts';
+import { type CopyFacts, isPaired, type LocalCopy } from '../copy-facts.ts';
 import { nextStep, type Step } from '../next-step.ts';
 import { firstReport, reportOf } from '../report.ts';
 import type { Arbiter, CopyDevices } from './ports.ts';
@@ -77,10 +77,7 @@ export class CopyWorker {
     if (!this.#assignment) return undefined;
     const local = devices.observe(this.#volume);
     const [{ device }, nowMs] = [local, time.monotonic()];
-    if (device?.connection === 'connected') this.#peerPrimaryAtMs = device.isPeerPrimary ? nowMs : never;
-    // The last look can be long ago.
-    else if (this.#wasPeerPrimary) this.#peerPrimaryAtMs = nowMs;
-    this.#wasPeerPrimary = device?.isPeerPrimary ?? false;
+    this.#notePeerRole(local, nowMs);
     this.#pairedAtMs = isPaired(local) ? (this.#pairedAtMs ?? nowMs) : undefined;
     if (device?.connection === 'connected' && device.peerDisk !== 'Diskless') this.#peerAtMs = nowMs;
     return {
@@ -96,6 +93,15 @@ export class CopyWorker {
       sinceFailureMs: nowMs - this.#failedAtMs,
       problem: this.#problem,
     };
+  }
+
+  /** Only the former primary can end the wait of a takeover, and that may be a retired copy. The last look can be long ago. */
+  #notePeerRole({ id, device }: LocalCopy, nowMs: number): void {
+    const isPrimary = device?.isPeerPrimary ?? false;
+    const isFormer = this.#wasPeerPrimary || this.#assignment?.record.retired.length === 0;
+    if (device?.connection === 'connected' && !isPrimary && isFormer) this.#peerPrimaryAtMs = never;
+    else if (isPrimary || this.#wasPeerPrimary || id === undefined) this.#peerPrimaryAtMs = nowMs;
+    this.#wasPeerPrimary = isPrimary;
   }
 
   /** Tells the version that a server has listed for this volume. */
