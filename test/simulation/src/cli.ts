@@ -16,15 +16,17 @@ const calibrationPages = {
   'control-plane': 'docs/internals/simulation-control-plane.md',
   membership: 'docs/internals/simulation-membership.md',
   backups: 'docs/internals/simulation-backups.md',
+  replicas: 'docs/internals/simulation-replicas.md',
 };
 const help = `Runs simulated clusters under faults, one for each seed, and checks their guarantees.
 
-Usage: npm run simulate -- [store | control-plane | membership | backups] [options]
+Usage: npm run simulate -- [store | control-plane | membership | backups | replicas] [options]
 
   store          the store alone (the default)
   control-plane  store, API servers, controllers, scheduler and kubelets
   membership     servers that join, lose their disks and rotate their keys
   backups        copies of the store and of volumes, restores, and the verdict of status
+  replicas       a replicated volume on a model of DRBD
 
   --seeds N      the number of seeds (2000; with --minutes, no limit)
   --from S       the first seed (1)

@@ -6,6 +6,7 @@ import { leaseBugs } from './leases.ts';
 import { membershipBugs } from './membership.ts';
 import type { PlantedBug } from './plant.ts';
 import { readBugs } from './reads.ts';
+import { replicaBugs } from './replicas.ts';
 import { replicationBugs } from './replication.ts';
 import { stateBugs } from './state.ts';
 
@@ -21,4 +22,9 @@ export const plantedBugs: readonly PlantedBug[] = [
 ];
 
 /** The bugs that run in a process of their own. */
-export const bugsBySubject = { store: plantedBugs, membership: membershipBugs, backups: backupBugs };
+export const bugsBySubject = {
+  store: plantedBugs,
+  membership: membershipBugs,
+  backups: backupBugs,
+  replicas: replicaBugs,
+};

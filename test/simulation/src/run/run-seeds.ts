@@ -42,6 +42,7 @@ export const simulationFlags: Readonly<Record<SubjectName, readonly string[]>> =
   membership: [],
   // Each full collection also costs compiled code.
   backups: [...youngGeneration, '--initial-old-space-size=800', '--no-flush-bytecode', '--retain-maps-for-n-gc=1000'],
+  replicas: youngGeneration,
   'control-plane': youngGeneration,
 };
 
