@@ -56,6 +56,7 @@ const chains: Readonly<Record<string, readonly Blow[]>> = {
   ],
   'failure in a move': [
     [0, ['move'], 'other', 0],
+    [0, ['cut-from-servers'], 'other', 25],
     ['outdated leave', ['failing-steps'], 'pod', 10],
     ['outdated create', ['failed-disk'], 'pod', 10],
     [0, ['cut-from-servers'], 'pod', 10],
