@@ -25,12 +25,14 @@ export interface ReplicaDecision {
 /** A restore or recovery raises the store's revision by more than this: see `nextRevision`. */
 const leap = 500_000;
 
-/** Keeps the record's revision close to that of the store, and doubts the record after a leap. Apply it before `decideReplicas`. */
-export function atRevision(record: Replicas, revision: number): Replicas {
-  if (record.revision === 0) return { ...record, revision };
-  const distance = Math.abs(revision - record.revision);
+/**
+ * Keeps the record's revision close to that of the store, and doubts the record after a leap. Apply it before `decideReplicas`.
+ * `writtenAt`: the revision of the volume, which stands in for that of a new record.
+ */
+export function atRevision(record: Replicas, revision: number, writtenAt = revision): Replicas {
+  const distance = Math.abs(revision - (record.revision || writtenAt));
   if (distance > leap) return { ...record, revision, confirmedBy: [] };
-  return distance > leap / 10 ? { ...record, revision } : record;
+  return distance > leap / 10 || record.revision === 0 ? { ...record, revision } : record;
 }
 
 /** The record after the report of a node. */
@@ -76,10 +78,11 @@ function newestOf(stored: Replicas, { node, known }: ReplicaFacts): Replicas {
 function withReport(record: Replicas, { node, known, report }: ReplicaFacts): Replicas {
   if (known?.serial !== record.serial) return record;
   const { id, condition, isPrimary, syncedPercent, problem } = report;
+  const diskBytes = Number.isSafeInteger(report.diskBytes) ? report.diskBytes : undefined;
   const noted = (copy: Replica): Replica => {
     if (copy.node !== node) return copy;
     if (copy.id !== id) return { ...copy, state: { condition: 'Missing', isPrimary: false, problem } };
-    return { ...copy, state: { condition, isPrimary, syncedPercent, problem } };
+    return { ...copy, state: { condition, isPrimary, syncedPercent, problem, diskBytes } };
   };
   const retired = record.retired.filter((copy) => copy.node !== node || copy.id === id);
   return { ...record, copies: record.copies.map(noted), retired: retired.map(noted) };
