@@ -159,9 +159,10 @@ export async function runAgent(flags: AgentOptions): Promise<void> {
     health,
   };
   const pulling = host ? withClusterRegistries({ ...world, client, tasks }, runtime, paths, options) : runtime;
+  const sites = { ...places, keeper: backups.keeper, replication, files: runtime.files };
   const kubelet = await startKubelet(
     world,
-    { client, metrics, runtime: pulling, backups, builtInStorage: replication?.storage },
+    { client, metrics, runtime: pulling, backups, builtInStorage: replication?.storage, sites },
     { ...place, ...registration, ...kubeletSettings(options) },
   );
   logger.log('info', 'kubelet started', { node: nodeName, address, podCidr });

@@ -25,6 +25,8 @@ import { rootCgroupOf } from './process-watchdog.ts';
 import type { KubeletPaths } from './take-paths.ts';
 import type { VolumeBackups } from './volume-backups/volume-backups.ts';
 import { withVolumeCommands } from './volume-backups/with-volume-commands.ts';
+import type { SiteDeps } from './volume-transfers/volume-sites.ts';
+import { withVolumeTransfers } from './volume-transfers/with-volume-transfers.ts';
 
 /** The settings of the kubelet that follow from the flags alone. */
 export function kubeletSettings(options: AgentOptions) {
@@ -84,12 +86,14 @@ export async function startKubelet(
     runtime,
     backups,
     builtInStorage,
+    sites,
   }: {
     readonly client: ApiClient;
     readonly metrics: Metrics;
     readonly runtime: NodeRuntime;
     readonly backups: VolumeBackups;
     readonly builtInStorage: BuiltInStorage | undefined;
+    readonly sites: SiteDeps;
   },
   place: KubeletPlace,
 ): Promise<Pick<NodeAgent, 'stop' | 'shutDown'>> {
@@ -134,7 +138,8 @@ export async function startKubelet(
     port: server.addresses[0]?.port ?? port,
     podCidrs: splitRanges(podCidr),
   });
-  const routes = withUpgradeRoutes({ time, logger }, root, withVolumeCommands(backups, agent.handler));
+  const withVolumes = withVolumeTransfers(sites, withVolumeCommands(backups, agent.handler));
+  const routes = withUpgradeRoutes({ time, logger }, root, withVolumes);
   handler = withNeighbourMetrics(routes, () => readProxyMetrics(root));
   await agent.start();
   return {

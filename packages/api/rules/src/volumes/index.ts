@@ -61,6 +61,13 @@ export {
 export { bindingAnnotations, isReservedFor, reserveVolume } from './reserve-volume.ts';
 export { betaClassAnnotation, isDefaultStorageClass, storageClassName } from './storage-class-name.ts';
 export {
+  type FileUsage,
+  type TransferPass,
+  type TransferState,
+  type TransferVerb,
+  transferPath,
+} from './transfer-protocol.ts';
+export {
   acceptVolumeRoute,
   restoredReason,
   unusedVolumeId,
