@@ -24,6 +24,7 @@ export {
   sizeEnforcedCondition,
   volumesDirectoryAnnotation,
 } from './local-path.ts';
+export { type CopyHealth, type ReplicaHealth, replicaHealth } from './replica-health.ts';
 export {
   placementProblem,
   placeReplica,
