@@ -24,7 +24,8 @@ export {
   sizeEnforcedCondition,
   volumesDirectoryAnnotation,
 } from './local-path.ts';
-export { type CopyHealth, type ReplicaHealth, replicaHealth } from './replica-health.ts';
+export { type OnlyCopy, onlyCopyOn } from './only-copy.ts';
+export { type CopyHealth, claimOfVolume, type ReplicaHealth, replicaHealth } from './replica-health.ts';
 export {
   placementProblem,
   placeReplica,
@@ -54,6 +55,7 @@ export {
   type Replicas,
   replicaConditions,
   replicaPorts,
+  replicasAnnotation,
   replicasOf,
   replicatedDriver,
   withForcedCopy,

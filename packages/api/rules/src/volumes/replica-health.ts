@@ -2,7 +2,7 @@
 import type { Node, PersistentVolume } from '@trireme/schema/types/core/v1';
 import { isNodeReady } from '../nodes/node-state.ts';
 import { placementProblem, placeReplica, replicaOfferOf } from './replica-placement.ts';
-import { isOutdated, isReplicated, type Replica, type Replicas, replicasOf } from './replicas.ts';
+import { isOutdated, isReplicated, type Replica, type Replicas, replicasAnnotation, replicasOf } from './replicas.ts';
 
 export interface CopyHealth {
   readonly node: string;
@@ -37,11 +37,22 @@ export interface ReplicaHealth {
 export function replicaHealth(volume: PersistentVolume, nodes: readonly Node[]): ReplicaHealth | undefined {
   if (!isReplicated(volume)) return undefined;
   const record = replicasOf(volume);
-  if (!record) {
-    const remedy = `Find the change with 'trireme history pv/${volume.metadata.name}', and revert it`;
-    const problem = { text: 'has a damaged record of its copies', remedy };
-    return { state: 'unavailable', copies: [], goodCopies: 0, problem };
-  }
+  const lost = (text: string, remedy: string): ReplicaHealth => ({
+    state: 'unavailable',
+    copies: [],
+    goodCopies: 0,
+    problem: { text, remedy },
+  });
+  if (!record)
+    return lost(
+      'has a damaged record of its copies',
+      `Set its annotation ${replicasAnnotation} to assignment.record of the file replicas/${volume.metadata.name}/copy.json on a node with a copy`,
+    );
+  if (record.copies.length === 0 && volume.status?.phase === 'Bound')
+    return lost(
+      'has no copies: they were deleted with an earlier claim',
+      'Create the claim again, and restore it from a backup',
+    );
   const copies = copiesOf(record, nodes);
   const good = copies.filter(({ state }) => state === 'good');
   const counts = { copies, goodCopies: good.length };
@@ -127,25 +138,26 @@ interface Facts {
 const checkLink = ({ copies, port }: Replicas): string =>
   `If this lasts, check that ${copies.map(({ node }) => node).join(' and ')} reach each other at TCP port ${port}`;
 
-const claimOf = ({ spec: { claimRef } }: PersistentVolume): string =>
+/** NAMESPACE/NAME, as the commands take it. Without a claim, these very words. */
+export const claimOfVolume = ({ spec: { claimRef } }: PersistentVolume): string =>
   `${claimRef?.namespace ?? 'NAMESPACE'}/${claimRef?.name ?? 'NAME'}`;
 
 function remedyForOne(goodNode: string, { volume, record, nodes, copies }: Facts): string {
   const other = record.copies.find(({ node }) => node !== goodNode);
   const state = copies.find(({ node }) => node !== goodNode)?.state;
-  if (state === 'syncing') return "Wait: 'trireme volume list' shows the progress";
+  if (state === 'syncing') return "Wait until it has caught up; 'trireme volume list' shows the progress";
   const isSilent = other !== undefined && silenceOf(other, nodes) !== undefined;
   const isBroken = state === 'failed' || (!isSilent && other?.state?.problem !== undefined);
   if (other && !isSilent && !isBroken && state !== 'missing') return checkLink(record);
   const placement = placeReplica(volume, goodNode, { nodes, volumes: [], pods: [] });
   if (!other || state === 'missing' || !nodes.some(({ metadata }) => metadata.name === other.node))
     return placement.candidates.length > 0
-      ? 'Wait: the cluster builds a second copy'
+      ? 'Wait while the cluster builds a second copy'
       : `Add or prepare a node: ${placementProblem(placement)}`;
   const repair = `${isSilent ? 'Start or repair' : 'Repair or free the disk of'} ${other.node}`;
   const target = placement.candidates.find((node) => node !== other.node);
   if (target === undefined) return `${repair}, or add a node: ${placementProblem(placement)}`;
-  return `${repair}, or wait until the cluster rebuilds the copy. To begin now: trireme volume move ${claimOf(volume)} --from ${other.node} --to ${target}`;
+  return `${repair}, or wait until the cluster rebuilds the copy. To begin now: trireme volume move ${claimOfVolume(volume)} --from ${other.node} --to ${target}`;
 }
 
 function remedyForNone({ volume, record, nodes, copies }: Facts): string {
@@ -162,7 +174,7 @@ function remedyForNone({ volume, record, nodes, copies }: Facts): string {
     (copy) => !isDown(copy) && copy.order !== 'create' && copy.state?.condition !== 'Incomplete',
   );
   const lastResort = whole
-    ? `accept the loss of its newer writes: trireme volume force ${claimOf(volume)} --node ${whole.node}`
+    ? `accept the loss of its newer writes: trireme volume force ${claimOfVolume(volume)} --node ${whole.node}`
     : 'restore the claim from a backup';
   return `Start or repair ${names}. If the data there is lost for good, ${lastResort}`;
 }

@@ -7,7 +7,7 @@ import type { PersistentVolume } from '@trireme/schema/types/core/v1';
 export const replicatedDriver = 'replicated.trireme.dev';
 
 /** On a replicated volume: its `Replicas`, as JSON. */
-const replicasAnnotation = 'trireme.dev/replicas';
+export const replicasAnnotation = 'trireme.dev/replicas';
 
 /** Each volume has one of these TCP ports on both of its nodes. */
 export const replicaPorts = { first: 17_000, last: 17_999 } as const;
