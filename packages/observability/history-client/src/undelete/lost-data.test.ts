@@ -1,9 +1,12 @@
+import { copyOn, volumeWith } from '@trireme/rules/testing';
+import { replicatedDriver } from '@trireme/rules/volumes';
 import type { ApiObject } from '@trireme/schema';
 import { persistentvolumeclaims } from '@trireme/schema/resources';
 import type { PersistentVolume } from '@trireme/schema/types/core/v1';
 import { expect, it } from 'vitest';
 import type { CopyFacts } from './lost-data.ts';
 import { keyOf, planUndelete, type UndeleteFacts } from './plan-undelete.ts';
+import { revive } from './revive.ts';
 
 const restoreFrom = 'trireme.dev/restore-from';
 const copy = (id: string, volume: string, takenAtMs: number, isIncomplete = false) => ({
@@ -65,4 +68,12 @@ it('says what to run for a claim that was created again, unless it has its forme
   expect(plan({ present }).toRestore[0]?.reason).toMatch(/to 0, and run: .* shop\/data --snapshot whole$/);
   expect(plan({ present, volumeOf: retained('1') }).toRestore[0]?.reason).toContain('pvc-1 is retained');
   expect(plan({ present, volumeOf: retained('2') }).toRestore).toEqual([]);
+});
+
+it('promises no data for a replicated claim or volume whose copies are gone', () => {
+  const { steps, lost } = plan({}, { 'volume.kubernetes.io/storage-provisioner': replicatedDriver });
+  expect(steps[0]?.object.metadata.annotations).toEqual({});
+  expect(lost[0]?.reason).toMatch(/start without data.*restore-claim shop\/data --snapshot whole$/);
+  expect(revive(volumeWith([]), () => undefined).lost).toContain('its copies were deleted');
+  expect(revive(volumeWith([copyOn('a', 'Unpaired')]), () => undefined).notes?.join()).toContain('confirmed by a');
 });

@@ -7,6 +7,7 @@ import {
   lastWholeCopy,
   localPathProvisioner,
   namedCopy,
+  replicatedDriver,
   restoreFromAnnotation,
 } from '@trireme/rules/volumes';
 import type { ApiObject } from '@trireme/schema';
@@ -29,12 +30,15 @@ export interface CopyFacts {
   readonly isRefused?: boolean | undefined;
 }
 
+const provisionerOf = ({ metadata }: ApiObject): string =>
+  metadata.annotations?.[bindingAnnotations.storageProvisioner] ?? '';
+
 /** Only these volumes have copies in the repository. */
 export function hadBuiltInVolume(object: ApiObject): boolean {
   return (
     kindOf(object) === 'PersistentVolumeClaim' &&
     Boolean((object as PersistentVolumeClaim).spec?.volumeName) &&
-    object.metadata.annotations?.[bindingAnnotations.storageProvisioner] === localPathProvisioner
+    [localPathProvisioner, replicatedDriver].includes(provisionerOf(object))
   );
 }
 
@@ -44,6 +48,11 @@ export function planLostData(
   facts: CopyFacts | undefined,
 ): { readonly restoreFrom?: string; readonly text: string } {
   const { copy, text } = findCopy(former, facts);
+  // No node fills a replicated volume by itself.
+  if (provisionerOf(former) === replicatedDriver)
+    return {
+      text: `Its pods start without data. ${text}${copy ? `. Once the claim is bound, ${restoreText(former, copy)}` : ''}`,
+    };
   const volume = former.spec.volumeName;
   if (volume && facts?.problem !== undefined && !facts.isRefused && hadBuiltInVolume(former))
     return {

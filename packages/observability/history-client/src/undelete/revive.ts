@@ -1,5 +1,5 @@
 import { getOwn, isJsonObject, type JsonObject } from '@trireme/base';
-import { restoreFromAnnotation } from '@trireme/rules/volumes';
+import { replicasOf, restoreFromAnnotation } from '@trireme/rules/volumes';
 import type { ApiObject } from '@trireme/schema';
 import type { Job } from '@trireme/schema/types/batch/v1';
 import type { PersistentVolume, PersistentVolumeClaim, Pod, Secret, Service } from '@trireme/schema/types/core/v1';
@@ -149,7 +149,9 @@ function reviveClaim(former: PersistentVolumeClaim, volumeOf: VolumeOf, copies?:
   const claim = volume?.spec?.claimRef;
   const isOurs = claim?.namespace === metadata.namespace && claim?.name === metadata.name;
   const isDoomed =
-    volume?.metadata.deletionTimestamp || (claim?.uid && volume?.spec?.persistentVolumeReclaimPolicy !== 'Retain');
+    volume?.metadata.deletionTimestamp ||
+    (volume && replicasOf(volume)?.copies.length === 0) ||
+    (claim?.uid && volume?.spec?.persistentVolumeReclaimPolicy !== 'Retain');
   if (!volume || isDoomed || (claim && !isOurs)) {
     const fate = volume && claim && !isOurs ? 'belongs to another claim' : 'was deleted with it';
     const { restoreFrom, text } = planLostData(former, copies);
@@ -165,11 +167,16 @@ function reviveClaim(former: PersistentVolumeClaim, volumeOf: VolumeOf, copies?:
 }
 
 /** With the uid of a claim that is gone, the volume would be released, and perhaps erased. */
-function reviveVolume({ spec }: PersistentVolume): Revival {
+function reviveVolume(former: PersistentVolume): Revival {
+  const { spec } = former;
   const claimRef = spec?.claimRef && omit(spec.claimRef, ['uid', 'resourceVersion']);
   const isKept = spec?.persistentVolumeReclaimPolicy === 'Retain';
+  const fields = { spec: { ...spec, claimRef } };
+  const nodes = replicasOf(former)?.copies.map(({ node }) => node);
+  if (nodes?.length === 0) return { fields, lost: 'its data: its copies were deleted, so no pod starts on it' };
   return {
-    fields: { spec: { ...spec, claimRef } },
+    fields,
+    ...(nodes && { notes: [`no pod starts on it until its copies are confirmed by ${nodes.join(' and ')}`] }),
     ...(!isKept && { lost: 'its data, if the storage was erased with it' }),
   };
 }

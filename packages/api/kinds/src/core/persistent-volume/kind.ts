@@ -7,6 +7,7 @@ import type { Findings } from '../../field-rules.ts';
 import { nodeTermWarnings } from '../../pod-template/warnings/placement-warnings.ts';
 import { volumeColumns } from './columns.ts';
 import { defaultPersistentVolume } from './defaults.ts';
+import { doubtReturningRecord, validateRecordUpdate } from './replica-record.ts';
 import { validateVolumeSpec } from './validate-spec.ts';
 import { validateVolumeUpdate } from './validate-update.ts';
 
@@ -67,10 +68,12 @@ export const persistentVolumeKind = defineKind({
   shortNames: ['pv'],
   hasStatus: true,
   defaults: defaultPersistentVolume,
-  prepareForCreate: (volume): PersistentVolume => ({ ...volume, status: { phase: 'Pending' } }),
+  prepareForCreate: (volume): PersistentVolume => ({ ...doubtReturningRecord(volume), status: { phase: 'Pending' } }),
+  prepareForUpdate: doubtReturningRecord,
   withTimes: withPhaseTime,
   validate,
-  validateUpdate: validateVolumeUpdate,
+  validateUpdate: (volume, old) => [...validateVolumeUpdate(volume, old), ...validateRecordUpdate(volume, old)],
+  validateStatusUpdate: validateRecordUpdate,
   warnings: volumeWarnings,
   columns: volumeColumns,
   returnsDeleted: true,
