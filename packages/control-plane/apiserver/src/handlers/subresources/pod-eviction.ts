@@ -13,6 +13,7 @@ import { actionEndpoint, successStatus } from '../action-endpoint.ts';
 import type { Endpoint } from '../endpoint.ts';
 import { writeContextOf } from '../write-context.ts';
 import { budgetBusy, budgetsOf, ignoresBudgets, isFreeToEvict, spendDisruption } from './disruption-budgets.ts';
+import { guardVolumes } from './guard-volumes.ts';
 
 type EvictionDeps = Pick<ServerCore, 'catalogue' | 'feed' | 'registry' | 'store' | 'time' | 'types'>;
 
@@ -67,6 +68,8 @@ async function evict(request: Request, options: DeleteOptions): Promise<void> {
     const stored = await core.store.read(pods, target.namespace, target.name);
     if (!stored) throw statusErrors.notFound(pods, target.name);
     const pod = stored.object as Pod;
+    const warnings = await guardVolumes(core, pod);
+    if (attempt === 1) request.write.warnings.push(...warnings);
     if (!ignoresBudgets(pod)) return await evictWithinBudget(request, pod, options);
     // A pending pod may become ready in the meantime, and then a budget counts.
     const mayStart = !isPodTerminal(pod) && pod.metadata.deletionTimestamp === undefined;
