@@ -61,8 +61,8 @@ describe.skipIf(!canRunContainers('tests on several machines'))('three servers, 
     expect(whole).toMatch(/^Verdict: .*\nexit 0\n$/m);
 
     const scrape = (path: string) => second.type(`./trireme kubectl get --raw ${path}`);
-    // These need --etcd-servers, a repository or a problem.
-    const conditional = /^trireme_(etcd_up|volume_backup_|backup_problem|backup_next_rehearsal)/;
+    // These need --etcd-servers, a repository, DRBD or a problem.
+    const conditional = /^trireme_(etcd_up|replicated_|volume_backup_|backup_problem|backup_next_rehearsal)/;
     const rules = await laptop.type('./trireme status --alert-rules');
     const named = (rules.match(/\b(trireme|kubelet|etcd)_\w+/g) ?? []).filter((name) => !conditional.test(name));
     expect(named.length).toBeGreaterThan(15);

@@ -2,6 +2,7 @@ import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { withTimeout } from '@trireme/async';
 import { ipFamilyOf, mebibyte, messageOf, parseCidr, rangeOfFamily } from '@trireme/base';
+import type { Metrics } from '@trireme/base/metrics';
 import { type ApiClient, requestJson } from '@trireme/client';
 import { type BuiltInStorage, type HttpTransport, type Logger, type NodeFiles, sleep, type Time } from '@trireme/ports';
 import {
@@ -29,6 +30,7 @@ interface ReplicationDeps {
   readonly client: ApiClient;
   readonly transport: HttpTransport;
   readonly files: NodeFiles;
+  readonly metrics: Metrics;
   readonly tasks: { start(name: string, task: (signal: AbortSignal) => Promise<unknown>): void };
 }
 
@@ -81,6 +83,7 @@ export async function startReplication(deps: ReplicationDeps, place: Replication
   volumes = await start().catch(messageOf);
   if (group !== undefined && typeof volumes === 'string')
     logger.log('warn', '--volume-group has no effect', { problem: volumes });
+  reportStrays(deps.metrics, directory, () => volumes);
   const publish = offerPublisher(deps, node);
   const warn = (what: string) => (error: unknown) => logger.log('warn', `${what} failed`, { error: messageOf(error) });
   tasks.start('offer replicated volumes', async (signal) => {
@@ -95,6 +98,15 @@ export async function startReplication(deps: ReplicationDeps, place: Replication
     for (const problem of devices ? await releaseDevices() : []) warn('stopping a replicated volume')(problem);
   };
   return { release, volumes: () => volumes, storage: storageDriverOf(deps.files, () => volumes) };
+}
+
+function reportStrays({ reading }: Metrics, directory: string, current: NodeReplication['volumes']): void {
+  reading('trireme_replicated_stray', '1 for a copy with data that no PersistentVolume names.', 'gauge', () => {
+    const volumes = current();
+    return [...(typeof volumes === 'string' ? [] : volumes.copies())]
+      .filter(([, { isStray, id }]) => isStray && id !== undefined)
+      .map(([volume]) => [1, { path: join(directory, volume) }] as const);
+  });
 }
 
 /** WireGuard carries only the addresses of pods, among them that of the node's bridge. */

@@ -137,7 +137,7 @@ export async function runAgent(flags: AgentOptions): Promise<void> {
   const replication =
     host &&
     (await startReplication(
-      { ...world, client, transport, tasks, files: runtime.files },
+      { ...world, client, transport, tasks, metrics, files: runtime.files },
       { root, nodeName, address, encryptedCidr: encrypts ? podCidr : undefined, volumeGroup: options.volumeGroup },
     ));
   const backups = createVolumeBackups(

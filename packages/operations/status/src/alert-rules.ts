@@ -9,6 +9,8 @@ interface AlertRule {
 }
 
 const instance = '{{ $labels.instance }}';
+const volume = 'The volume {{ $labels.volume }} of the claim {{ $labels.claim }}';
+const goodCopies = 'min by (job, claim, volume) (trireme_replicated_good_copies)';
 const expires = (metric: string, limitMs: number): string => `${metric} - time() < ${limitMs / 1000}`;
 const critical = (alert: string, wait: string, expr: string, summary: string): AlertRule => ({
   ...{ alert: `Trireme${alert}`, expr, for: wait, summary },
@@ -42,6 +44,13 @@ const alertRules: readonly AlertRule[] = [
     'trireme_store_alarm == 1',
     `The store of ${instance} has the alarm {{ $labels.type }}. Run trireme status.`,
   ),
+  critical(
+    'VolumeUnavailable',
+    '2m',
+    `${goodCopies} == 0`,
+    `${volume} has no copy that is known to be good. See trireme status.`,
+  ),
+  warning('VolumeDegraded', '5m', `${goodCopies} == 1`, `${volume} has only one good copy. See trireme status.`),
   warning(
     'MemberDown',
     '5m',

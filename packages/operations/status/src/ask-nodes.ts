@@ -7,6 +7,7 @@ import { isForeignNode, versionOfKubelet, versionText } from '@trireme/upgrade-a
 import { claimStatusesOf, type NodeCopies, nodeCopiesOf } from './claim-status.ts';
 import type { ClusterFacts, NodeStatus } from './cluster-status.ts';
 import { jsonOf, measure, patientTimeoutMs } from './measure.ts';
+import { replicatedStatusesOf } from './replicated-status.ts';
 import { parseScrape } from './scrape.ts';
 
 const kubeletsAtOnce = 16;
@@ -15,7 +16,7 @@ const kubeletsAtOnce = 16;
 export async function askNodes(
   transport: HttpTransport,
   expected: readonly string[] = [],
-): Promise<Pick<ClusterFacts, 'nodes' | 'nodesProblem' | 'podsProblem' | 'claims' | 'claimsProblem'>> {
+): Promise<Pick<ClusterFacts, 'nodes' | 'nodesProblem' | 'podsProblem' | 'claims' | 'claimsProblem' | 'replicated'>> {
   const [listed, podList, volumeList] = await Promise.all([
     measure(transport, '/api/v1/nodes', patientTimeoutMs),
     measure(transport, '/api/v1/pods', patientTimeoutMs),
@@ -54,11 +55,15 @@ export async function askNodes(
     nodesProblem: items ? undefined : (listed.problem ?? 'the answer is no list of nodes'),
     podsProblem: pods ? undefined : (podList.problem ?? 'the answer is no list of pods'),
     claims: volumes && claimStatusesOf(volumes, (name) => kubelets.get(name)?.copies),
+    replicated: volumes && items && replicatedStatusesOf(volumes, items),
     claimsProblem: volumes ? undefined : (volumeList.problem ?? 'the answer is no list of volumes'),
   };
 }
 
-type KubeletFacts = Pick<NodeStatus, 'clockOffsetMs' | 'certificateExpiresMs' | 'strayVolumes' | 'problem'> & {
+type KubeletFacts = Pick<
+  NodeStatus,
+  'clockOffsetMs' | 'certificateExpiresMs' | 'strayVolumes' | 'strayCopies' | 'problem'
+> & {
   readonly copies?: NodeCopies;
 };
 
@@ -83,8 +88,10 @@ async function askKubelet(transport: HttpTransport, name: string): Promise<Kubel
   const shownMs = value('trireme_node_time_seconds', 1000);
   const leftMs = value('kubelet_certificate_manager_client_ttl_seconds', 1000);
   const strayVolumes = scrape.all('trireme_volume_stray').flatMap(({ labels }) => labels.path ?? []);
+  const strayCopies = scrape.all('trireme_replicated_stray').flatMap(({ labels }) => labels.path ?? []);
   return {
     ...(strayVolumes.length > 0 && { strayVolumes }),
+    ...(strayCopies.length > 0 && { strayCopies }),
     clockOffsetMs: shownMs === undefined ? undefined : Math.round(clockOffset(shownMs, answer)),
     certificateExpiresMs: leftMs === undefined ? undefined : Math.round(answer.receivedMs + leftMs),
     copies: nodeCopiesOf(scrape),

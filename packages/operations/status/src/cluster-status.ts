@@ -3,13 +3,14 @@ import type { PathCounts } from '@trireme/service-proxy';
 import type { ProcessStatus } from '@trireme/target';
 import type { ClaimStatus } from './claim-status.ts';
 import type { MemberHealth } from './member-health.ts';
+import type { ReplicatedStatus } from './replicated-status.ts';
 
 /** What `status -o json` prints. Sizes are bytes, times milliseconds since the epoch. */
 export type ClusterStatus = ClusterFacts & Judgement;
 
 export interface Judgement {
   readonly findings: readonly Finding[];
-  /** By the worst finding. Only 'failed' means that the cluster does not work. */
+  /** By the worst finding. Only 'failed' means that the cluster does not work, so the error of a claim gives 'at-risk'. */
   readonly verdict: 'healthy' | 'partly-measured' | 'at-risk' | 'failed';
 }
 
@@ -56,6 +57,8 @@ export interface ClusterFacts {
   /** The bound claims of the class standard. Absent if they could not be listed. */
   readonly claims?: readonly ClaimStatus[] | undefined;
   readonly claimsProblem?: string | undefined;
+  /** Absent if the volumes or the nodes could not be listed. */
+  readonly replicated?: readonly ReplicatedStatus[] | undefined;
   /** The kubeconfig in use, and when its certificate expires or why it could not be read. */
   readonly kubeconfig?:
     | { readonly file: string; readonly expiresMs?: number | undefined; readonly problem?: string | undefined }
@@ -117,6 +120,8 @@ export interface NodeStatus {
   readonly clockOffsetMs?: number | undefined;
   /** The directories with data that no PersistentVolume names. */
   readonly strayVolumes?: readonly string[] | undefined;
+  /** The same for copies of replicated volumes. */
+  readonly strayCopies?: readonly string[] | undefined;
   readonly certificateExpiresMs?: number | undefined;
   /** Why it is not Ready, or why its kubelet could not be asked. */
   readonly problem?: string | undefined;

@@ -1,6 +1,7 @@
 import { formatBytes, formatDuration, formatTable } from '@trireme/adapter-terminal';
 import type { ClusterStatus, Finding, NodeStatus } from '@trireme/status';
 import { claimTable } from './claim-table.ts';
+import { replicatedTable } from './replicated-table.ts';
 
 const labels: Record<Finding['level'], string> = {
   error: 'Error',
@@ -63,6 +64,7 @@ export function renderStatus(status: ClusterStatus, nowMs: number): string {
     etcdTable(status),
     status.nodesProblem === undefined && nodes,
     claimTable(status, nowMs),
+    replicatedTable(status),
     status.processes.length > 0 && processes,
   ];
   const heading = `Cluster ${status.name} at ${status.server}\n${simulated || egress}`;

@@ -4,6 +4,7 @@ import type { ApiCatalogue } from '../catalogue/api-catalogue.ts';
 import { derive } from '../catalogue/derive.ts';
 import { storageRef } from '../registry/stored-form.ts';
 import type { ObjectFeed } from '../store/object-feed.ts';
+import { observeVolumes } from './observe-volumes.ts';
 
 export interface ObservedServer {
   readonly catalogue: ApiCatalogue;
@@ -45,6 +46,7 @@ export function observeServer(
   reading('process_uptime_seconds', 'Seconds since the start of the server.', 'gauge', () =>
     secondsFrom(time, startedMs),
   );
+  observeVolumes(reading, feed);
   const { major = '', minor = '', gitVersion = '', gitCommit = '', platform = '' } = version;
   const build = { major, minor, git_version: gitVersion, git_commit: gitCommit, platform };
   reading('kubernetes_build_info', 'Always 1. The labels have the version of Kubernetes.', 'gauge', () => [[1, build]]);

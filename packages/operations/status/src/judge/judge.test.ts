@@ -1,7 +1,9 @@
 import { dayMs } from '@trireme/base';
+import { volumeWith } from '@trireme/rules/testing';
 import { expect, it } from 'vitest';
 import type { ClusterFacts, MemberStatus, NodeStatus } from '../cluster-status.ts';
 import { type BackupHealth, healthOf, type MemberHealth } from '../member-health.ts';
+import { replicatedStatusesOf } from '../replicated-status.ts';
 import { parseScrape } from '../scrape.ts';
 import { judge } from './judge.ts';
 
@@ -143,6 +145,13 @@ it.each<[string, ClusterFacts, string, RegExp?]>([
   ['an old repair', third({ health: { repairedAtMs: nowMs - 2 * dayMs } }), 'healthy', /^$/],
   ['a store near its quota', all({ health: { quota: { usedBytes: 9, limitBytes: 10 } } }), 'at-risk', /quota/],
   ['a fast member', third({ clockOffsetMs: 600_000 }), 'at-risk', /^The clock of member s3 is 10m\S* ahead[^\n]*$/],
+  ['a stray copy', withNode({ strayCopies: ['/pvc-1'] }), 'at-risk', /n1 has copies .* \/pvc-1\./],
+  [
+    'no good copy',
+    { ...withNode({}), replicated: replicatedStatusesOf([volumeWith([])], []) },
+    'at-risk',
+    /shop\/db has no copies/,
+  ],
   ['data without a volume', withNode({ strayVolumes: ['/pvc-1'] }), 'at-risk', /n1 has data that no .* \/pvc-1\./],
   ['a slow node', withNode({ clockOffsetMs: -60_000 }), 'at-risk', /node n1 is \S+ behind/],
   ['a wrong laptop', all({ clockOffsetMs: 60_000 }), 'healthy', /this machine is \S+ behind/],

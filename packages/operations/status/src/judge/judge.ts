@@ -6,6 +6,7 @@ import type { Check } from './finding.ts';
 import { checkIdentities } from './identities.ts';
 import { checkMajority } from './majority.ts';
 import { checkKeeper, checkMembers, checkNodes, checkProcesses, checkVersions } from './parts.ts';
+import { checkReplicated, checkStrayCopies } from './replicated.ts';
 import { checkAlarms, checkDiskSpeed, checkFreeSpace, checkPause, checkRepairs } from './storage.ts';
 import { checkCertificates, checkClocks } from './times.ts';
 import { checkStrayVolumes, checkVolumes } from './volumes.ts';
@@ -28,6 +29,8 @@ const checks: readonly Check[] = [
   checkCertificates,
   checkVolumes,
   checkStrayVolumes,
+  checkReplicated,
+  checkStrayCopies,
   checkBackups,
   checkClaims,
   checkVersions,
@@ -40,6 +43,9 @@ export function judge(facts: ClusterFacts, nowMs: number): Judgement {
   const findings = checks
     .flatMap((check) => check(facts, nowMs))
     .toSorted((a, b) => levels.indexOf(a.level) - levels.indexOf(b.level));
-  const verdicts = { error: 'failed', warning: 'at-risk', unmeasured: 'partly-measured', note: 'healthy' } as const;
+  // The cluster works without the data of a claim.
+  if (findings.some(({ level, topic }) => level === 'error' && topic !== 'claim'))
+    return { findings, verdict: 'failed' };
+  const verdicts = { error: 'at-risk', warning: 'at-risk', unmeasured: 'partly-measured', note: 'healthy' } as const;
   return { findings, verdict: verdicts[findings[0]?.level ?? 'note'] };
 }
