@@ -1,5 +1,6 @@
 import { controllerOf, matchesNodeSelector } from '@trireme/api-machinery';
 import { isPodReady, isPodTerminal } from '@trireme/rules/pods';
+import { isReplicated, onlyCopyOn } from '@trireme/rules/volumes';
 import { nodes, persistentvolumes, pods } from '@trireme/schema/resources';
 import type { Pod } from '@trireme/schema/types/core/v1';
 import { indexCluster, labelOf } from './difference/cluster-index.ts';
@@ -48,12 +49,22 @@ export function nodeLossOf(real: ClusterSnapshot, node: string, difference: Pick
 
 /** The claims whose volume no other node can use. */
 function dataOn(snapshot: ClusterSnapshot, node: string): readonly Obstacle[] {
-  return objectsOf(snapshot, persistentvolumes).flatMap(({ metadata, spec: { nodeAffinity, claimRef }, status }) => {
+  const allNodes = objectsOf(snapshot, nodes);
+  return objectsOf(snapshot, persistentvolumes).flatMap((volume) => {
+    const { nodeAffinity, claimRef } = volume.spec;
+    if (!claimRef?.name || volume.status?.phase !== 'Bound') return [];
+    const object = labelOf({
+      kind: 'PersistentVolumeClaim',
+      metadata: { name: claimRef.name, namespace: claimRef.namespace },
+    });
+    const last = onlyCopyOn(node, volume, allNodes);
+    if (isReplicated(volume)) return last ? { object, reason: `${last.text}. ${last.remedy}` } : [];
     const required = nodeAffinity?.required;
-    if (!required || !claimRef?.name || status?.phase !== 'Bound') return [];
-    const [only, ...others] = objectsOf(snapshot, nodes).filter((each) => matchesNodeSelector(required, each));
+    const [only, ...others] = allNodes.filter((each) => required && matchesNodeSelector(required, each));
     if (only?.metadata.name !== node || others.length > 0) return [];
-    const claim = { kind: 'PersistentVolumeClaim', metadata: { name: claimRef.name, namespace: claimRef.namespace } };
-    return { object: labelOf(claim), reason: `only this node can use the volume ${metadata.name}` };
+    const remedy = last
+      ? `. For a second copy: trireme volume move ${claimRef.namespace}/${claimRef.name} --class replicated`
+      : '';
+    return { object, reason: `only this node can use the volume ${volume.metadata.name}${remedy}` };
   });
 }

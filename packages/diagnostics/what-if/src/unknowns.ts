@@ -1,4 +1,4 @@
-import { bindingAnnotations, localPathProvisioner } from '@trireme/rules/volumes';
+import { bindingAnnotations, isReplicated, localPathProvisioner, replicatedDriver } from '@trireme/rules/volumes';
 import { type ApiObject, isKind } from '@trireme/schema';
 import {
   cronjobs,
@@ -75,9 +75,11 @@ export function unknownsOf({ real, change, applied, before, after, isAtRest, res
     ),
     about(
       'Claims stay pending without their provisioners',
-      provisioners.filter((name) => name !== localPathProvisioner),
+      provisioners.filter((name) => name !== localPathProvisioner && name !== replicatedDriver),
     ),
-    objectsOf(real, persistentvolumes).some(({ spec }) => spec.csi) &&
+    objectsOf(real, persistentvolumes).some(isReplicated) &&
+      'Replicated volumes keep their present copies: none catches up, and none is rebuilt.',
+    objectsOf(real, persistentvolumes).some((volume) => volume.spec.csi && !isReplicated(volume)) &&
       'Volumes of storage drivers are assumed to attach at once.',
     specs.some(({ resourceClaims }) => resourceClaims?.length) &&
       'No driver of devices runs: added nodes have no devices, and no binding condition becomes true.',

@@ -5,6 +5,7 @@ import {
   findVolume,
   isDefaultStorageClass,
   isReservedFor,
+  replicatedDriver,
   storageClassName,
   storageOf,
   volumeMismatch,
@@ -72,9 +73,10 @@ function* volumeOfOtherClass(claim: PersistentVolumeClaim): Reading<readonly Fin
 function* bound(claim: PersistentVolumeClaim, { isSubject }: Inquiry): Reading<Finding> {
   const message = `is bound to the volume ${claim.spec.volumeName}`;
   const data = isSubject ? yield* dataReportOfClaim(claim) : undefined;
-  if (data) return waiting(claim, 'Bound', message, { causes: [data] });
+  if (data && data.state !== 'ok') return waiting(claim, 'Bound', message, { causes: [data] });
   const [wanted, has] = [claim.spec.resources?.requests, claim.status?.capacity];
-  if (!isSubject || compareQuantities(storageOf(has), storageOf(wanted)) >= 0) return ok(claim, 'Bound', message);
+  if (!isSubject || compareQuantities(storageOf(has), storageOf(wanted)) >= 0)
+    return ok(claim, 'Bound', message, data && { details: data.details });
   const [event] = yield* eventsOf(claim);
   const conditions = claim.status?.conditions ?? [];
   return (event?.reason?.includes('Failed') ? failing : waiting)(
@@ -122,7 +124,10 @@ function* provisioning(claim: PersistentVolumeClaim, provisioner: string, { nowM
   if (failure) {
     return failing(claim, 'ProvisioningFailed', `gets no volume from the provisioner ${provisioner}`, {
       details: present(failure.message),
-      next: 'Create the claim again with settings that this provisioner supports, or with another class.',
+      next:
+        provisioner === replicatedDriver
+          ? "Remove this cause; the provisioner keeps trying. Two nodes need DRBD and room: run 'trireme check host' on them."
+          : 'Create the claim again with settings that this provisioner supports, or with another class.',
     });
   }
   const isLate = nowMs - (parseTime(claim.metadata.creationTimestamp) ?? 0) > patienceMs;

@@ -2,7 +2,8 @@ import { getCondition, isConditionTrue, selectorOf } from '@trireme/api-machiner
 import { counted } from '@trireme/base';
 import { isNodeReady } from '@trireme/rules/nodes';
 import { isPodActive } from '@trireme/rules/pods';
-import { nodes, poddisruptionbudgets, pods } from '@trireme/schema/resources';
+import { isReplicated, onlyCopyOn } from '@trireme/rules/volumes';
+import { nodes, persistentvolumes, poddisruptionbudgets, pods } from '@trireme/schema/resources';
 import type { Node, PodTemplateSpec } from '@trireme/schema/types/core/v1';
 import { type Finding, failing, ok, waiting } from '../finding.ts';
 import { statusSigns } from '../general/status-signs.ts';
@@ -32,7 +33,7 @@ export function* explainNode(node: Node, { isSubject }: Inquiry): Reading<Findin
   );
   if (!node.spec?.unschedulable)
     return ok(node, 'Ready', 'is ready', { details: present(taints.length > 0 && `its taints: ${listed(taints)}`) });
-  const causes = isSubject ? yield* blockingBudgets(node) : [];
+  const causes = isSubject ? [...(yield* blockingBudgets(node)), ...(yield* lastCopies(node))] : [];
   if (causes.length > 0) return failing(node, 'DrainBlocked', 'is cordoned, and cannot be drained', { causes });
   return waiting(node, 'Cordoned', 'is cordoned, so it takes no new pods', {
     next: 'Uncordon the node when its maintenance is over.',
@@ -71,6 +72,15 @@ function notReady(node: Node): Finding {
       next: 'Check the machine, its network and its kubelet. If the machine is off for good, delete the Node, so that its pods are replaced.',
     },
   );
+}
+
+function* lastCopies({ metadata }: Node): Reading<readonly Finding[]> {
+  const volumes = ((yield* list(persistentvolumes)) ?? []).filter(isReplicated);
+  const allNodes = volumes.length > 0 && (yield* list(nodes));
+  return volumes.flatMap((volume) => {
+    const last = allNodes && onlyCopyOn(metadata.name, volume, allNodes);
+    return last ? failing(volume, 'LastGoodCopy', `needs this node: ${last.text}`, { next: last.remedy }) : [];
+  });
 }
 
 function* blockingBudgets(node: Node): Reading<readonly Finding[]> {

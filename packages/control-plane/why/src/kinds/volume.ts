@@ -1,11 +1,20 @@
 import { claimNamesOf } from '@trireme/rules/pods';
-import { isUsableOn, restoredReason, volumeReportOf } from '@trireme/rules/volumes';
+import {
+  claimOfVolume,
+  isReplicated,
+  isUsableOn,
+  nodeOfVolume,
+  nodesWithGoodCopy,
+  replicaHealth,
+  restoredReason,
+  volumeReportOf,
+} from '@trireme/rules/volumes';
 import { nodes, persistentvolumeclaims, persistentvolumes } from '@trireme/schema/resources';
 import type { PersistentVolume, PersistentVolumeClaim, Pod } from '@trireme/schema/types/core/v1';
 import { lastWarning } from '../events.ts';
 import { type Finding, failing, ok, waiting } from '../finding.ts';
 import { get, list, type Reading } from '../reads.ts';
-import { kubectlOn, present } from '../wording.ts';
+import { kubectlOn, listed, present } from '../wording.ts';
 
 export function* explainVolume(volume: PersistentVolume): Reading<Finding> {
   const { phase = 'Pending', message } = volume.status ?? {};
@@ -18,6 +27,7 @@ export function* explainVolume(volume: PersistentVolume): Reading<Finding> {
     });
   }
   if (phase === 'Released') return released(volume, waiting);
+  if (isReplicated(volume)) return yield* copiesReport(volume);
   if (nodeAffinity && (yield* list(nodes))?.every((node) => !isUsableOn(volume, node))) {
     const terms = (nodeAffinity.required?.nodeSelectorTerms ?? []).flatMap(
       ({ matchExpressions = [] }) => matchExpressions,
@@ -37,6 +47,31 @@ export function* explainVolume(volume: PersistentVolume): Reading<Finding> {
   );
 }
 
+function* copiesReport(volume: PersistentVolume): Reading<Finding> {
+  const allNodes = yield* list(nodes);
+  const health = allNodes && replicaHealth(volume, allNodes);
+  if (!health) return waiting(volume, 'CopiesUnknown', 'has copies whose nodes cannot be read');
+  const { state, copies, problem } = health;
+  if (state === 'deleting') return waiting(volume, 'CopiesDeleted', 'has no copies any more');
+  const details = copies.map(({ node, text }) => `the copy on ${node} is ${text}`);
+  if (!problem) return ok(volume, 'Replicated', 'has two good copies', { details });
+  const extras = { next: problem.remedy };
+  if (state === 'unavailable') return failing(volume, 'NoGoodCopy', problem.text, extras);
+  return waiting(volume, state === 'creating' ? 'CreatingCopies' : 'OneGoodCopy', problem.text, extras);
+}
+
+/** A finding if the data of a built-in class is only on these cordoned nodes. */
+export function dataOnCordoned(volume: PersistentVolume, cordoned: readonly string[]): readonly Finding[] {
+  const holders = present(nodeOfVolume(volume), ...nodesWithGoodCopy(volume));
+  if (holders.length === 0 || !holders.every((node) => cordoned.includes(node))) return [];
+  return [
+    failing(volume, 'DataOnCordonedNode', `has its data only on the cordoned ${listed(holders)}`, {
+      next: `Uncordon ${holders.join(' or ')}, or move the data to another node.`,
+      command: `trireme volume move ${claimOfVolume(volume)} --to NODE`,
+    }),
+  ];
+}
+
 /** The report of a node about the directory of a volume of the built-in provisioner. */
 function dataReport(volume: PersistentVolume): Finding | undefined {
   const report = volumeReportOf(volume);
@@ -49,7 +84,8 @@ function dataReport(volume: PersistentVolume): Finding | undefined {
 
 export function* dataReportOfClaim({ spec: { volumeName } }: PersistentVolumeClaim): Reading<Finding | undefined> {
   const volume = volumeName ? yield* get(persistentvolumes, volumeName) : undefined;
-  return volume && volume !== 'absent' ? dataReport(volume) : undefined;
+  if (typeof volume !== 'object') return undefined;
+  return isReplicated(volume) ? yield* copiesReport(volume) : dataReport(volume);
 }
 
 /** The volumes that keep a pod waiting for their data. */
@@ -58,7 +94,7 @@ export function* volumesWithoutData(pod: Pod): Reading<readonly Finding[]> {
   for (const name of claimNamesOf(pod)) {
     const claim = yield* get(persistentvolumeclaims, name, pod.metadata.namespace);
     const finding = claim && claim !== 'absent' ? yield* dataReportOfClaim(claim) : undefined;
-    if (finding?.state === 'failing') causes.push(finding);
+    if (finding?.state === 'failing' || finding?.reason === 'CreatingCopies') causes.push(finding);
   }
   return causes;
 }

@@ -18,6 +18,7 @@ import { lastWarning } from '../events.ts';
 import { type Finding, failing, type RefusedNode, waiting } from '../finding.ts';
 import { followName, type Inquiry } from '../inquiry.ts';
 import { deviceShortage } from '../kinds/device-claim.ts';
+import { dataOnCordoned } from '../kinds/volume.ts';
 import { collect, get, list, type Reading } from '../reads.ts';
 import { listed, present } from '../wording.ts';
 import { adviceFor } from './refusals.ts';
@@ -123,13 +124,17 @@ function* closedDomains(pod: Pod, refusals: readonly RefusedNode[]): Reading<rea
   });
 }
 
-/** The bound volumes of the pod that no node can use. */
+/** The bound volumes of the pod that keep it from the other nodes. */
 function strandedVolumes(pod: Pod, refusals: readonly RefusedNode[], inquiry: Inquiry): Reading<readonly Finding[]> {
   const names = refusals.some(({ filter }) => filter === 'VolumeBinding') ? claimNamesOf(pod) : [];
+  const cordoned = refusals.flatMap(({ node, filter }) => (filter === 'NodeUnschedulable' ? node : []));
   return collect(names, function* (name) {
     const claim = yield* get(persistentvolumeclaims, name, pod.metadata.namespace);
     const volumeName = typeof claim === 'object' && claim.spec.volumeName;
-    return volumeName ? yield* followName(inquiry, persistentvolumes, volumeName) : [];
+    if (!volumeName) return [];
+    const own = yield* followName(inquiry, persistentvolumes, volumeName);
+    const volume = yield* get(persistentvolumes, volumeName);
+    return own.length > 0 || typeof volume !== 'object' ? own : dataOnCordoned(volume, cordoned);
   });
 }
 

@@ -27,7 +27,7 @@ export const storageCases: Readonly<Record<string, Case>> = {
   'missing storage class': {
     objects: [claim({ storageClassName: 'gp2' }), pod({}, withClaim)],
     chain: 'VolumesPending > Unbound > NotFound',
-    says: 'existing classes: lvm, standard',
+    says: 'existing classes: lvm, replicated, standard',
   },
   'missing driver': {
     objects: [
