@@ -1,3 +1,4 @@
+import type { ReplicaHealth } from '@trireme/rules/volumes';
 import { type Change, type Goal, isOlder, type PartState, type Role, versionText } from '@trireme/upgrade-api';
 
 /** A member or a node. */
@@ -25,6 +26,8 @@ export interface ClusterView {
   readonly parts: readonly Part[];
   /** The names of the nodes of other kubelets. They are no parts. */
   readonly foreignNodes?: readonly string[];
+  /** The replicated volumes, or why they cannot be read. Absent on a machine with only a node, which may not read them. */
+  readonly volumes?: readonly (ReplicaHealth & { readonly name: string })[] | string;
   /** The oldest release that reads the cluster's data. Absent: all do. */
   readonly format?: string | undefined;
   /** True if the members that answer use their newest format. */
@@ -131,6 +134,35 @@ export function healthProblem(view: ClusterView, version?: string): string | und
   return stopping.map(problemText).join(', ') + remedy;
 }
 
+/** Says which copy the next restart must wait for. A volume counts only if the view has the nodes of two copies. */
+export function copiesProblem({ volumes = [], parts }: ClusterView): string | undefined {
+  if (typeof volumes === 'string') return `the replicated volumes cannot be read (${volumes})`;
+  const nodes = new Set(parts.flatMap(({ role, name }) => (role === 'node' ? name : [])));
+  const weak = volumes.find(
+    ({ state, problem, copies }) =>
+      problem && state !== 'creating' && copies.filter(({ node }) => nodes.has(node)).length > 1,
+  );
+  return weak && `the volume ${weak.name} ${weak.problem?.text}`;
+}
+
+/** Says why no part may go to one of these versions. */
+function volumesObstacle({ volumes }: ClusterView, versions: readonly (string | undefined)[]): string | undefined {
+  const names = typeof volumes === 'object' ? volumes.map(({ name }) => name) : [];
+  if (names.length === 0 || !versions.some((version) => isOlder(version, '0.4.0'))) return undefined;
+  return `releases before 0.4 cannot run replicated volumes, and the cluster has ${names.length}, such as ${names[0]}. Delete each, or move it: ./trireme volume move NAMESPACE/NAME --class standard`;
+}
+
+/** Says why a rollback that the operator asks for must not begin. */
+export function rollbackObstacle(
+  view: ClusterView,
+  goal: Goal,
+  version: string,
+  todo: readonly Part[],
+): string | undefined {
+  const former = todo.map((part) => changeTo(part, version)?.from);
+  return revertObstacle(view, version, todo) ?? volumesObstacle(view, former) ?? downtimeObstacle(view, goal, todo);
+}
+
 /** The id of the part that stands for all nodes while they cannot be listed. */
 export const unlistedNodes = 'nodes';
 
@@ -172,7 +204,7 @@ export function upgradeObstacle(
     : todo.length > 0;
   if (elsewhere && isTooEarly)
     return `followers come first, then the leader, then nodes. ${nextMachineText(elsewhere)}`;
-  return downtimeObstacle(view, goal, todo);
+  return volumesObstacle(view, [version]) ?? downtimeObstacle(view, goal, todo);
 }
 
 export function readsFormat({ format }: ClusterView, version: string | undefined): boolean {
@@ -190,7 +222,7 @@ export function revertObstacle(view: ClusterView, version: string, todo: readonl
   return undefined;
 }
 
-export function downtimeObstacle({ parts }: ClusterView, goal: Goal, todo: readonly Part[]): string | undefined {
+function downtimeObstacle({ parts }: ClusterView, goal: Goal, todo: readonly Part[]): string | undefined {
   const voters = parts.filter(({ isVoter }) => isVoter).length;
   if (voters >= 3 || goal.allowsDowntime || !todo.some(({ isVoter, problem }) => isVoter && !problem)) return undefined;
   return `with fewer than three members, the API stops while one restarts. Pods keep running. To accept that, add --allow-downtime`;

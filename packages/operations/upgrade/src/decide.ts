@@ -2,7 +2,7 @@ import { type Goal, type Order, versionText } from '@trireme/upgrade-api';
 import {
   type ClusterView,
   changeTo,
-  downtimeObstacle,
+  copiesProblem,
   healthProblem,
   labelOf,
   lastTarget,
@@ -18,6 +18,7 @@ import {
   reachesOnlyThisMachine,
   readsFormat,
   revertObstacle,
+  rollbackObstacle,
   upgradeObstacle,
   withoutNodes,
 } from './cluster-view.ts';
@@ -44,6 +45,8 @@ export interface Run {
   /** The error of the last action, which the driver adds. */
   readonly error?: string | undefined;
   readonly waitingSinceMs?: number | undefined;
+  /** The state of the volume that the run waits for, and since when it waits. */
+  readonly awaited?: { readonly problem: string; readonly sinceMs: number } | undefined;
 }
 
 export const firstRun: Run = { prepared: [], orders: 0, lostOrders: 0 };
@@ -92,7 +95,7 @@ function goForward(moment: Moment, version: string): Decision {
   const patienceMs = moment.run.orders > 0 || goal.replaces ? goal.timeoutMs : firstPatienceMs;
   if (problem) return waitUpTo(moment, patienceMs) ?? fail(moment.run, version, problem);
   const isLocalOnly = moment.run.isLocalOnly ?? reachesOnlyThisMachine(view);
-  const run: Run = { ...moment.run, isLocalOnly, waitingSinceMs: undefined };
+  const run: Run = { ...moment.run, isLocalOnly, waitingSinceMs: undefined, awaited: undefined };
   const todo = partsToUpgrade(view, goal, version, isLocalOnly);
   const [next] = todo;
   if (!next) return finish(run, true, doneText(view, goal, version));
@@ -102,6 +105,8 @@ function goForward(moment: Moment, version: string): Decision {
   if (run.hasBackup && !run.hasSwitched && run.error) return fail(run, version, run.error);
   if (newNodeJs(next, goal) && run.withNodeJs?.includes(next.id))
     return finish(run, false, keptNodeJsText(version, `${labelOf(next)} has restarted with its former Node.js`));
+  const copies = copiesProblem(view);
+  if (copies) return waitForCopies(moment, run, copies);
   // A part that only repeats its checks has its program, and must keep the recorded way back.
   const unprepared = todo.find(
     (part) => !run.prepared.includes(part.id) && (part.version !== version || newNodeJs(part, goal)),
@@ -113,6 +118,21 @@ function goForward(moment: Moment, version: string): Decision {
   return (
     handOver(run, view, next) ?? giveOrder({ ...moment, run: { ...run, hasSwitched: true } }, next, 'switch', version)
   );
+}
+
+/** Does not go back when the time is over, because that would restart the nodes of the copies too. */
+function waitForCopies({ goal, run: { awaited }, nowMs }: Moment, run: Run, problem: string): Decision {
+  const sinceMs = awaited?.sinceMs ?? nowMs;
+  if (nowMs - sinceMs < goal.timeoutMs)
+    return {
+      run: { ...run, awaited: { problem, sinceMs } },
+      action: wait,
+      ...(awaited?.problem !== problem && { text: `Waiting: ${problem}` }),
+    };
+  const state = run.hasSwitched ? 'The upgrade has paused' : 'Nothing was restarted';
+  const remedy =
+    'See ./trireme status, and run the command again: later, with a longer --timeout, or with --skip-node for the node of a copy';
+  return finish(run, false, `${state}: ${problem}. ${remedy}`);
 }
 
 function beginRollback(moment: Moment): Decision {
@@ -129,7 +149,7 @@ function beginRollback(moment: Moment): Decision {
       'Nothing was changed: no member or node that answers has an earlier version to go back to',
     );
   const todo = partsToRevert(view, leaves, false);
-  const obstacle = revertObstacle(view, leaves, todo) ?? downtimeObstacle(view, goal, todo);
+  const obstacle = rollbackObstacle(view, goal, leaves, todo);
   return obstacle
     ? finish(run, false, `Nothing was changed: ${obstacle}`)
     : goBack({ ...moment, run: { ...run, leaves, isLocalOnly: view.isLocalOnly ?? false } }, leaves);

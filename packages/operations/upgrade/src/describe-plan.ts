@@ -2,7 +2,7 @@ import { type Goal, isOlder, versionText } from '@trireme/upgrade-api';
 import {
   type ClusterView,
   changeTo,
-  downtimeObstacle,
+  copiesProblem,
   healthProblem,
   labelOf,
   lastTarget,
@@ -12,7 +12,7 @@ import {
   partsToRevert,
   partsToUpgrade,
   reachesOnlyThisMachine,
-  revertObstacle,
+  rollbackObstacle,
   upgradeObstacle,
   withoutNodes,
 } from './cluster-view.ts';
@@ -44,15 +44,23 @@ export function describePlan(goal: Goal, whole: ClusterView): PlanDescription {
       : []),
     ...(elsewhere ? [nextMachineText(elsewhere)] : []),
   ];
-  return { steps, obstacle: healthProblem(view, version) ?? upgradeObstacle(view, goal, version, todo) };
+  return {
+    steps,
+    obstacle:
+      healthProblem(view, version) ?? upgradeObstacle(view, goal, version, todo) ?? (first && copiesProblem(view)),
+  };
 }
 
 /** What the release that a rollback returns to does differently without saying so. */
 export function rollbackCaution(view: ClusterView): string | undefined {
   const version = lastTarget(view) ?? '';
   const reverted = partsToRevert(view, version, false);
+  const unchecked =
+    typeof view.volumes === 'object'
+      ? ''
+      : '. It cannot run replicated volumes, and this command could not check whether there are any';
   return !isOlder(version, '0.4.0') && reverted.some((part) => isOlder(changeTo(part, version)?.from, '0.4.0'))
-    ? 'Warning: 0.3 makes copies only if each server has the flag --backup-repository, and not after backup rotate-key. Check afterwards: ./trireme backup list'
+    ? `Warning: 0.3 makes copies only if each server has the flag --backup-repository, and not after backup rotate-key. Check afterwards: ./trireme backup list${unchecked}`
     : undefined;
 }
 
@@ -62,5 +70,5 @@ function describeRollback(goal: Goal, view: ClusterView): PlanDescription {
   const steps = todo.map(
     (part) => `Restart and check ${labelOf(part)}: ${version} -> ${versionText(changeTo(part, version)?.from)}`,
   );
-  return { steps, obstacle: revertObstacle(view, version, todo) ?? downtimeObstacle(view, goal, todo) };
+  return { steps, obstacle: rollbackObstacle(view, goal, version, todo) };
 }

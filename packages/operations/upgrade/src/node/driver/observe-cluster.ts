@@ -5,7 +5,8 @@ import { requestJson } from '@trireme/client';
 import { probe } from '@trireme/membership/node';
 import type { HttpTransport } from '@trireme/ports';
 import { isNodeReady } from '@trireme/rules/nodes';
-import type { Node } from '@trireme/schema/types/core/v1';
+import { claimOfVolume, replicaHealth, replicatedDriver } from '@trireme/rules/volumes';
+import type { Node, PersistentVolume } from '@trireme/schema/types/core/v1';
 import { connect, createMemberSurvey, type SurveyedMember, type Target } from '@trireme/target';
 import {
   isForeignNode,
@@ -90,6 +91,7 @@ export function observeCluster(target: Target, skipped: readonly string[] = []):
       return {
         parts: await Promise.all([...members.map(partOfMember), ...nodes.parts].map(withState)),
         foreignNodes: nodes.foreign,
+        volumes: nodes.objects ? await listVolumes(api(), nodes.objects) : 'the nodes are unknown',
         format: reports.map(({ format }) => format).find(Boolean),
         isFinalized: reports.length > 0 && reports.every(({ isFinalized }) => isFinalized),
       };
@@ -179,6 +181,8 @@ function partOfMember({ id, name, url, isLearner, report }: SurveyedMember): Par
 interface ListedNodes {
   readonly parts: readonly Part[];
   readonly foreign: readonly string[];
+  /** Absent if the last list has failed. */
+  readonly objects?: readonly Node[];
 }
 
 const noNodes: ListedNodes = { parts: [], foreign: [] };
@@ -188,6 +192,7 @@ async function listNodes(transport: HttpTransport, before: ListedNodes): Promise
   try {
     const { items } = await requestJson<{ readonly items: readonly Node[] }>(transport, timed('GET', '/api/v1/nodes'));
     return {
+      objects: items,
       parts: items.filter((node) => !isForeignNode(node)).map(partOfNode),
       foreign: items.filter(isForeignNode).map(({ metadata }) => metadata.name ?? ''),
     };
@@ -195,10 +200,21 @@ async function listNodes(transport: HttpTransport, before: ListedNodes): Promise
     const unknown: Part = { id: unlistedNodes, role: 'node', name: 'list', address: '', isLocal: false };
     const problem = `cannot be read (${messageOf(error)})`;
     return {
-      ...before,
+      foreign: before.foreign,
       parts: (before.parts.length > 0 ? before.parts : [unknown]).map((part) => ({ ...part, problem })),
     };
   }
+}
+
+function listVolumes(transport: HttpTransport, nodes: readonly Node[]): Promise<NonNullable<ClusterView['volumes']>> {
+  const request = timed('GET', `/api/v1/persistentvolumes?labelSelector=${replicatedDriver}`);
+  const judged = (volume: PersistentVolume) => {
+    const health = replicaHealth(volume, nodes);
+    return health ? { ...health, name: volume.spec.claimRef ? claimOfVolume(volume) : volume.metadata.name } : [];
+  };
+  return requestJson<{ readonly items: readonly PersistentVolume[] }>(transport, request)
+    .then(({ items }) => items.flatMap(judged))
+    .catch(messageOf);
 }
 
 function partOfNode(node: Node): Part {
