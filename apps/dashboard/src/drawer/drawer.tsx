@@ -30,6 +30,7 @@ import { Logs } from './logs.tsx';
 import { Relations } from './relations.tsx';
 import { Why } from './why.tsx';
 
+const Copies = lazy(async () => (await import('./copies.tsx')).Copies);
 const Usage = lazy(async () => (await import('./usage.tsx')).Usage);
 const Yaml = lazy(async () => (await import('./yaml.tsx')).Yaml);
 
@@ -123,6 +124,7 @@ function OpenObject({ kind, target }: { readonly kind: Kind; readonly target: Ta
         {explanation && explanation.state !== 'ok' && (
           <Why explanation={explanation}>{hasHistory.value && <LastChange kind={kind} object={object} />}</Why>
         )}
+        {['persistentvolumes', 'persistentvolumeclaims'].includes(kind.key) && <Copies object={object} />}
         <Relations object={object} />
         <Data object={object} />
         <ContainerList object={object} />

@@ -2,10 +2,11 @@ import { describeMissing, machineNetwork, openPorts, portText } from '@trireme/a
 import { parseAddress, runCommand } from '@trireme/adapter-system';
 import type { Progress } from '@trireme/adapter-terminal';
 import type { AgentOptions } from '@trireme/agent';
-import { CodedError, parseIp } from '@trireme/base';
+import { CodedError, messageOf, parseIp } from '@trireme/base';
+import { drbdProblem } from '@trireme/replication/linux';
 import { memberAddresses, type ServerOptions } from '@trireme/server';
 import { formatFindings } from './host-check/finding.ts';
-import { type HostNeeds, portsOfRoles } from './host-check/host-needs.ts';
+import { type HostNeeds, portsOfCopies, portsOfRoles } from './host-check/host-needs.ts';
 import { checkHost } from './host-check/judge-machine.ts';
 import { checkContainerHost, installPackages } from './host-check/system-packages.ts';
 import { partIn } from './machine-parts.ts';
@@ -45,7 +46,13 @@ export async function prepareHost(
     return found.filter(({ check }) => check !== 'firewall' || !opensPorts);
   });
   if (warnings.length > 0) progress.line(formatFindings(warnings));
-  const opened = opensPorts ? await openPorts(needs.ports.filter((port) => port.public)) : undefined;
+  if (!opensPorts) return;
+  // A thousand ports stay closed on a machine that cannot use them.
+  const hasDrbd = needs.node && (await drbdProblem().catch(messageOf)) === undefined;
+  const opened = await openPorts([
+    ...needs.ports.filter((port) => port.public),
+    ...(hasDrbd ? portsOfCopies(needs) : []),
+  ]);
   if (opened) progress.line(`  Opened in ${opened.firewall}: ${opened.ports.map(portText).join(', ')}`);
 }
 

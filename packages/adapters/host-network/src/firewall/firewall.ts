@@ -1,5 +1,7 @@
 export interface FirewallPort {
   readonly port: number;
+  /** For a range that begins at `port`. */
+  readonly lastPort?: number;
   readonly protocol: 'tcp' | 'udp';
 }
 
@@ -18,9 +20,14 @@ export type Firewall =
 
 export const allPorts: PortRange = { first: 1, last: 65_535 };
 
-/** '6443/tcp' */
-export function portText({ port, protocol }: FirewallPort): string {
-  return `${port}/${protocol}`;
+/** '6443/tcp', '17000-17999/tcp' */
+export function portText({ port, lastPort, protocol }: FirewallPort): string {
+  return `${port}${lastPort ? `-${lastPort}` : ''}/${protocol}`;
+}
+
+/** '6443', '17000:17999' */
+export function ufwPorts({ port, lastPort }: FirewallPort): string {
+  return lastPort ? `${port}:${lastPort}` : String(port);
 }
 
 /** Parses ports as both firewalls print them: '22', '80,443/tcp', '6000:6007/udp', '6000-6007/udp'. Other texts give none. */
@@ -34,8 +41,10 @@ export function parsePorts(text: string): readonly PortRange[] {
 
 export function closedPorts<Port extends FirewallPort>({ allowed }: Firewall, ports: readonly Port[]): readonly Port[] {
   return ports.filter(
-    ({ port, protocol }) =>
-      !allowed.some((range) => range.first <= port && port <= range.last && (range.protocol ?? protocol) === protocol),
+    ({ port, lastPort = port, protocol }) =>
+      !allowed.some(
+        (range) => range.first <= port && lastPort <= range.last && (range.protocol ?? protocol) === protocol,
+      ),
   );
 }
 
@@ -46,6 +55,6 @@ export function openingCommand(firewall: Firewall, ports: readonly FirewallPort[
     return `firewall-cmd --permanent --zone=${firewall.zone} ${flags} && firewall-cmd --reload`;
   }
   return [...Map.groupBy(ports, ({ protocol }) => protocol)]
-    .map(([protocol, group]) => `ufw allow ${group.map(({ port }) => port).join(',')}/${protocol}`)
+    .map(([protocol, group]) => `ufw allow ${group.map(ufwPorts).join(',')}/${protocol}`)
     .join(' && ');
 }

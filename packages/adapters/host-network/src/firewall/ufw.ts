@@ -1,6 +1,6 @@
 import { mustRun, runCommand } from '@trireme/adapter-system';
 import { CodedError } from '@trireme/base';
-import { allPorts, type Firewall, type FirewallPort, type PortRange, parsePorts, portText } from './firewall.ts';
+import { allPorts, type Firewall, type FirewallPort, type PortRange, parsePorts, ufwPorts } from './firewall.ts';
 
 /** Undefined if ufw is not installed or not active. */
 export async function readUfw(): Promise<Firewall | undefined> {
@@ -21,7 +21,7 @@ function parseUfwStatus(status: string): readonly PortRange[] {
 }
 
 export async function openUfwPorts(ports: readonly FirewallPort[]): Promise<void> {
-  for (const port of ports) await mustRun('ufw', ['allow', portText(port), 'comment', 'trireme']);
+  for (const port of ports) await mustRun('ufw', ['allow', `${ufwPorts(port)}/${port.protocol}`, 'comment', 'trireme']);
 }
 
 /** Also works while ufw is not active. */

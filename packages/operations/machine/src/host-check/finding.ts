@@ -7,6 +7,7 @@ export type CheckName =
   | 'packages'
   | 'ports'
   | 'firewall'
+  | 'replicas'
   | 'swap'
   | 'docker'
   | 'selinux'

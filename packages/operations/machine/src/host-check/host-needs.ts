@@ -1,4 +1,5 @@
 import type { FirewallPort } from '@trireme/adapter-host-network';
+import { replicaPorts } from '@trireme/rules/volumes';
 import { wireGuard } from '@trireme/service-proxy';
 
 export interface NeededPort extends FirewallPort {
@@ -48,4 +49,9 @@ export function portsOfRoles(
     { ...tcp, port: 10256, public: false, use: 'the service proxy' },
   ];
   return [...(roles.server ? server : []), ...(roles.node ? node : [])];
+}
+
+/** The further ports of a machine with DRBD. WireGuard carries that traffic inside its own port. */
+export function portsOfCopies({ node, wireguard }: HostNeeds): readonly FirewallPort[] {
+  return node && !wireguard ? [{ port: replicaPorts.first, lastPort: replicaPorts.last, protocol: 'tcp' }] : [];
 }

@@ -4,7 +4,7 @@ import { formatBytes } from '@trireme/adapter-terminal';
 import { cidrsOverlap, getOwn, parseCidr, splitRanges } from '@trireme/base';
 import { wireGuard } from '@trireme/service-proxy';
 import type { CheckName, Finding } from './finding.ts';
-import type { HostNeeds } from './host-needs.ts';
+import { type HostNeeds, portsOfCopies } from './host-needs.ts';
 import type { KernelFeature, Listener, Measurements } from './measure-machine.ts';
 import { measureMachine } from './measure-machine.ts';
 
@@ -24,6 +24,8 @@ const judges: readonly (readonly [CheckName, 'node' | 'all', Judge])[] = [
   ['packages', 'node', judgePackages],
   ['ports', 'all', judgePorts],
   ['firewall', 'all', judgeFirewall],
+  ['firewall', 'node', judgePortsOfCopies],
+  ['replicas', 'node', judgeDrbd],
   ['swap', 'node', judgeSwap],
   ['docker', 'node', judgeDocker],
   ['selinux', 'node', judgeSelinux],
@@ -149,6 +151,23 @@ function judgeFirewall({ firewall }: Measurements, { ports }: HostNeeds): Result
     `${firewall.name} has no rule that lets other machines reach ${closed.map(portText).join(', ')}`,
     openingCommand(firewall, closed),
   );
+}
+
+function judgePortsOfCopies({ firewall, drbd }: Measurements, needs: HostNeeds): readonly Result[] {
+  if (!drbd || drbd.problem !== undefined || !('allowed' in firewall)) return [];
+  return closedPorts(firewall, portsOfCopies(needs)).map((ports) =>
+    warning(
+      `${firewall.name} has no rule for ${portText(ports)}, which replicated volumes need`,
+      openingCommand(firewall, [ports]),
+    ),
+  );
+}
+
+/** Most clusters need no DRBD, so its absence is not even a warning. */
+function judgeDrbd({ drbd }: Measurements): Result {
+  if (!drbd) return unknown('trying DRBD needs root');
+  if (drbd.problem === undefined) return ok('DRBD works, so this machine can hold copies of replicated volumes');
+  return ok(`optional: this machine can hold no copies of replicated volumes, as ${drbd.problem}`);
 }
 
 function judgeSwap({ swap, host, kernelRelease }: Measurements): Result {

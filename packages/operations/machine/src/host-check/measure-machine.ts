@@ -7,6 +7,7 @@ import { type Firewall, type FirewallPort, readFirewall } from '@trireme/adapter
 import { runCommand } from '@trireme/adapter-system';
 import { messageOf } from '@trireme/base';
 import { podBridge } from '@trireme/ports';
+import { drbdProblem } from '@trireme/replication/linux';
 import type { HostNeeds } from './host-needs.ts';
 
 export type KernelFeature = 'bridge' | 'veth' | 'vxlan' | 'wireguard' | 'nf_tables' | 'br_netfilter';
@@ -25,6 +26,8 @@ export interface Measurements {
   readonly kernel: Partial<Record<KernelFeature, boolean>>;
   /** Which of wg and wireguard-go are installed. Measured only for a node that needs WireGuard. */
   readonly wireGuardPrograms?: readonly string[];
+  /** `problem`: why the machine can hold no copies of replicated volumes. */
+  readonly drbd: { readonly problem?: string | undefined } | undefined;
   readonly listeners: readonly Listener[] | undefined;
   readonly firewall: Firewall | { readonly name: 'none' } | { readonly name: 'unknown'; readonly why: string };
   /** The devices and files in use. */
@@ -38,7 +41,7 @@ export interface Measurements {
   readonly routes: readonly { readonly range: string; readonly device: string }[] | undefined;
 }
 
-export async function measureMachine({ dataDir, wireguard = false }: HostNeeds): Promise<Measurements> {
+export async function measureMachine({ node, dataDir, wireguard = false }: HostNeeds): Promise<Measurements> {
   const host = await detectHost();
   const [kernel, listeners, firewall, swaps, forward, clock, disk, routes] = await Promise.all([
     tryKernel(host, wireguard),
@@ -58,6 +61,7 @@ export async function measureMachine({ dataDir, wireguard = false }: HostNeeds):
     kernelRelease: release(),
     kernel,
     ...(wireguard && { wireGuardPrograms: await installed('wg', 'wireguard-go') }),
+    drbd: node && host.root ? { problem: await drbdProblem().catch(messageOf) } : undefined,
     listeners,
     firewall,
     swap: swaps?.match(/^\/\S+/gm) ?? (swaps === undefined ? undefined : []),

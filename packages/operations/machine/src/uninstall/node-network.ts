@@ -2,11 +2,12 @@ import { createNftables, createRoutes, forgetTraffic } from '@trireme/adapter-ho
 import { mustRun, runCommand } from '@trireme/adapter-system';
 import { cidrsOverlap, ipFamilyOf, parseCidr, splitRanges } from '@trireme/base';
 import { podBridge, silentLogger } from '@trireme/ports';
+import { replicationTable } from '@trireme/replication/linux';
 import { networkPolicyTable, nftFamily, tunnelDevices, tunnelTable, wireGuard } from '@trireme/service-proxy';
 import type { InstalledNode } from './find-installation.ts';
 
 const deps = { logger: silentLogger };
-const ownTables = ['trireme', networkPolicyTable, tunnelTable, wireGuard.table];
+const ownTables = ['trireme', networkPolicyTable, tunnelTable, wireGuard.table, replicationTable];
 
 /** Something that a node has added to the machine's network. */
 export interface NetworkItem {

@@ -26,10 +26,12 @@ import { createProgress, type Progress } from '@trireme/adapter-terminal';
 import { readNodeIdentity } from '@trireme/agent';
 import { CodedError, messageOf } from '@trireme/base';
 import { readMemberRecord, writeNextStart } from '@trireme/membership/node';
+import { releaseDevices } from '@trireme/replication/linux';
 import type { FlagReader, UninstallOptions } from '../setup-request.ts';
 import { findInstallation, type Installation } from './find-installation.ts';
 import { type Departure, leaveCluster, readStanding, type Standing } from './leave-cluster.ts';
 import { networkItems, removeNodeNetwork } from './node-network.ts';
+import { findCopies } from './own-copies.ts';
 import { dataPaths, programPaths, removeEmptyParents, removePaths } from './own-files.ts';
 import { endChildren, stopPart, stopPods } from './stop-parts.ts';
 
@@ -57,6 +59,8 @@ export async function runUninstall(flags: FlagReader, options: UninstallOptions)
   const name = readMemberRecord(server.dataDir)?.clusterName ?? identities[0]?.clusterName;
   if (name) progress.line(`Using the cluster ${name}${endpoints[0] ? ` at ${endpoints[0]}` : ''} (from this machine).`);
   const standing: Standing = isCopy() ? { type: 'no-member' } : await readStanding(server, endpoints);
+  const copies = nodes.flatMap(({ paths }) => findCopies(paths));
+  for (const { text } of copies) progress.line(text);
   const deletesData = await decideOnData(installation, standing, options);
   const failures: string[] = [];
   const departure = await takeDown(progress, installation, standing, failures);
@@ -73,11 +77,13 @@ export async function runUninstall(flags: FlagReader, options: UninstallOptions)
   await progress.stage('remove the program', () => removePaths(programPaths()));
   removeEmptyParents(installation);
   const how = options.keepData ? '' : ' To delete it, run from a checkout or the npm package: trireme uninstall --yes';
+  const inLvm = copies.flatMap(({ logicalVolumes }) => logicalVolumes).join(' ');
   progress.line(
     deletesData || kept === ''
-      ? 'Trireme is removed, with all its data.'
+      ? `Trireme is removed, with all its data${inLvm && ' outside of LVM'}.`
       : `Trireme is removed. Its data is kept in ${kept}.${how}`,
   );
+  if (inLvm) progress.line(`The logical volumes of its copies are kept. To delete them: lvremove ${inLvm}`);
 }
 
 /** The member and the node of a copied disk belong to the original machine, and must stay in the cluster. */
@@ -123,6 +129,8 @@ async function takeDown(
     for (const { paths } of real)
       await stopPods(time, paths).catch((error) => note(`pods are killed: ${messageOf(error)}`));
     await attempt(endChildren(time, 'agent', agent.dataDir));
+    // A pod on a frozen volume cannot be killed. A device that is still busy gets a second attempt below.
+    if (real.length > 0) await attempt(releaseDevices());
   });
   const departure = await leaveCluster(time, server, standing, isCopy() ? [] : nodes.map(({ paths }) => paths.node));
   await progress.stage('remove services, containers and rules', async () => {
@@ -132,6 +140,7 @@ async function takeDown(
     for (const part of parts) removeResumeUnit(part);
     if (hasSystemd()) systemctl('daemon-reload');
     for (const { paths } of nodes) await attempt(removeNode(paths));
+    if (real.length > 0) await attempt(releaseDevices().then((problems) => failures.push(...problems)));
     for (const node of real) await attempt(removeNodeNetwork(node));
     await attempt(closePorts());
   });
