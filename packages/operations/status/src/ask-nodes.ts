@@ -7,6 +7,7 @@ import { isForeignNode, versionOfKubelet, versionText } from '@trireme/upgrade-a
 import { claimStatusesOf, type NodeCopies, nodeCopiesOf } from './claim-status.ts';
 import type { ClusterFacts, NodeStatus } from './cluster-status.ts';
 import { jsonOf, measure, patientTimeoutMs } from './measure.ts';
+import { replicatedStatusesOf } from './replicated-status.ts';
 import { parseScrape } from './scrape.ts';
 
 const kubeletsAtOnce = 16;
@@ -15,7 +16,7 @@ const kubeletsAtOnce = 16;
 export async function askNodes(
   transport: HttpTransport,
   expected: readonly string[] = [],
-): Promise<Pick<ClusterFacts, 'nodes' | 'nodesProblem' | 'podsProblem' | 'claims' | 'lostClaims' | 'claimsProblem'>> {
+): Promise<Pick<ClusterFacts, 'nodes' | 'nodesProblem' | 'podsProblem' | 'claims' | 'lostClaims' | 'replicated' | 'claimsProblem'>> {
   const [listed, podList, volumeList, claimList] = await Promise.all([
     measure(transport, '/api/v1/nodes', patientTimeoutMs),
     measure(transport, '/api/v1/pods', patientTimeoutMs),
@@ -60,10 +61,14 @@ export async function askNodes(
       status?.phase === 'Lost' ? { name: `${metadata.namespace}/${metadata.name}`, volume: spec.volumeName ?? '' } : [],
     ),
     claimsProblem: volumes && claims ? undefined : (volumeList.problem ?? claimList.problem ?? 'the answer is no list'),
+    replicated: volumes && items && replicatedStatusesOf(volumes, items),
   };
 }
 
-type KubeletFacts = Pick<NodeStatus, 'clockOffsetMs' | 'certificateExpiresMs' | 'strayVolumes' | 'problem'> & {
+type KubeletFacts = Pick<
+  NodeStatus,
+  'clockOffsetMs' | 'certificateExpiresMs' | 'strayVolumes' | 'strayCopies' | 'problem'
+> & {
   readonly copies?: NodeCopies;
 };
 
@@ -88,8 +93,10 @@ async function askKubelet(transport: HttpTransport, name: string): Promise<Kubel
   const shownMs = value('trireme_node_time_seconds', 1000);
   const leftMs = value('kubelet_certificate_manager_client_ttl_seconds', 1000);
   const strayVolumes = scrape.all('trireme_volume_stray').flatMap(({ labels }) => labels.path ?? []);
+  const strayCopies = scrape.all('trireme_replicated_stray').flatMap(({ labels }) => labels.path ?? []);
   return {
     ...(strayVolumes.length > 0 && { strayVolumes }),
+    ...(strayCopies.length > 0 && { strayCopies }),
     clockOffsetMs: shownMs === undefined ? undefined : Math.round(clockOffset(shownMs, answer)),
     certificateExpiresMs: leftMs === undefined ? undefined : Math.round(answer.receivedMs + leftMs),
     copies: nodeCopiesOf(scrape),

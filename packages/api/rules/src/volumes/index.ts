@@ -24,6 +24,8 @@ export {
   sizeEnforcedCondition,
   volumesDirectoryAnnotation,
 } from './local-path.ts';
+export { type OnlyCopy, onlyCopyOn } from './only-copy.ts';
+export { type CopyHealth, claimOfVolume, type ReplicaHealth, replicaHealth } from './replica-health.ts';
 export {
   placementProblem,
   placeReplica,
@@ -53,6 +55,7 @@ export {
   type Replicas,
   replicaConditions,
   replicaPorts,
+  replicasAnnotation,
   replicasOf,
   replicatedDriver,
   withForcedCopy,
