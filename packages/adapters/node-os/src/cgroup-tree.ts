@@ -79,7 +79,29 @@ export async function cgroupProcesses(hierarchies: CgroupHierarchies, group: str
 export async function killCgroup(hierarchies: CgroupHierarchies, group: string): Promise<number> {
   const pids = await cgroupProcesses(hierarchies, group);
   signalAll(pids, 'SIGKILL');
+  // On version 1, a frozen process dies only when it thaws.
+  const freezer = hierarchies.mode === 'v1' && pids.length > 0 ? freezerOf(hierarchies) : undefined;
+  if (freezer)
+    for (const directory of await treeOf(join(freezer.mount, group)))
+      await thawCgroup(hierarchies, directory.slice(freezer.mount.length));
   return pids.length;
+}
+
+const freezers = {
+  v1: { file: 'freezer.state', frozen: 'FROZEN', thawed: 'THAWED', stateFile: 'freezer.state', frozenState: 'FROZEN' },
+  v2: { file: 'cgroup.freeze', frozen: '1', thawed: '0', stateFile: 'cgroup.events', frozenState: 'frozen 1' },
+} as const;
+
+/** The hierarchy that can freeze groups, with its files and their values. */
+export function freezerOf({ mode, mounts }: CgroupHierarchies) {
+  const mount = mounts.find(({ controllers }) => mode === 'v2' || controllers.includes('freezer'));
+  return mount && { mount: mount.path, ...(mode === 'v2' ? freezers.v2 : freezers.v1) };
+}
+
+/** Does nothing for a group that is missing or not frozen. */
+export async function thawCgroup(hierarchies: CgroupHierarchies, group: string): Promise<void> {
+  const freezer = freezerOf(hierarchies);
+  if (freezer) await writeFile(join(freezer.mount, group, freezer.file), freezer.thawed).catch(() => undefined);
 }
 
 /** Kills the processes of the group, and removes the group, all groups below it, and parents that are empty then. */

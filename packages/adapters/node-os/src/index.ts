@@ -17,6 +17,7 @@ export {
   parseCgroupMounts,
   readCgroupHierarchies,
   removeCgroup,
+  thawCgroup,
 } from './cgroup-tree.ts';
 export {
   bindShared,
@@ -40,3 +41,4 @@ export {
   withDescendants,
 } from './processes.ts';
 export { removePodLogs } from './remove-pod-logs.ts';
+export { whileFrozen } from './while-frozen.ts';
