@@ -7,11 +7,15 @@ import { shell, workload } from './manifests.ts';
 import { it } from './space.ts';
 
 const directories = ['/var/lib/kubelet', '/etc/cni/net.d', '/opt/cni/bin', '/var/log/pods', '/run/trireme-node'];
+const linked = ['/run/trireme-node/content', '/run/trireme-node/registries'];
 
 describe.skipIf(process.env.E2E_SKIP)('the paths of a node', () => {
   it('let one DaemonSet fit all nodes', async ({ space }) => {
-    const volumes = directories.map((path, at) => ({ name: `v${at}`, hostPath: { path, type: 'Directory' } }));
-    const volumeMounts = directories.map((mountPath, at) => ({
+    const volumes = [...directories, ...linked].map((path, at) => ({
+      name: `v${at}`,
+      hostPath: { path, type: 'Directory' },
+    }));
+    const volumeMounts = [...directories, '/content', '/registries'].map((mountPath, at) => ({
       name: `v${at}`,
       mountPath,
       mountPropagation: 'Bidirectional',
@@ -26,7 +30,7 @@ describe.skipIf(process.env.E2E_SKIP)('the paths of a node', () => {
       const seen = await inPod(
         metadata.name,
         `hostname; ls /var/lib/kubelet/pods /var/log/pods; cat /etc/cni/net.d/*
-        test -x /opt/cni/bin/bridge; test -S /run/trireme-node/containerd.sock
+        test -x /opt/cni/bin/bridge; test -S /run/trireme-node/containerd.sock; test -d /content/blobs/sha256
         mkdir -p ${mounted}; mount -t tmpfs tmpfs ${mounted}; hostname > ${mounted}/owner`,
       );
       expect(seen).toMatch(

@@ -1,5 +1,5 @@
 import { type ChildProcess, spawn } from 'node:child_process';
-import { chmod, mkdir, open, readFile, rm, writeFile } from 'node:fs/promises';
+import { chmod, mkdir, open, readFile, rm, symlink, writeFile } from 'node:fs/promises';
 import { connect } from 'node:net';
 import { dirname, join } from 'node:path';
 import { ensureCgroup, isAlive, listProcesses, pause, readCgroupHierarchies } from '@trireme/adapter-node-os';
@@ -50,6 +50,7 @@ export async function prepareNode(setup: NodeSetup): Promise<void> {
   }
   const { cniConf, cniBin } = setup.hasStandardPaths ? standardPaths : { ...paths, cniBin: host.cniBin };
   await prepareForAnyRuntime(setup);
+  await linkIntoState(paths);
   const config = containerdConfig({
     version: host.containerdVersion,
     root: paths.containerdRoot,
@@ -71,6 +72,16 @@ export async function prepareNode(setup: NodeSetup): Promise<void> {
   if (containerdOf(await listProcesses(), paths).length > 0) return;
   await releaseLostAddresses(paths);
   await removeTornCniResults(paths);
+}
+
+/** The state directory has one path on all nodes, which a chart such as Spegel's needs for these directories too. */
+async function linkIntoState({ state, containerdRoot, registryConfig }: NodePaths): Promise<void> {
+  const links = { content: join(containerdRoot, 'io.containerd.content.v1.content'), registries: registryConfig };
+  for (const [name, target] of Object.entries(links)) {
+    // A pod on an earlier release may have created a directory here.
+    await rm(join(state, name), { recursive: true, force: true });
+    await symlink(target, join(state, name));
+  }
 }
 
 /** Throws 'bad-containerd-config' if the machine's containerd cannot have the additions in this directory. */
