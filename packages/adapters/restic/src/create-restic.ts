@@ -32,9 +32,14 @@ export interface Restic {
   saveFile(file: string, labels: Labels, sizeBytes: number): Promise<void>;
   /**
    * With the directory's own name, owner and mode. Stays on its file system. The snapshot counts as whole only if all files were read
-   * and `confirm`, which runs after that, has resolved.
+   * and `confirm`, which runs after that, has resolved. A `launcher` starts restic with mounts of its own in the directory, which are all saved.
    */
-  saveDirectory(directory: string, labels: Labels, confirm?: () => Promise<void>): Promise<void>;
+  saveDirectory(
+    directory: string,
+    labels: Labels,
+    confirm?: () => Promise<{ readonly isMixed: boolean } | undefined>,
+    launcher?: readonly string[],
+  ): Promise<void>;
   /** The whole ones, the oldest first. */
   snapshots(host?: string, options?: { readonly withIncomplete?: boolean }): Promise<readonly Snapshot[]>;
   /** For a snapshot without `sizeBytes`. Reads all of its directories. */
@@ -93,14 +98,18 @@ export function createRestic(repository: Repository, options: ResticOptions = {}
     countPasswords: async () => (await keysOf(repository.password)).length,
     saveFile: async (file, { host, tags }, sizeBytes) =>
       void (await saveInput(fileName, { host, tags: { ...tags, [ownTags.bytes]: String(sizeBytes) } }, { file })),
-    async saveDirectory(directory, { host, tags }, confirm) {
+    async saveDirectory(directory, { host, tags }, confirm, launcher) {
       const [name, receipt] = [basename(directory), randomBytes(8).toString('hex')];
       const flags = flagsOf({ host, tags: { ...tags, [ownTags.needs]: receipt } });
       // With --json, errors would be JSON too, in which restic 0.14 leaves out their text.
-      const args = ['backup', '--quiet=false', '--one-file-system', ...flags, '--', name];
-      const bytes = processedBytes(await write({ what: 'copy to', args, cwd: dirname(directory) }));
-      await confirm?.();
-      const own = { [ownTags.receipt]: receipt, ...(bytes !== undefined && { [ownTags.bytes]: String(bytes) }) };
+      const args = ['backup', '--quiet=false', ...(launcher ? [] : ['--one-file-system']), ...flags, '--', name];
+      const bytes = processedBytes(await write({ what: 'copy to', args, cwd: dirname(directory), launcher }));
+      const { isMixed } = (await confirm?.()) ?? {};
+      const own = {
+        [ownTags.receipt]: receipt,
+        ...(bytes !== undefined && { [ownTags.bytes]: String(bytes) }),
+        ...(isMixed && { [ownTags.mixed]: 'true' }),
+      };
       // Named after the directory, so that a person's `restic forget`, which groups by path, keeps both alike.
       await saveInput(`${name}.receipt`, { host, tags: own }, 'The snapshot that needs this receipt is whole.\n');
     },

@@ -14,6 +14,8 @@ export interface Snapshot extends Labels {
   readonly sizeBytes?: number;
   /** Files may be missing in it. */
   readonly isIncomplete?: true;
+  /** Its files are known to be from different moments. */
+  readonly isMixed?: true;
 }
 
 /** As `restic snapshots --json` prints it. */
@@ -29,7 +31,7 @@ export interface ListedSnapshot {
  * copy of another node would refuse. So the snapshot of a directory names a random receipt, and is whole only if a second, tiny snapshot
  * with that name follows.
  */
-export const ownTags = { needs: 'needs-receipt', receipt: 'receipt', bytes: 'bytes' } as const;
+export const ownTags = { needs: 'needs-receipt', receipt: 'receipt', bytes: 'bytes', mixed: 'mixed' } as const;
 
 export function flagsOf({ host, tags }: Labels): readonly string[] {
   return ['--host', host, ...Object.entries(tags).map(([name, value]) => `--tag=${name}=${value}`)];
@@ -41,10 +43,14 @@ export function snapshotsOf(listed: readonly ListedSnapshot[]): readonly Snapsho
   const receipts = new Map(all.map((each) => [each.receipt, each]));
   return all
     .filter(({ receipt }) => receipt === undefined)
-    .map(({ snapshot, needs, bytes }): Snapshot => {
-      const proof = needs === undefined ? { bytes } : receipts.get(needs);
+    .map(({ snapshot, needs, bytes, mixed }): Snapshot => {
+      const proof = needs === undefined ? { bytes, mixed } : receipts.get(needs);
       if (!proof) return { ...snapshot, isIncomplete: true };
-      return proof.bytes === undefined ? snapshot : { ...snapshot, sizeBytes: Number(proof.bytes) };
+      return {
+        ...snapshot,
+        ...(proof.bytes !== undefined && { sizeBytes: Number(proof.bytes) }),
+        ...(proof.mixed !== undefined && { isMixed: true }),
+      };
     })
     .toSorted((a, b) => a.takenAtMs - b.takenAtMs);
 }
@@ -67,6 +73,12 @@ export function receiptsToForget(
 function parse({ id, time, hostname, tags: texts = [] }: ListedSnapshot) {
   const pairs = texts.map((tag) => /^([^=]*)=?(.*)$/s.exec(tag)?.slice(1) ?? []);
   const all: Labels['tags'] = Object.fromEntries(pairs);
-  const { [ownTags.needs]: needs, [ownTags.receipt]: receipt, [ownTags.bytes]: bytes, ...tags } = all;
-  return { snapshot: { id, takenAtMs: Date.parse(time), host: hostname, tags }, needs, receipt, bytes };
+  const {
+    [ownTags.needs]: needs,
+    [ownTags.receipt]: receipt,
+    [ownTags.bytes]: bytes,
+    [ownTags.mixed]: mixed,
+    ...tags
+  } = all;
+  return { snapshot: { id, takenAtMs: Date.parse(time), host: hostname, tags }, needs, receipt, bytes, mixed };
 }

@@ -7,6 +7,8 @@ export interface ResticRun {
   readonly args: readonly string[];
   /** The repository, its password and its credentials. */
   readonly env: Readonly<Record<string, string>>;
+  /** The words before 'restic' in the command. That program must replace itself by restic. */
+  readonly launcher?: readonly string[] | undefined;
   readonly cwd?: string | undefined;
   /** A text, or the path of a file. */
   readonly input?: string | { readonly file: string } | undefined;
@@ -43,7 +45,8 @@ export const spawnRestic: ResticRunner = async (run) => {
   const stdin = typeof input === 'string' ? 'pipe' : openSync(input.file, 'r');
   try {
     const stdout = typeof output === 'number' ? output : 'pipe';
-    const child = spawn('restic', args, { env, cwd, stdio: [stdin, stdout, 'pipe'] });
+    const [program = '', ...words] = [...(run.launcher ?? []), 'restic', ...args];
+    const child = spawn(program, words, { env, cwd, stdio: [stdin, stdout, 'pipe'] });
     if (typeof input === 'string') child.stdin?.on('error', () => undefined).end(input);
     return await resultOf(child, run);
   } finally {

@@ -71,6 +71,9 @@ export {
 } from './tokens/token.ts';
 export {
   type BackedUpVolume,
+  backupAnnotations,
+  type CopyOutcome,
+  type MixedReason,
   restoreOnNodeAnnotation,
   type VolumeBackupAnswer,
   type VolumeBackupWork,

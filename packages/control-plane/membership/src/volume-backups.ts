@@ -41,6 +41,30 @@ export interface BackedUpVolume {
   readonly claim: string;
   /** The claim's `restoreFromAnnotation`. */
   readonly restoreFrom?: string;
+  /** The claim's `backupAnnotations`, unchecked. */
+  readonly pause?: string | undefined;
+  readonly before?: string | undefined;
+  readonly after?: string | undefined;
+}
+
+/** On a claim. `pause`: the longest pause of its pods, or 'never'. The others name a variable of a container that has a command. */
+export const backupAnnotations = {
+  pause: 'trireme.dev/backup-pause',
+  before: 'trireme.dev/backup-before',
+  after: 'trireme.dev/backup-after',
+} as const;
+
+/** 'not-paused': by the claim's wish. 'too-busy': the pause was too short. 'changed': another process writes too. */
+export type MixedReason = 'not-paused' | 'no-room' | 'too-busy' | 'changed' | 'failed';
+
+/** How a whole copy of a volume was made. */
+export interface CopyOutcome {
+  /** Why its files are from different moments. Absent if it shows one instant. */
+  readonly mixed?: { readonly reason: MixedReason; readonly detail: string } | undefined;
+  readonly pausedMs?: number | undefined;
+  readonly hasReflinks?: boolean | undefined;
+  /** An annotation of the claim is not valid, or its command has failed. */
+  readonly mistake?: string | undefined;
 }
 
 /** Restores the snapshot, or without one saves the claim's data now. */
@@ -52,6 +76,8 @@ export interface VolumeCommand {
 }
 
 export interface VolumeCommandAnswer {
+  /** After a save. Nodes of 0.3 do not say. */
+  readonly outcome?: CopyOutcome | undefined;
   /** Where the node keeps the data from before a restore. */
   readonly kept?: string | undefined;
   /** The snapshot that was restored. Nodes of 0.3 do not say. */

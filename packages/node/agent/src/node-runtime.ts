@@ -58,6 +58,7 @@ export interface NodeRuntime {
   readonly staticPodFiles?: NodeFiles;
   readonly prober: Prober;
   readonly watchdog: PodWatchdog;
+  readonly wasPaused?: (podUid: string, sinceMs: number) => boolean;
   /** Absent for simulated containers. */
   readonly storage?: StorageDrivers;
   readonly devicePlugins?: DevicePlugins;

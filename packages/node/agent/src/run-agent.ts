@@ -34,6 +34,7 @@ import { nodeRoutes } from './node-routes.ts';
 import { readAdditions, requireContainerHost, startRealRuntime, startSimulatedRuntime } from './node-runtime.ts';
 import { checkWireGuardOptions, prepareWireGuard } from './node-wireguard.ts';
 import { podRangeOf } from './pod-range.ts';
+import { rootCgroupOf } from './process-watchdog.ts';
 import { pullEnvironment } from './pull-environment.ts';
 import { labelsOf, maxPodsOf, taintsOf } from './registration.ts';
 import { withClusterRegistries } from './registries/with-cluster-registries.ts';
@@ -41,6 +42,7 @@ import { podsAtEnd, shutdownGrace } from './shutdown-grace.ts';
 import { kubeletSettings, startKubelet } from './start-kubelet.ts';
 import { suspendNode } from './suspend-node.ts';
 import { enterMountNamespace, ownPaths, takePaths } from './take-paths.ts';
+import { startInstants } from './volume-backups/instant/start-instants.ts';
 import { createVolumeBackups } from './volume-backups/volume-backups.ts';
 
 /** Runs a node until a signal asks it to end. Containers, containerd and the proxy continue to run. */
@@ -140,8 +142,10 @@ export async function runAgent(flags: AgentOptions): Promise<void> {
       { ...world, client, transport, tasks, files: runtime.files },
       { root, nodeName, address, encryptedCidr: encrypts ? podCidr : undefined, volumeGroup: options.volumeGroup },
     ));
+  const instantPlace = { ...places, ...health, nodeName, rootCgroup: rootCgroupOf(paths) };
+  const pausing = host && (await startInstants({ ...world, ...runtime, client }, instantPlace));
   const backups = createVolumeBackups(
-    { time, logger, random: world.random, transport, client, metrics, keeperOf },
+    { time, logger, random: world.random, transport, client, metrics, keeperOf, instants: pausing?.instants },
     { root, nodeName, volumesDirectory },
     tasks.signal,
   );
@@ -158,7 +162,9 @@ export async function runAgent(flags: AgentOptions): Promise<void> {
     routes,
     health,
   };
-  const pulling = host ? withClusterRegistries({ ...world, client, tasks }, runtime, paths, options) : runtime;
+  const pulling = host
+    ? withClusterRegistries({ ...world, client, tasks }, { ...runtime, ...pausing?.kubeletPorts }, paths, options)
+    : runtime;
   const kubelet = await startKubelet(
     world,
     { client, metrics, runtime: pulling, backups, builtInStorage: replication?.storage },

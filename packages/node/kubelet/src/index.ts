@@ -17,6 +17,7 @@ export {
   type EvictionPolicy,
   type EvictionSignal,
   type ThresholdValue,
+  thresholdAmount,
 } from './node/eviction-policy.ts';
 export { defaultImageDiskLimits, type ImageDiskLimits } from './node/image-garbage.ts';
 export type { ShutdownGrace } from './node/shutdown-stages.ts';

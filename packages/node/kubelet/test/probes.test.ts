@@ -42,3 +42,16 @@ it('replaces variables in the command of a probe', async () => {
   await node.time.advanceUntil(() => words.length > 0, 20_000, 'the probe has run');
   expect(words).toEqual(['check', '80', '$(date)', '$(PORT)']);
 });
+
+it('does not count a probe that fails while the node pauses its pod', async () => {
+  let isPaused = true;
+  const node = await createTestNode({ wasPaused: () => isPaused });
+  node.runtime.registerImage('example/app:1', { exec: async () => 1 });
+  const livenessProbe = { exec: { command: ['alive'] }, periodSeconds: 1, failureThreshold: 1 };
+  await node.run('web', { containers: [container('app', { livenessProbe })] });
+  await node.time.advance(5000);
+  expect(node.events().join()).not.toMatch(/Unhealthy|Killing/);
+  isPaused = false;
+  await node.time.advance(5000);
+  expect(node.events().join()).toMatch(/Killing/);
+});

@@ -67,9 +67,10 @@ export async function createTestNode(
     createPodKey,
     devicePlugins,
     claimDrivers,
+    wasPaused,
     ...options
   }: Partial<KubeletOptions> &
-    Pick<NodePorts, 'restoreVolume' | 'createPodKey' | 'devicePlugins' | 'claimDrivers'> & {
+    Pick<NodePorts, 'restoreVolume' | 'createPodKey' | 'devicePlugins' | 'claimDrivers' | 'wasPaused'> & {
       /** With this, the node keeps the identities of its volumes. */
       readonly copies?: VolumeSource;
     } = {},
@@ -101,6 +102,7 @@ export async function createTestNode(
     createPodKey,
     devicePlugins,
     claimDrivers,
+    wasPaused,
     time,
     random,
     logger: silentLogger,

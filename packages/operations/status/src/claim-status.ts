@@ -17,22 +17,26 @@ export interface ClaimStatus {
   readonly lastCopyMs?: number | undefined;
   /** Files were written during that copy, so it is not of one instant. */
   readonly wasInUse?: boolean | undefined;
+  /** Why the node could not prevent that. */
+  readonly inUseReason?: string | undefined;
   /** Between its copies. Nodes of 0.3 do not say. */
   readonly intervalMs?: number | undefined;
-  /** Why the last attempt failed: 'failing', 'incomplete', 'too-slow' or 'not-restored'. 'mount': it has left out a mount. */
+  /** Why the last attempt failed: 'failing', 'incomplete', 'too-slow' or 'not-restored'. 'mount': it has left out a mount. 'annotation': it could not follow one. */
   readonly problem?: string | undefined;
 }
 
 /** By the name of the claim. Nodes of 0.3 do not name the volume. */
 export type NodeCopies = ReadonlyMap<
   string,
-  Pick<ClaimStatus, 'lastCopyMs' | 'wasInUse' | 'intervalMs' | 'problem'> & { readonly volume?: string | undefined }
+  Pick<ClaimStatus, 'lastCopyMs' | 'wasInUse' | 'inUseReason' | 'intervalMs' | 'problem'> & {
+    readonly volume?: string | undefined;
+  }
 >;
 
 export function nodeCopiesOf({ all, value }: Scrape): NodeCopies {
   const intervalMs = value('trireme_volume_backup_interval_seconds', 1000);
   const problems = new Map(all('trireme_volume_backup_problem').map(({ labels }) => [labels.claim, labels.reason]));
-  const inUse = new Set(all('trireme_volume_backup_in_use').map(({ labels }) => labels.claim));
+  const inUse = new Map(all('trireme_volume_backup_in_use').map(({ labels }) => [labels.claim, labels.reason]));
   return new Map(
     all('trireme_volume_backup_last_success_timestamp_seconds').map(({ labels: { claim = '', volume }, value }) => [
       claim,
@@ -41,6 +45,7 @@ export function nodeCopiesOf({ all, value }: Scrape): NodeCopies {
         intervalMs,
         lastCopyMs: Math.round(value * 1000),
         wasInUse: inUse.has(claim),
+        inUseReason: inUse.get(claim),
         problem: problems.get(claim),
       },
     ]),

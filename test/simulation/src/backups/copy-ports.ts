@@ -12,7 +12,6 @@ export function copyPortsOf(world: World, process: Process): VolumeBackupDeps['c
     disk: {
       exists: (path) => files.namesIn(path) !== undefined,
       isEmpty: (directory) => files.namesIn(directory)?.length === 0,
-      wasWrittenAfter: async () => false,
       hasMountInside: async () => false,
       pathsIn: (directory) => (files.namesIn(directory) ?? []).map((name) => `${directory}/${name}`),
       readJson: (file) => JSON.parse(files.text(file) ?? 'null') ?? undefined,

@@ -41,8 +41,8 @@ export function volumeText({ volume, generation }: ClaimCopy): string {
   return generation ? `${volume}, started empty at ${generation}` : volume;
 }
 
-export function stateText({ state, isEmpty }: ClaimCopy): string {
-  if (state === 'whole') return isEmpty ? 'empty' : 'whole';
+export function stateText({ state, isEmpty, isMixed }: ClaimCopy): string {
+  if (state === 'whole') return isEmpty ? 'empty' : isMixed ? 'whole, not one instant' : 'whole';
   return { doubtful: 'perhaps incomplete', incomplete: 'incomplete', future: 'dated in the future' }[state];
 }
 

@@ -142,10 +142,15 @@ export async function printPassphrase(options: Options): Promise<void> {
 
 export async function saveOneClaim(claim: ClaimName, options: Options): Promise<void> {
   const cluster = options.target();
-  const node = await createProgress().stage('copy the data', () =>
+  const { nodeName, outcome } = await createProgress().stage('copy the data', () =>
     withTransport(cluster, (api) => saveClaim(api, claim)),
   );
-  print(`Saved ${claim.namespace}/${claim.name} from the node ${node}.`);
+  print(`Saved ${claim.namespace}/${claim.name} from the node ${nodeName}.`);
+  if (!outcome) return;
+  const { mixed, pausedMs, hasReflinks, mistake } = outcome;
+  const pause = pausedMs ? ` Its pods were paused for ${pausedMs} ms${hasReflinks ? ', to make reflinks' : ''}.` : '';
+  print(mixed ? `The copy does not show one instant: ${mixed.detail}.` : `The copy shows one instant.${pause}`);
+  if (mistake) throw new CodedError('bad-annotation', `follow the backup annotations of the claim: ${mistake}`);
 }
 
 export async function restoreOneClaim(claim: ClaimName, options: Options): Promise<void> {
@@ -163,6 +168,7 @@ export async function restoreOneClaim(claim: ClaimName, options: Options): Promi
     ...(['whole', 'future'].includes(snapshot.state)
       ? []
       : [`That copy is ${stateText(snapshot)}: files can be missing.`]),
+    ...(snapshot.isMixed ? ['That copy does not show one instant: check a database in it before you use it.'] : []),
     ...(kept ? [`Its former data is kept there in ${kept}. Delete that when you no longer need it.`] : []),
   );
 }

@@ -8,6 +8,7 @@ export interface ListedCopy {
   /** Stands in for a missing `sizeBytes`. */
   readonly measuredBytes?: number | undefined;
   readonly isIncomplete?: boolean | undefined;
+  readonly isMixed?: boolean | undefined;
 }
 
 /** A copy of the data of a claim. */
@@ -20,6 +21,8 @@ export interface ClaimCopy {
   readonly sizeBytes?: number | undefined;
   /** The volume had no file. */
   readonly isEmpty: boolean;
+  /** Its files are known to be from different moments. Copies of 0.3 do not say. */
+  readonly isMixed?: boolean | undefined;
   /** 'doubtful': nothing records whether the copy is whole, and it is one of a run of retries. 'future': whole, but dated by a wrong clock. */
   readonly state: 'whole' | 'incomplete' | 'doubtful' | 'future';
 }
@@ -48,11 +51,11 @@ export function copiesOfClaim(
     [...Map.groupBy(own, ({ tags }) => tags.volume).values()].flatMap((all) => retriesAmong(all, intervalMs)),
   );
   return own.map((snapshot) => {
-    const { id, takenAtMs, tags, measuredBytes, sizeBytes = measuredBytes, isIncomplete } = snapshot;
+    const { id, takenAtMs, tags, measuredBytes, sizeBytes = measuredBytes, isIncomplete, isMixed } = snapshot;
     const ifWhole = takenAtMs > nowMs + clockSlackMs ? 'future' : 'whole';
     const state = isIncomplete ? 'incomplete' : doubtful.has(snapshot) ? 'doubtful' : ifWhole;
     const { volume = '', generation, empty } = tags;
-    return { id, takenAtMs, volume, generation, sizeBytes, isEmpty: empty === 'true', state };
+    return { id, takenAtMs, volume, generation, sizeBytes, isEmpty: empty === 'true', isMixed, state };
   });
 }
 

@@ -1,5 +1,5 @@
 import type { ApiClient } from '@trireme/client';
-import { type BackedUpVolume, restoreOnNodeAnnotation } from '@trireme/membership';
+import { type BackedUpVolume, backupAnnotations, restoreOnNodeAnnotation } from '@trireme/membership';
 import { nodeOfVolume, restoreFromAnnotation, volumesDirectoryAnnotation } from '@trireme/rules/volumes';
 import { nodes, persistentvolumeclaims, persistentvolumes } from '@trireme/schema/resources';
 import type { PersistentVolume, PersistentVolumeClaim } from '@trireme/schema/types/core/v1';
@@ -29,7 +29,15 @@ export function volumesOfNode(
     const isTarget = metadata.annotations?.[restoreOnNodeAnnotation] === name && volume === own;
     if (!isTarget && claimOfVolume.get(volume) !== metadata.uid) return [];
     const restoreFrom = metadata.annotations?.[restoreFromAnnotation];
-    return [{ name: volume, claim: `${metadata.namespace}/${metadata.name}`, ...(restoreFrom && { restoreFrom }) }];
+    const wishes = Object.entries(backupAnnotations).map(([field, key]) => [field, metadata.annotations?.[key]]);
+    return [
+      {
+        name: volume,
+        claim: `${metadata.namespace}/${metadata.name}`,
+        ...(restoreFrom && { restoreFrom }),
+        ...Object.fromEntries(wishes),
+      },
+    ];
   });
 }
 

@@ -23,11 +23,17 @@ export function addCopyMetrics(metrics: Metrics, work: VolumeWork, copies: Volum
   );
   ofClaims(
     'problem',
-    '1 while the last attempt to copy a claim has failed, or has left out a mount.',
-    ({ problem, hadMount }) => (problem || hadMount ? [1, { reason: problem ?? 'mount' }] : undefined),
+    '1 while the last attempt to copy a claim has failed, has left out a mount, or could not follow an annotation.',
+    ({ problem, hadMount, outcome }) => {
+      const reason = problem ?? (hadMount ? 'mount' : outcome?.mistake && 'annotation');
+      return reason ? [1, { reason }] : undefined;
+    },
   );
-  ofClaims('in_use', '1 if files of a claim were written during its last whole copy.', ({ wasInUse }) =>
-    wasInUse ? [1] : undefined,
+  ofClaims('in_use', '1 if the files in the last whole copy of a claim are from different moments.', ({ outcome }) =>
+    outcome?.mixed ? [1, { reason: outcome.mixed.reason }] : undefined,
+  );
+  ofClaims('pause_seconds', 'How long the pods of a claim were paused for its last whole copy.', ({ outcome }) =>
+    outcome?.pausedMs ? [outcome.pausedMs / 1000] : undefined,
   );
   metrics.reading(
     'trireme_volume_backup_interval_seconds',

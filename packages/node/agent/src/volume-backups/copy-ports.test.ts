@@ -23,8 +23,6 @@ it.skipIf(process.platform !== 'linux')(
     const [file, content] = [join(directory, 'a disk.img'), Buffer.alloc(20 << 20).fill('data', 0, 4)];
     expect(systemCopyPorts.disk.isEmpty(directory)).toBe(true);
     writeFileSync(file, content);
-    const written = [-60_000, 60_000].map((ms) => systemCopyPorts.disk.wasWrittenAfter(directory, Date.now() + ms));
-    expect(await Promise.all(written)).toEqual([true, false]);
     utimesSync(file, 1000, 1000);
     await systemCopyPorts.disk.settle(directory);
     expect(systemCopyPorts.disk.isEmpty(directory)).toBe(false);
@@ -48,7 +46,7 @@ it.skipIf(process.platform !== 'linux')('copies the files of a volume whose dire
   const options = { cacheDirectory: directory, signal: new AbortController().signal, run };
   const restic = systemCopyPorts.resticOf({ url: '/nas', password: '', credentials: {} }, options);
   await restic.saveDirectory(link, { host: 'shop', tags: {} });
-  expect([saved, await systemCopyPorts.disk.wasWrittenAfter(link, Date.now() - 60_000)]).toEqual([[real], true]);
+  expect(saved).toEqual([real]);
 });
 
 it.skipIf(process.platform !== 'linux')('tells a mount inside a directory from one on it', async () => {

@@ -17,7 +17,7 @@ export interface CopyPorts {
   resticOf(
     repository: Repository,
     options: { readonly cacheDirectory: string; readonly signal: AbortSignal },
-  ): Pick<ReturnType<typeof createRestic>, 'snapshots' | 'saveDirectory' | 'restoreDirectory'>;
+  ): Pick<ReturnType<typeof createRestic>, 'identify' | 'snapshots' | 'saveDirectory' | 'restoreDirectory'>;
   readonly disk: CopyDisk;
 }
 
@@ -25,8 +25,6 @@ export interface CopyDisk {
   exists(path: string): boolean;
   /** Also false for a directory that is missing or cannot be read. */
   isEmpty(directory: string): boolean;
-  /** Whether a file in the directory was written after a time. False if that cannot be told. */
-  wasWrittenAfter(directory: string, ms: number): Promise<boolean>;
   /** Whether another file system is mounted inside the directory. A copy leaves it out. */
   hasMountInside(directory: string): Promise<boolean>;
   pathsIn(directory: string): readonly string[];
@@ -50,10 +48,6 @@ export const systemCopyPorts: CopyPorts = {
   disk: {
     exists: existsSync,
     isEmpty,
-    async wasWrittenAfter(directory, ms) {
-      const args = ['-H', directory, '-xdev', '-type', 'f', '-newerct', `@${ms / 1000}`, '-print', '-quit'];
-      return (await runCommand('find', args, { timeoutMs: 300_000 })).stdout !== '';
-    },
     async hasMountInside(directory) {
       const real = await realpath(directory);
       return (await mountPoints()).some((point) => point.startsWith(`${real}/`));

@@ -1,4 +1,5 @@
 import { join } from 'node:path';
+import type { CopyOutcome } from '@trireme/membership';
 import type { CopyDisk } from './copy-ports.ts';
 
 /** Why the last attempt to copy a volume failed. */
@@ -11,8 +12,8 @@ export interface CopyRecord {
   /** The tag of its copies since it was started empty. */
   readonly generation?: string | undefined;
   readonly wasEmpty?: boolean | undefined;
-  /** Files were written during the last whole copy, so it is not of one instant. */
-  readonly wasInUse?: boolean | undefined;
+  /** Of the last whole copy. */
+  readonly outcome?: CopyOutcome | undefined;
   /** That copy lacks a file system that is mounted inside the volume. */
   readonly hadMount?: boolean | undefined;
   readonly problem?: CopyProblem | undefined;

@@ -36,6 +36,7 @@ function createNode(directories: Record<string, Directory>, files: Record<string
   };
   const ports: CopyPorts = {
     resticOf: (_, { signal }) => ({
+      identify: async () => 'id',
       snapshots: async () => [...snapshots],
       restoreDirectory: async () => undefined,
       async saveDirectory(path, labels, confirm) {
@@ -49,7 +50,6 @@ function createNode(directories: Record<string, Directory>, files: Record<string
     disk: {
       exists: (path) => disk.has(path),
       isEmpty: (path) => disk.get(path)?.isEmpty ?? false,
-      wasWrittenAfter: async () => false,
       hasMountInside: async () => false,
       pathsIn: (path) => [`${path}/volume`],
       readJson: <T>(file: string) => files[file] as T,

@@ -129,7 +129,9 @@ async function save(deps: CopyKeeperDeps, work: VolumeBackupWork, volume: Backed
     await deps.requireIntact(volume.name);
   };
   await deps.copies.save(work, volume, { signal, confirm });
-  deps.logger.log('info', 'saved a volume', { claim: volume.claim });
+  const { mixed, ...outcome } = deps.copies.recordOf(volume).outcome ?? {};
+  const fields = { claim: volume.claim, ...outcome, ...(mixed && { notOneInstant: mixed.detail }) };
+  deps.logger.log(mixed || outcome.mistake ? 'warn' : 'info', 'saved a volume', fields);
 }
 
 function recordFailure({ logger, work, copies, countFailure }: CopyKeeperDeps, name: string, error: unknown): void {

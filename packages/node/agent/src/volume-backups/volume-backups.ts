@@ -10,6 +10,7 @@ import { lastWholeCopy } from '@trireme/rules/volumes';
 import { pods } from '@trireme/schema/resources';
 import { addCopyMetrics } from './copy-metrics.ts';
 import type { CopyPorts } from './copy-ports.ts';
+import type { Instants } from './instant/instants.ts';
 import { type CopyKeeper, createCopyKeeper } from './keep-copies.ts';
 import { createMissingVolumes } from './missing-volumes.ts';
 import { createVolumeCopies, type VolumeCopies, type VolumePlace } from './volume-copies.ts';
@@ -31,6 +32,8 @@ export interface VolumeBackupDeps extends World {
   readonly metrics: Metrics;
   /** Default: the real disk and restic. */
   readonly copyPorts?: CopyPorts | undefined;
+  /** Absent on a simulated node, which has no processes to pause. */
+  readonly instants?: Instants | undefined;
   /** Absent on a simulated node, whose volumes have no identity. */
   readonly keeperOf?: ((copies: VolumeSource) => VolumeKeeper) | undefined;
 }
@@ -49,7 +52,7 @@ export function createVolumeBackups(
   signal: AbortSignal,
 ): VolumeBackups {
   const { time, transport, metrics } = deps;
-  const copies = createVolumeCopies(time, place, signal, deps.copyPorts);
+  const copies = createVolumeCopies(time, place, signal, deps.copyPorts, deps);
   const work = createVolumeWork(time, transport);
   const shared = {
     ...deps,
@@ -75,7 +78,7 @@ async function perform(parts: Parts, { claim, snapshotId, isLatest }: VolumeComm
   if (snapshotId === undefined) {
     if (!copies.hasData(volume)) throw new CodedError('no-volume', `${claim} has no data on ${nodeName}`);
     await copier.saveNow(work, volume);
-    return {};
+    return { outcome: copies.recordOf(volume).outcome };
   }
   const all = await copies.snapshots(work, volume);
   const named = all.find(({ id }) => id === snapshotId);

@@ -13,6 +13,7 @@ import {
 } from '@trireme/rules/volumes';
 import { type CopyPorts, systemCopyPorts } from './copy-ports.ts';
 import { type CopyProblem, type CopyRecord, openCopyRecords } from './copy-records.ts';
+import type { Instants, Upload } from './instant/instants.ts';
 
 type Named = Pick<BackedUpVolume, 'name'>;
 
@@ -61,6 +62,7 @@ export function createVolumeCopies(
   { root, volumesDirectory }: VolumePlace,
   signal: AbortSignal,
   { disk, resticOf }: CopyPorts = systemCopyPorts,
+  { instants }: { readonly instants?: Instants | undefined } = {},
 ): VolumeCopies {
   const pathOf = ({ name }: Named): string => join(volumesDirectory, name);
   const hasData = (volume: Named): boolean => disk.exists(pathOf(volume));
@@ -100,16 +102,29 @@ export function createVolumeCopies(
       }
     },
     newest: async (work, volume) => copyToFetch(await snapshots(work, volume), volume, records.get(volume.name)),
-    async save(work, volume, { signal: ended, confirm } = {}) {
+    async save(work, volume, { signal: ended = signal, confirm } = {}) {
       const { name, claim } = volume;
       const [startMs, wasEmpty] = [clock.now(), disk.isEmpty(pathOf(volume))];
       const { savedAtMs, generation } = records.get(name);
       if (savedAtMs === undefined) records.change(name, { savedAtMs: 0 });
       const tags = { claim, volume: name, ...(generation && { generation }), ...(wasEmpty && { empty: 'true' }) };
-      await restic(work, ended).saveDirectory(pathOf(volume), { host: work.host, tags }, confirm);
-      const wasInUse = await disk.wasWrittenAfter(pathOf(volume), startMs);
+      const upload: Upload = ({ signal: stopped, launcher, judge }) =>
+        restic(work, stopped).saveDirectory(
+          pathOf(volume),
+          { host: work.host, tags },
+          async () => {
+            await confirm?.();
+            return judge();
+          },
+          launcher,
+        );
+      // No pod is paused for a repository that is away.
+      if (instants) await restic(work, ended).identify();
+      const outcome = await (instants && work.repository.readOnly === undefined
+        ? instants.save(volume, pathOf(volume), upload, ended)
+        : upload({ signal: ended, judge: async () => ({ isMixed: false }) }).then(() => undefined));
       const hadMount = await disk.hasMountInside(pathOf(volume));
-      records.change(name, { savedAtMs: startMs, wasEmpty, wasInUse, hadMount, problem: undefined });
+      records.change(name, { savedAtMs: startMs, wasEmpty, outcome, hadMount, problem: undefined });
     },
     async restore(work, volume, id, beforeSwap) {
       const record = recordAfterRestore(await snapshots(work, volume), volume, id);

@@ -41,6 +41,8 @@ export interface NodePorts {
   /** Reads `staticPodPath`, for a node whose other files are in memory. Default `files`. */
   readonly staticPodFiles?: NodeFiles | undefined;
   readonly prober: Prober;
+  /** Whether the node has paused a pod, as for a backup, since a monotonic time. A probe that fails then does not count. */
+  readonly wasPaused?: ((podUid: string, sinceMs: number) => boolean) | undefined;
   /** Only for the nodes of a copy of a cluster. */
   readonly imitation?: SimulatedNodeHooks | undefined;
   /** Absent: the node does not fence, so its pods do not fail over. */

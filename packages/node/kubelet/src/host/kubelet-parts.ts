@@ -199,6 +199,7 @@ export function createPodParts(
     runtime,
     files,
     prober,
+    wasPaused: ports.wasPaused,
     time,
     logger,
     recorder,

@@ -40,15 +40,17 @@ export function listCopies(transport: HttpTransport): Promise<CopyList> {
   return requestJson(transport, { what: 'list the repository', method: 'GET', path: backupPaths.copies });
 }
 
-/** Lets the node of a claim copy its data to the repository now. Returns the node's name. */
-export async function saveClaim(transport: HttpTransport, target: ClaimName): Promise<string> {
+/** Lets the node of a claim copy its data to the repository now. */
+export async function saveClaim(
+  transport: HttpTransport,
+  target: ClaimName,
+): Promise<VolumeCommandAnswer & { readonly nodeName: string }> {
   await requireCopies(transport);
   const facts = await readClaim(createApiClient(transport, { time: createSystemTime() }), target);
   const claim = keyOf(facts.claim);
   const node = nodeOfClaim(facts);
   if (!node) throw new CodedError('no-volume', `save ${claim}: no node has data of it`);
-  await command(transport, node, { claim });
-  return node.metadata.name;
+  return { ...(await command(transport, node, { claim })), nodeName: node.metadata.name };
 }
 
 /** The copy with the beginning of an id, or the latest whole one. Throws if there is none. */

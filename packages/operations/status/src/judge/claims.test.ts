@@ -23,6 +23,7 @@ const volume = (name: string, createdAtMs = 0, phase = 'Bound') =>
   }) as unknown as PersistentVolume;
 const copied = (hoursAgo: number, labels = ',volume="pvc-db"') =>
   `trireme_volume_backup_last_success_timestamp_seconds{claim="shop/db"${labels}} ${(nowMs - hoursAgo * hourMs) / 1000}\n`;
+const mixed = (reason: string) => `${copied(1)}trireme_volume_backup_in_use{claim="shop/db",reason="${reason}"} 1`;
 const problem = (reason: string) => `${copied(7)}trireme_volume_backup_problem{claim="shop/db",reason="${reason}"} 1\n`;
 
 interface Case extends Partial<ClusterFacts> {
@@ -53,11 +54,11 @@ it.each<[string, Case, RegExp]>([
   ],
   ['a recent copy', { metrics: copied(7) }, /^$/],
   ['a recent copy on a node of 0.3', { metrics: copied(7, '') }, /^$/],
-  [
-    'writes during the copy',
-    { metrics: `${copied(1)}trireme_volume_backup_in_use{claim="shop/db"} 1` },
-    /^note: .* dump/,
-  ],
+  ['writes during a copy without a pause', { metrics: mixed('not-paused') }, /^note: .* one instant.* dump/],
+  ['a pause that was too short', { metrics: mixed('too-busy') }, /^warning: .* one instant.*backup-pause/],
+  ['no room for a stage', { metrics: mixed('no-room') }, /^warning: .* one instant.* lacks room/],
+  ['another cause of a mixed copy', { metrics: mixed('other') }, /^warning: .* one instant.*save-claim/],
+  ['a command that fails', { metrics: problem('annotation') }, /^warning: A backup command/],
   ['an old copy', { metrics: copied(13) }, /^warning: .* late: .* 13h.* old.*save-claim shop\/db$/],
   ['a copy from the future', { metrics: copied(-13) }, /^warning/],
   ['no copy', { metrics: copied(1000) }, /^warning: .* there is no whole copy/],

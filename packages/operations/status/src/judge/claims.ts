@@ -4,9 +4,17 @@ import { type Check, findingsOf, limits, namesOf, spanText } from './finding.ts'
 
 const { warning, unmeasured, note } = findingsOf('claim');
 
-const explained = ['incomplete', 'too-slow', 'not-restored', 'mount'] as const;
+const explained = ['incomplete', 'too-slow', 'not-restored', 'mount', 'annotation'] as const;
+const mixedReasons = ['not-paused', 'no-room', 'too-busy'] as const;
 
-type Trouble = (typeof explained)[number] | 'failing' | 'late' | 'unknown' | 'new' | 'in-use';
+type Trouble =
+  | (typeof explained)[number]
+  | (typeof mixedReasons)[number]
+  | 'failing'
+  | 'late'
+  | 'unknown'
+  | 'new'
+  | 'in-use';
 
 /** One finding for each kind of trouble, however many claims have it. */
 export const checkClaims: Check = (facts, nowMs) => {
@@ -46,7 +54,7 @@ function troubleOf(claim: ClaimStatus, intervalMs: number, nowMs: number): Troub
   // A node looks for due copies only now and then, and a copy takes time. One from the future says nothing about the present.
   const lateMs = Math.max(limits.backupIntervals * intervalMs, intervalMs + limits.claimCopyMs);
   if (Math.abs(nowMs - lastCopyMs) > lateMs) return 'late';
-  return claim.wasInUse ? 'in-use' : undefined;
+  return claim.wasInUse ? (mixedReasons.find((each) => each === claim.inUseReason) ?? 'in-use') : undefined;
 }
 
 function findingOf(trouble: Trouble, claims: readonly ClaimStatus[], nowMs: number): readonly Finding[] {
@@ -57,13 +65,24 @@ function findingOf(trouble: Trouble, claims: readonly ClaimStatus[], nowMs: numb
   const age = oldestMs === 0 ? none : `the last whole copy is ${upTo}${spanText(nowMs - oldestMs)} old`;
   const nodes = namesOf([...new Set(claims.map(({ node }) => node))].map((name) => ({ name })));
   const retry = `See the cause with: ${saveCommand(claims)}`;
+  const mixed = `The last copy of ${what} does not show one instant, so a database in it can be damaged`;
   switch (trouble) {
     case 'new':
       return note(`There is no copy of ${what} yet. The first follows within minutes.`);
-    case 'in-use':
-      return note(
-        `Files of ${what} were written during the last copy. A database can be damaged in such a copy: let it write a dump into its volume.`,
+    case 'not-paused':
+      return note(`${mixed}: trireme.dev/backup-pause allows no pause. Let the database write a dump into its volume.`);
+    case 'no-room':
+      return warning(
+        `${mixed}: the disk of ${nodes} lacks room for the changed files. See how much with: ${saveCommand(claims)}`,
       );
+    case 'too-busy':
+      return warning(
+        `${mixed}: the last changes did not fit into the pause. Allow a longer one with the annotation trireme.dev/backup-pause. ${retry}`,
+      );
+    case 'in-use':
+      return warning(`${mixed}. ${retry}`);
+    case 'annotation':
+      return warning(`A backup command of ${what} fails, or a backup annotation is not valid. ${retry}`);
     case 'unknown':
       return unmeasured(`The copies of ${what} (no report from ${nodes}).`);
     case 'late':

@@ -33,6 +33,7 @@ export interface ProbeRunner {
 export interface ProbeDeps {
   readonly runtime: ContainerRuntime;
   readonly prober: Prober;
+  readonly wasPaused?: ((podUid: string, sinceMs: number) => boolean) | undefined;
   readonly simulatedNode?: SimulatedNodeHooks | undefined;
   readonly time: Time;
   readonly recorder: EventRecorder;
@@ -79,6 +80,8 @@ export function createProbeRunner(deps: ProbeDeps, { verdictsOf, onVerdict }: Pr
       const startedMs = time.monotonic();
       const outcome = await runProbe(deps, entry);
       if (entry.isStopped) return;
+      if (outcome.result !== 'success' && deps.wasPaused?.(podUid(subject.pod), startedMs))
+        return schedule(entry, probePeriodMs(probe));
       const measured = { ...subjectOf(subject), type: kindNames[kind] };
       counted.set(`${measured.container}/${kind}`, measured);
       probeMetrics.observe(measured, resultNames[outcome.result], (time.monotonic() - startedMs) / 1000);
