@@ -13,6 +13,7 @@ import { gatewayDefinitionsProgram } from './programs/gateway-definitions.ts';
 import { h2spec } from './programs/h2spec.ts';
 import { ingressAnnotations } from './programs/ingress-annotations.ts';
 import { kubeProxy } from './programs/kube-proxy.ts';
+import { postgresBackups } from './programs/postgres-backups.ts';
 import { registryPrograms } from './programs/registries.ts';
 import { storageTests } from './programs/storage-tests.ts';
 import { traefik } from './programs/traefik.ts';
@@ -41,5 +42,6 @@ export const programs: readonly Program[] = [
   velero,
   genericDevicePlugin,
   ...cdiPrograms,
+  ...postgresBackups,
   ...registryPrograms,
 ];

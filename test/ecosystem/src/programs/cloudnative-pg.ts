@@ -3,13 +3,12 @@ import { eventually } from '@trireme/programs';
 import type { Pod } from '@trireme/schema/types/core/v1';
 import { type Cluster, startCluster } from '../cluster.ts';
 import type { Image } from '../image.ts';
-import { debianPackages } from '../sources/debian.ts';
 import { goProgram } from '../sources/go.ts';
+import { postgresImage, postgresName } from '../storage/postgres-image.ts';
 import type { Program } from '../trial.ts';
 
 const version = '1.30.2';
 const module = `github.com/cloudnative-pg/cloudnative-pg@v${version}`;
-const postgresName = 'ecosystem.test/postgresql:17';
 
 export const cloudNativePg: Program = {
   name: 'cloudnative-pg',
@@ -52,16 +51,6 @@ async function operatorImage(): Promise<Image> {
     name: `ghcr.io/cloudnative-pg/cloudnative-pg:${version}`,
     files: { [path]: await goProgram({ module, package: './cmd/manager' }) },
     links: { '/manager': path },
-  };
-}
-
-async function postgresImage(): Promise<Image> {
-  return {
-    name: postgresName,
-    base: await debianPackages({ suite: 'trixie', packages: ['postgresql-17'], dependencies: true }),
-    texts: { '/etc/passwd': 'postgres:x:26:26::/var/lib/postgresql:/bin/sh\n' },
-    env: { PATH: '/usr/lib/postgresql/17/bin:/usr/bin' },
-    shell: true,
   };
 }
 
