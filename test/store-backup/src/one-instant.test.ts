@@ -174,6 +174,21 @@ describe.runIf(canRun)('the copy of a volume', () => {
     },
   );
 
+  it('can be of a mount point, whose stage is on another file system', async () => {
+    const node = await createNode();
+    sh(node.root, 'truncate -s 20M own; mkfs.ext4 -q -I 256 own; mount -o loop own volumes/db');
+    sh(node.volume, 'mkdir old; fallocate -l 2M old/file');
+    await node.age();
+    await node.startPod('a');
+    const restic = createRestic({ url: join(node.root, 'repository'), password: 'p', credentials: {} });
+    await restic.create();
+    const outcome = await node.save({}, ({ launcher, judge }) =>
+      restic.saveDirectory(node.volume, { host: 'h', tags: {} }, judge, launcher),
+    );
+    expect(outcome.pausedMs).toBeGreaterThan(0);
+    expect((await restic.snapshots())[0]?.sizeBytes).toBeGreaterThanOrEqual(2 ** 21);
+  }, 300_000);
+
   it('needs no stage without a pod, and is made again if one starts meanwhile', async () => {
     const node = await createNode();
     expect(await node.save({ before: 'TRIREME_BACKUP_A' })).toEqual({});

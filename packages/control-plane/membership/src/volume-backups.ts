@@ -12,7 +12,7 @@ export const restoreOnNodeAnnotation = 'trireme.dev/restore-on-node';
 export interface VolumeBackupAnswer {
   /** Absent if the cluster has no repository. */
   readonly intervalMs?: number;
-  /** The node's volumes, also without a repository. Absent in the answers of 0.3. */
+  /** The node's volumes of the class `standard`, also without a repository. Absent in the answers of 0.3. */
   readonly volumeNames?: readonly string[];
   /** Absent if there is nothing to do. */
   readonly work?: VolumeBackupWork;
@@ -39,6 +39,8 @@ export interface BackedUpVolume {
   readonly name: string;
   /** NAMESPACE/NAME. */
   readonly claim: string;
+  /** Of the class `replicated`: it has no directory on the node, and other nodes copy it at other times. */
+  readonly isReplicated?: boolean;
   /** The claim's `restoreFromAnnotation`. */
   readonly restoreFrom?: string;
   /** The claim's `backupAnnotations`, unchecked. */

@@ -43,6 +43,7 @@ import { kubeletSettings, startKubelet } from './start-kubelet.ts';
 import { suspendNode } from './suspend-node.ts';
 import { enterMountNamespace, ownPaths, takePaths } from './take-paths.ts';
 import { startInstants } from './volume-backups/instant/start-instants.ts';
+import { createReplicatedData, withRestoreGuard } from './volume-backups/replicated-data.ts';
 import { createVolumeBackups } from './volume-backups/volume-backups.ts';
 
 /** Runs a node until a signal asks it to end. Containers, containerd and the proxy continue to run. */
@@ -144,8 +145,19 @@ export async function runAgent(flags: AgentOptions): Promise<void> {
     ));
   const instantPlace = { ...places, ...health, nodeName, rootCgroup: rootCgroupOf(paths) };
   const pausing = host && (await startInstants({ ...world, ...runtime, client }, instantPlace));
+  const replicated = replication && createReplicatedData(replication.volumes);
   const backups = createVolumeBackups(
-    { time, logger, random: world.random, transport, client, metrics, keeperOf, instants: pausing?.instants },
+    {
+      time,
+      logger,
+      random: world.random,
+      transport,
+      client,
+      metrics,
+      keeperOf,
+      replicated,
+      instants: pausing?.instants,
+    },
     { root, nodeName, volumesDirectory },
     tasks.signal,
   );
@@ -167,7 +179,13 @@ export async function runAgent(flags: AgentOptions): Promise<void> {
     : runtime;
   const kubelet = await startKubelet(
     world,
-    { client, metrics, runtime: pulling, backups, builtInStorage: replication?.storage },
+    {
+      client,
+      metrics,
+      runtime: pulling,
+      backups,
+      builtInStorage: replication && withRestoreGuard(replication.storage),
+    },
     { ...place, ...registration, ...kubeletSettings(options) },
   );
   logger.log('info', 'kubelet started', { node: nodeName, address, podCidr });

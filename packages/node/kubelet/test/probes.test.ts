@@ -45,7 +45,7 @@ it('replaces variables in the command of a probe', async () => {
 
 it('does not count a probe that fails while the node pauses its pod', async () => {
   let isPaused = true;
-  const node = await createTestNode({ wasPaused: () => isPaused });
+  const node = await createTestNode(undefined, { wasPaused: () => isPaused });
   node.runtime.registerImage('example/app:1', { exec: async () => 1 });
   const livenessProbe = { exec: { command: ['alive'] }, periodSeconds: 1, failureThreshold: 1 };
   await node.run('web', { containers: [container('app', { livenessProbe })] });

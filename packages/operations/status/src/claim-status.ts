@@ -1,13 +1,16 @@
-import { nodeOfVolume, type VolumeReport, volumeReportOf } from '@trireme/rules/volumes';
+import { backupNodeOf, isReplicated, type VolumeReport, volumeReportOf } from '@trireme/rules/volumes';
 import type { PersistentVolume } from '@trireme/schema/types/core/v1';
 import type { Scrape } from './scrape.ts';
 
-/** A bound claim of the class standard, and its copies in the repository. */
+/** A bound claim of a built-in class, and its copies in the repository. */
 export interface ClaimStatus {
   /** NAMESPACE/NAME. */
   readonly name: string;
   readonly volume: string;
+  /** The node that backs it up. */
   readonly node: string;
+  /** Only for the class `replicated`: the mode of its volume. */
+  readonly replicated?: 'Filesystem' | 'Block' | undefined;
   readonly createdAtMs: number;
   /** Its node has not found the volume's data, or has fetched an older copy. */
   readonly loss?: VolumeReport | undefined;
@@ -59,7 +62,7 @@ export function claimStatusesOf(
 ): readonly ClaimStatus[] {
   const claims = volumes.flatMap((volume): readonly ClaimStatus[] => {
     const { metadata, spec, status } = volume;
-    const node = nodeOfVolume(volume);
+    const node = backupNodeOf(volume);
     if (node === undefined || !spec.claimRef || status?.phase !== 'Bound') return [];
     const name = `${spec.claimRef.namespace}/${spec.claimRef.name}`;
     const createdAtMs = Date.parse(metadata.creationTimestamp ?? '') || 0;
@@ -68,7 +71,11 @@ export function claimStatusesOf(
     // Until a node asks again, it reports the former volume of a claim that was created again.
     const own = (found?.volume ?? metadata.name) === metadata.name ? found : undefined;
     const report = own ? 'listed' : copies ? 'unlisted' : 'unknown';
-    return [{ name, node, createdAtMs, loss: volumeReportOf(volume), report, ...own, volume: metadata.name }];
+    const mode = spec.volumeMode === 'Block' ? 'Block' : 'Filesystem';
+    const replicated = isReplicated(volume) ? mode : undefined;
+    return [
+      { name, node, replicated, createdAtMs, loss: volumeReportOf(volume), report, ...own, volume: metadata.name },
+    ];
   });
   return claims.toSorted((a, b) => (a.name < b.name ? -1 : 1));
 }

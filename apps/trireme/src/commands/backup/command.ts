@@ -75,7 +75,7 @@ export function registerBackup(program: Command): void {
     .action(async (options: Options) => (await loadRepository()).rotateKey(options));
   registerRepository(backup);
   withCluster(subcommand('save-claim', "copy a claim's data to the repository now", 'default/data-db-0'), 'changes')
-    .argument('<namespace/name>', 'a claim of the class standard', claimName)
+    .argument('<namespace/name>', 'a claim of the class standard or replicated', claimName)
     .action(async (claim: ClaimName, options: Options) => (await load()).saveOneClaim(claim, options));
   withCluster(
     subcommand(
@@ -86,7 +86,7 @@ export function registerBackup(program: Command): void {
     ),
     'changes',
   )
-    .argument('<namespace/name>', 'a claim of the class standard', claimName)
+    .argument('<namespace/name>', 'a claim of the class standard or replicated', claimName)
     .option(
       '--snapshot <id>',
       'an id of ./trireme backup list (default: the newest whole copy; asks if in doubt)',

@@ -4,6 +4,7 @@
  */
 
 export { attachmentName, attachmentVolumeName, hexHash } from './attachment-name.ts';
+export { backupNodeOf } from './backup-node.ts';
 export {
   type ClaimCopy,
   chooseClaimCopy,

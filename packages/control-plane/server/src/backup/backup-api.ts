@@ -82,7 +82,7 @@ export async function answerNode(
   if (!nodeName) return text(403, 'only nodes may ask for their volumes');
   const repository = await settings.keeper.access();
   const volumes = await listNodeVolumes(client, nodeName);
-  const volumeNames = volumes.map(({ name }) => name);
+  const volumeNames = volumes.filter(({ isReplicated }) => !isReplicated).map(({ name }) => name);
   if (!repository) return json({ volumeNames } satisfies VolumeBackupAnswer);
   const { host, volumeIntervalMs: intervalMs } = settings;
   return json({

@@ -1,8 +1,15 @@
 import type { ApiClient } from '@trireme/client';
 import { type BackedUpVolume, backupAnnotations, restoreOnNodeAnnotation } from '@trireme/membership';
-import { nodeOfVolume, restoreFromAnnotation, volumesDirectoryAnnotation } from '@trireme/rules/volumes';
-import { nodes, persistentvolumeclaims, persistentvolumes } from '@trireme/schema/resources';
-import type { PersistentVolume, PersistentVolumeClaim } from '@trireme/schema/types/core/v1';
+import { claimNamesOf, isPodTerminal } from '@trireme/rules/pods';
+import {
+  backupNodeOf,
+  isReplicated,
+  replicasOf,
+  restoreFromAnnotation,
+  volumesDirectoryAnnotation,
+} from '@trireme/rules/volumes';
+import { nodes, persistentvolumeclaims, persistentvolumes, pods } from '@trireme/schema/resources';
+import type { PersistentVolume, PersistentVolumeClaim, Pod } from '@trireme/schema/types/core/v1';
 import { isOlder, versionOfKubelet } from '@trireme/upgrade-api';
 
 /** `name`: from the node's certificate. */
@@ -11,22 +18,41 @@ export async function listNodeVolumes(client: ApiClient, name: string): Promise<
     client.resource(persistentvolumes).listAll(),
     client.resource(persistentvolumeclaims).listAll(),
   ]);
-  return volumesOfNode({ name }, volumes.items, claims.items);
+  const all = volumesOfNode({ name }, volumes.items, claims.items);
+  const namespaces = new Set(all.filter((each) => each.isReplicated).map(({ claim }) => claim.split('/')[0]));
+  const lists = await Promise.all([...namespaces].map((namespace) => client.resource(pods).listAll({ namespace })));
+  const users = lists.flatMap(({ items }) => items);
+  return all.filter((each) => !each.isReplicated || !isWantedElsewhere(name, each.claim, users));
 }
 
-/** The volumes of the built-in provisioner that are on a node, or that an administrator is restoring there. */
+/** A backup holds a replicated volume on its node, so it must give way to a pod on the other. */
+export function isWantedElsewhere(node: string, claim: string, all: readonly Pod[]): boolean {
+  const places = all
+    .filter((pod) => !isPodTerminal(pod) && !pod.metadata.deletionTimestamp)
+    .filter((pod) => claimNamesOf(pod).some((name) => `${pod.metadata.namespace}/${name}` === claim))
+    .flatMap(({ spec }) => spec.nodeName || []);
+  return places.length > 0 && !places.includes(node);
+}
+
+function hasFiles(volume: PersistentVolume): boolean {
+  return !isReplicated(volume) || (volume.spec.volumeMode !== 'Block' && replicasOf(volume)?.phase === 'ready');
+}
+
+/** The volumes of the built-in classes that a node backs up, or that an administrator is restoring there. */
 export function volumesOfNode(
   { name }: { readonly name: string },
   volumes: readonly PersistentVolume[],
   claims: readonly PersistentVolumeClaim[],
 ): readonly BackedUpVolume[] {
-  const here = volumes.filter((volume) => nodeOfVolume(volume) === name);
+  const here = volumes.filter((volume) => backupNodeOf(volume) === name && hasFiles(volume));
+  const replicated = new Set(volumes.filter(isReplicated).map(({ metadata }) => metadata.name));
   const claimOfVolume = new Map(here.map(({ metadata, spec }) => [metadata.name, spec.claimRef?.uid]));
   return claims.flatMap(({ metadata, spec }) => {
     const own = `pvc-${metadata.uid}`;
     const volume = spec.volumeName ?? own;
     // Users can edit their claims, so the annotation alone never names another claim's directory.
-    const isTarget = metadata.annotations?.[restoreOnNodeAnnotation] === name && volume === own;
+    const isTarget =
+      metadata.annotations?.[restoreOnNodeAnnotation] === name && volume === own && !replicated.has(volume);
     if (!isTarget && claimOfVolume.get(volume) !== metadata.uid) return [];
     const restoreFrom = metadata.annotations?.[restoreFromAnnotation];
     const wishes = Object.entries(backupAnnotations).map(([field, key]) => [field, metadata.annotations?.[key]]);
@@ -34,6 +60,7 @@ export function volumesOfNode(
       {
         name: volume,
         claim: `${metadata.namespace}/${metadata.name}`,
+        ...(replicated.has(volume) && { isReplicated: true }),
         ...(restoreFrom && { restoreFrom }),
         ...Object.fromEntries(wishes),
       },

@@ -12,7 +12,10 @@ export function addCopyMetrics(metrics: Metrics, work: VolumeWork, copies: Volum
   ) =>
     metrics.reading(`trireme_volume_backup_${name}`, help, 'gauge', () =>
       (work.last().work?.volumes ?? []).filter(copies.hasData).flatMap((volume) => {
-        const [value, more] = read(copies.recordOf(volume)) ?? [];
+        const record = copies.recordOf(volume);
+        // Another node may have copied it, and this one has not looked yet.
+        if (volume.isReplicated && record.savedAtMs === undefined && !record.problem) return [];
+        const [value, more] = read(record) ?? [];
         return value === undefined ? [] : [[value, { claim: volume.claim, volume: volume.name, ...more }] as const];
       }),
     );

@@ -9,6 +9,8 @@ export type CopyProblem = 'failing' | 'incomplete' | 'too-slow' | 'not-restored'
 export interface CopyRecord {
   /** When the last whole copy began; 0 before the first. Undefined if this disk has never tried. */
   readonly savedAtMs?: number | undefined;
+  /** When the last whole copy by this node ended. */
+  readonly endedAtMs?: number | undefined;
   /** The tag of its copies since it was started empty. */
   readonly generation?: string | undefined;
   readonly wasEmpty?: boolean | undefined;
@@ -20,10 +22,13 @@ export interface CopyRecord {
 }
 
 export interface CopyRecords {
+  /** The same object until the next change. */
   get(name: string): CopyRecord;
   /** Takes effect also if the disk is full, and then throws. */
   change(name: string, change: CopyRecord): void;
 }
+
+const noRecord: CopyRecord = {};
 
 /** The times have a file of their own, which 0.3 reads and writes too. `isPresent`: records of other volumes are dropped. */
 export function openCopyRecords(disk: CopyDisk, root: string, isPresent: (name: string) => boolean): CopyRecords {
@@ -32,7 +37,7 @@ export function openCopyRecords(disk: CopyDisk, root: string, isPresent: (name: 
   for (const [name, savedAtMs] of Object.entries(disk.readJson<Record<string, number>>(timesFile) ?? {}))
     records.set(name, { ...records.get(name), savedAtMs });
   return {
-    get: (name) => records.get(name) ?? {},
+    get: (name) => records.get(name) ?? noRecord,
     change(name, change) {
       records.set(name, { ...records.get(name), ...change });
       const kept = [...records].filter(([each]) => each === name || isPresent(each));

@@ -7,6 +7,7 @@ import { createSeededRandom, createVirtualTime } from '@trireme/testkit';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import type { CopyPorts } from './copy-ports.ts';
 import { createCopyKeeper } from './keep-copies.ts';
+import type { ReplicatedData } from './replicated-data.ts';
 import { createVolumeCopies } from './volume-copies.ts';
 
 const intervalMs = 6 * hourMs;
@@ -60,7 +61,17 @@ function createNode(directories: Record<string, Directory>, files: Record<string
       replace: (target) => void disk.set(target, {}),
     },
   };
-  const open = () => createVolumeCopies(time, { root: '/node', volumesDirectory: '/volumes' }, stopper.signal, ports);
+  const mounted = new Set<string>();
+  const replaced: string[] = [];
+  const replicated: ReplicatedData = {
+    read(name, read) {
+      mounted.add(name);
+      return read(`/mounts/${name}`).finally(() => mounted.delete(name));
+    },
+    replace: async (name, _source, _kept, check) => void replaced.push(await check().then(() => name)),
+  };
+  const open = () =>
+    createVolumeCopies(time, { root: '/node', volumesDirectory: '/volumes' }, stopper.signal, ports, { replicated });
   const copies = open();
   const waits = new Set<string>();
   const keeper = createCopyKeeper(
@@ -86,6 +97,8 @@ function createNode(directories: Record<string, Directory>, files: Record<string
     open,
     keeper,
     waits,
+    mounted,
+    replaced,
     whole,
     problem,
   };
@@ -215,5 +228,33 @@ describe('the copy that a node fetches', () => {
     node.snapshots.push(ofRelease03('former', 1));
     node.copies.startAgain(db);
     await expect(node.open().newest(node.work, db)).rejects.toThrow('restore-claim shop/db');
+  });
+});
+
+describe('the copies of a replicated volume', () => {
+  const volume = { ...db, isReplicated: true };
+
+  it("go on an interval after the other node's last, and are restored in place", async () => {
+    const node = createNode({});
+    node.snapshots.push({ ...ofRelease03('far', node.time.now() - hourMs), sizeBytes: 1, isMixed: true });
+    node.volumes.push(volume);
+    node.waits.add('db');
+    await node.time.advance(4 * hourMs);
+    expect([node.whole('db').length, node.copies.recordOf(db).outcome?.mixed?.reason]).toEqual([1, 'failed']);
+    await node.time.advance(2 * hourMs);
+    expect([node.whole('db').length, node.problem('db')]).toEqual([2, undefined]);
+    await node.copies.restore(node.work, volume, 'far');
+    expect([node.replaced, node.disk.size]).toEqual([['db'], 0]);
+  });
+
+  it('free the volume within seconds when the other node needs it', async () => {
+    const node = createNode({});
+    node.disk.set('/mounts/db', { takesMs: hourMs });
+    node.volumes.push(volume);
+    await node.time.advance(6 * minuteMs);
+    expect(node.mounted.size).toBe(1);
+    node.volumes.pop();
+    await node.time.advance(6000);
+    expect([node.mounted.size, node.whole('db')]).toEqual([0, []]);
   });
 });

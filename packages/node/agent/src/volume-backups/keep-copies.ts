@@ -30,6 +30,7 @@ export interface CopyKeeperDeps extends World {
 /** Between two looks for due copies, and so the pause after a failure. */
 const longestPauseMs = 300_000;
 const tickMs = 15_000;
+const listedCheckMs = 5000;
 
 export function createCopyKeeper(deps: CopyKeeperDeps, signal: AbortSignal): CopyKeeper {
   const { time, random, work, copies, mutex } = deps;
@@ -69,11 +70,12 @@ export function createCopyKeeper(deps: CopyKeeperDeps, signal: AbortSignal): Cop
   };
 }
 
-/** Each hour or interval, and at once for another repository. */
+/** Each hour or interval, and at once for another repository or other replicated volumes. */
 function createComparison({ time, logger, copies }: CopyKeeperDeps) {
   let last = { place: '', atMs: 0 };
   return async (work: VolumeBackupWork, intervalMs: number): Promise<void> => {
-    const place = JSON.stringify([work.host, { ...work.repository, password: '', credentials: {} }]);
+    const replicated = work.volumes.filter(({ isReplicated }) => isReplicated).map(({ name }) => name);
+    const place = JSON.stringify([work.host, replicated, { ...work.repository, password: '', credentials: {} }]);
     if (place === last.place && time.monotonic() - last.atMs < Math.min(intervalMs, hourMs)) return;
     try {
       await copies.compare(work);
@@ -88,7 +90,7 @@ async function saveIfDue(deps: CopyKeeperDeps, name: string, signal: AbortSignal
   const { work, intervalMs } = deps.work.last();
   const volume = work?.volumes.find((each) => each.name === name);
   if (!work || !volume || !intervalMs || signal.aborted || !deps.copies.isDue(volume, intervalMs)) return;
-  await deps.requireIntact(name);
+  if (!volume.isReplicated) await deps.requireIntact(name);
   if (await isMadeByHand(deps, work, volume))
     throw new CodedError(
       'not-restored',
@@ -104,7 +106,7 @@ async function saveForPerson(
   signal: AbortSignal,
 ): Promise<void> {
   try {
-    await deps.requireIntact(volume.name);
+    if (!volume.isReplicated) await deps.requireIntact(volume.name);
     if (await isMadeByHand(deps, work, volume)) deps.copies.startAgain(volume);
     await save(deps, work, volume, signal);
   } catch (error) {
@@ -115,7 +117,7 @@ async function saveForPerson(
 
 /** This disk has neither saved nor restored the volume, and yet it has copies. */
 async function isMadeByHand({ copies }: CopyKeeperDeps, work: VolumeBackupWork, volume: BackedUpVolume) {
-  if (copies.recordOf(volume).savedAtMs !== undefined) return false;
+  if (volume.isReplicated || copies.recordOf(volume).savedAtMs !== undefined) return false;
   return (await copies.snapshots(work, volume)).some((copy) => copy.volume === volume.name);
 }
 
@@ -126,12 +128,41 @@ async function save(deps: CopyKeeperDeps, work: VolumeBackupWork, volume: Backed
     const isDeleted = intervalMs !== undefined && !later?.volumes.some(({ name }) => name === volume.name);
     if (isDeleted || !deps.copies.hasData(volume))
       throw new CodedError('incomplete-copy', `${volume.claim} has left this node during its copy`);
-    await deps.requireIntact(volume.name);
+    if (!volume.isReplicated) await deps.requireIntact(volume.name);
   };
-  await deps.copies.save(work, volume, { signal, confirm });
+  const run = (ended: AbortSignal) => deps.copies.save(work, volume, { signal: ended, confirm });
+  await (volume.isReplicated ? whileListed(deps, volume, signal, run) : run(signal));
   const { mixed, ...outcome } = deps.copies.recordOf(volume).outcome ?? {};
   const fields = { claim: volume.claim, ...outcome, ...(mixed && { notOneInstant: mixed.detail }) };
   deps.logger.log(mixed || outcome.mistake ? 'warn' : 'info', 'saved a volume', fields);
+}
+
+/** A copy keeps a replicated volume from its other node. The servers stop listing the volume when a pod waits there. */
+async function whileListed(
+  { time, work }: CopyKeeperDeps,
+  volume: BackedUpVolume,
+  signal: AbortSignal,
+  run: (signal: AbortSignal) => Promise<void>,
+): Promise<void> {
+  const stopper = new AbortController();
+  const ended = AbortSignal.any([signal, stopper.signal]);
+  const check = async (): Promise<void> => {
+    if (!(await work.ask()).work?.volumes.some(({ name }) => name === volume.name))
+      stopper.abort(new CodedError('in-use', `${volume.claim} has left this node`));
+  };
+  const follow = async (): Promise<void> => {
+    while (await sleep(time, listedCheckMs, ended).then(() => !ended.aborted)) await check().catch(() => undefined);
+  };
+  try {
+    await check();
+    ended.throwIfAborted();
+    void follow();
+    await run(ended);
+  } catch (error) {
+    throw stopper.signal.reason ?? error;
+  } finally {
+    stopper.abort();
+  }
 }
 
 function recordFailure({ logger, work, copies, countFailure }: CopyKeeperDeps, name: string, error: unknown): void {

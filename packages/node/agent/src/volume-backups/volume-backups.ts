@@ -13,10 +13,11 @@ import type { CopyPorts } from './copy-ports.ts';
 import type { Instants } from './instant/instants.ts';
 import { type CopyKeeper, createCopyKeeper } from './keep-copies.ts';
 import { createMissingVolumes } from './missing-volumes.ts';
+import type { ReplicatedData } from './replicated-data.ts';
 import { createVolumeCopies, type VolumeCopies, type VolumePlace } from './volume-copies.ts';
 import { createVolumeWork, type VolumeWork } from './volume-work.ts';
 
-/** The backups of the volumes of the built-in provisioner on one node. Without a repository, they do nothing. */
+/** The backups of the volumes of the built-in classes on one node. Without a repository, they do nothing. */
 export interface VolumeBackups {
   /** For the kubelet. It fetches missing volumes from these backups. Undefined on a simulated node. */
   readonly keeper: VolumeKeeper | undefined;
@@ -34,6 +35,7 @@ export interface VolumeBackupDeps extends World {
   readonly copyPorts?: CopyPorts | undefined;
   /** Absent on a simulated node, which has no processes to pause. */
   readonly instants?: Instants | undefined;
+  readonly replicated?: ReplicatedData | undefined;
   /** Absent on a simulated node, whose volumes have no identity. */
   readonly keeperOf?: ((copies: VolumeSource) => VolumeKeeper) | undefined;
 }
@@ -52,8 +54,10 @@ export function createVolumeBackups(
   signal: AbortSignal,
 ): VolumeBackups {
   const { time, transport, metrics } = deps;
-  const copies = createVolumeCopies(time, place, signal, deps.copyPorts, deps);
   const work = createVolumeWork(time, transport);
+  const isListed = (name: string): boolean =>
+    work.last().work?.volumes.some((each) => each.name === name && each.isReplicated) ?? false;
+  const copies = createVolumeCopies(time, place, signal, deps.copyPorts, { ...deps, isListed });
   const shared = {
     ...deps,
     work,
@@ -87,7 +91,7 @@ async function perform(parts: Parts, { claim, snapshotId, isLatest }: VolumeComm
     throw new CodedError('no-snapshot', `${snapshotId} is no ${named ? 'whole ' : ''}snapshot of ${claim}`);
   const beforeSwap = async (downloaded: string): Promise<void> => {
     await requireUnused(client, nodeName, claim);
-    await keeper?.expectRestored(volume.name, downloaded);
+    if (!volume.isReplicated) await keeper?.expectRestored(volume.name, downloaded);
   };
   return {
     snapshot,

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { timeInName } from '@trireme/adapter-system';
-import { CodedError, minuteMs } from '@trireme/base';
+import { CodedError, hourMs, minuteMs } from '@trireme/base';
 import type { BackedUpVolume, VolumeBackupWork } from '@trireme/membership';
 import type { Clock } from '@trireme/ports';
 import {
@@ -12,10 +12,11 @@ import {
   namedCopy,
 } from '@trireme/rules/volumes';
 import { type CopyPorts, systemCopyPorts } from './copy-ports.ts';
-import { type CopyProblem, type CopyRecord, openCopyRecords } from './copy-records.ts';
+import { type CopyProblem, type CopyRecord, type CopyRecords, openCopyRecords } from './copy-records.ts';
 import type { Instants, Upload } from './instant/instants.ts';
+import { createReplicatedData, type ReplicatedData } from './replicated-data.ts';
 
-type Named = Pick<BackedUpVolume, 'name'>;
+type Named = Pick<BackedUpVolume, 'name' | 'isReplicated'>;
 
 /** Copies the directories of a node's volumes to the repository and back. One call at a time for each volume. */
 export interface VolumeCopies {
@@ -26,7 +27,7 @@ export interface VolumeCopies {
   recordProblem(volume: Named, problem: CopyProblem): void;
   /** The volume has other data from now on. Its copies are a new series, which pushes out none of the former. */
   startAgain(volume: Named): void;
-  /** Takes back the time of a copy that the repository does not have, as after a change of the repository. */
+  /** Takes back the time of a copy that the repository does not have, as after a change of the repository. Learns of copies by other nodes. */
   compare(work: VolumeBackupWork): Promise<void>;
   /** The copies of the volume's claim, the oldest first. */
   snapshots(work: VolumeBackupWork, volume: BackedUpVolume): Promise<readonly ClaimCopy[]>;
@@ -48,7 +49,7 @@ export interface VolumeCopies {
 
 interface SaveOptions {
   readonly signal?: AbortSignal | undefined;
-  readonly confirm?: () => Promise<void>;
+  readonly confirm?: (() => Promise<void>) | undefined;
 }
 
 export interface VolumePlace {
@@ -57,16 +58,24 @@ export interface VolumePlace {
   readonly volumesDirectory: string;
 }
 
+interface CopyExtras {
+  readonly instants?: Instants | undefined;
+  readonly replicated?: ReplicatedData | undefined;
+  /** Whether the node backs up a replicated volume of this name. */
+  readonly isListed?: (name: string) => boolean;
+}
+
 export function createVolumeCopies(
   clock: Pick<Clock, 'now'>,
   { root, volumesDirectory }: VolumePlace,
   signal: AbortSignal,
   { disk, resticOf }: CopyPorts = systemCopyPorts,
-  { instants }: { readonly instants?: Instants | undefined } = {},
+  extras: CopyExtras = {},
 ): VolumeCopies {
+  const { instants, isListed, replicated = createReplicatedData(() => 'this node is simulated') } = extras;
   const pathOf = ({ name }: Named): string => join(volumesDirectory, name);
-  const hasData = (volume: Named): boolean => disk.exists(pathOf(volume));
-  const records = openCopyRecords(disk, root, (name) => hasData({ name }));
+  const hasData = (volume: Named): boolean => volume.isReplicated || disk.exists(pathOf(volume));
+  const records = openCopyRecords(disk, root, (name) => isListed?.(name) || hasData({ name }));
   const restic = ({ repository }: VolumeBackupWork, ended = signal) =>
     resticOf(repository, { cacheDirectory: join(root, 'restic-cache'), signal: ended });
   const list = (work: VolumeBackupWork) => restic(work).snapshots(work.host, { withIncomplete: true });
@@ -86,9 +95,10 @@ export function createVolumeCopies(
     isDue(volume, intervalMs) {
       const { savedAtMs = 0, wasEmpty, problem } = records.get(volume.name);
       const isOld = savedAtMs === 0 || Math.abs(clock.now() - savedAtMs) >= intervalMs;
-      return (
-        hasData(volume) && (isOld || problem !== undefined || (wasEmpty === true && !disk.isEmpty(pathOf(volume))))
-      );
+      // A replicated volume must be mounted for a look.
+      const mayHaveFiles = () =>
+        volume.isReplicated ? clock.now() - savedAtMs >= hourMs : !disk.isEmpty(pathOf(volume));
+      return hasData(volume) && (isOld || problem !== undefined || (wasEmpty === true && mayHaveFiles()));
     },
     recordProblem: ({ name }, problem) => records.change(name, { problem }),
     startAgain: ({ name }) =>
@@ -97,34 +107,18 @@ export function createVolumeCopies(
       const before = work.volumes.map((volume) => ({ volume, record: records.get(volume.name) }));
       const all = await list(work);
       for (const { volume, record } of before.filter((each) => each.record === records.get(each.volume.name))) {
-        const savedAtMs = lastWholeCopy(copiesAmong(all, work, volume), volume.name)?.takenAtMs ?? 0;
+        const last = lastWholeCopy(copiesAmong(all, work, volume), volume.name);
+        const savedAtMs = last?.takenAtMs ?? 0;
+        if (volume.isReplicated && savedAtMs > (record.endedAtMs ?? record.savedAtMs ?? -1))
+          records.change(volume.name, recordOfForeignCopy(last));
         if (savedAtMs < (record.savedAtMs ?? 0) - minuteMs) records.change(volume.name, { savedAtMs });
       }
     },
     newest: async (work, volume) => copyToFetch(await snapshots(work, volume), volume, records.get(volume.name)),
-    async save(work, volume, { signal: ended = signal, confirm } = {}) {
-      const { name, claim } = volume;
-      const [startMs, wasEmpty] = [clock.now(), disk.isEmpty(pathOf(volume))];
-      const { savedAtMs, generation } = records.get(name);
-      if (savedAtMs === undefined) records.change(name, { savedAtMs: 0 });
-      const tags = { claim, volume: name, ...(generation && { generation }), ...(wasEmpty && { empty: 'true' }) };
-      const upload: Upload = ({ signal: stopped, launcher, judge }) =>
-        restic(work, stopped).saveDirectory(
-          pathOf(volume),
-          { host: work.host, tags },
-          async () => {
-            await confirm?.();
-            return judge();
-          },
-          launcher,
-        );
-      // No pod is paused for a repository that is away.
-      if (instants) await restic(work, ended).identify();
-      const outcome = await (instants && work.repository.readOnly === undefined
-        ? instants.save(volume, pathOf(volume), upload, ended)
-        : upload({ signal: ended, judge: async () => ({ isMixed: false }) }).then(() => undefined));
-      const hadMount = await disk.hasMountInside(pathOf(volume));
-      records.change(name, { savedAtMs: startMs, wasEmpty, outcome, hadMount, problem: undefined });
+    save(work, volume, { signal: ended = signal, confirm } = {}) {
+      const save = (path: string) =>
+        saveDirectory({ clock, disk, records, instants, restic }, work, volume, path, { signal: ended, confirm });
+      return volume.isReplicated ? replicated.read(volume.name, save) : save(pathOf(volume));
     },
     async restore(work, volume, id, beforeSwap) {
       const record = recordAfterRestore(await snapshots(work, volume), volume, id);
@@ -138,9 +132,11 @@ export function createVolumeCopies(
         if (!restored || more.length > 0)
           throw new CodedError('no-volume', `restore ${id}: it is not the snapshot of a volume`);
         await disk.settle(restored);
-        await beforeSwap?.(restored);
+        if (!volume.isReplicated) await beforeSwap?.(restored);
         const kept = hasData(volume) ? `${path}.before-restore-${timeInName(clock.now())}` : undefined;
-        disk.replace(path, restored, kept);
+        if (volume.isReplicated && kept)
+          await replicated.replace(volume.name, restored, kept, async () => beforeSwap?.(restored));
+        else disk.replace(path, restored, kept);
         records.change(volume.name, record);
         return kept;
       } finally {
@@ -148,6 +144,51 @@ export function createVolumeCopies(
       }
     },
   };
+}
+
+interface SaveDeps extends Pick<CopyExtras, 'instants'>, Pick<CopyPorts, 'disk'> {
+  readonly clock: Pick<Clock, 'now'>;
+  readonly records: CopyRecords;
+  restic(work: VolumeBackupWork, signal: AbortSignal): ReturnType<CopyPorts['resticOf']>;
+}
+
+async function saveDirectory(
+  { clock, disk, records, instants, restic }: SaveDeps,
+  work: VolumeBackupWork,
+  volume: BackedUpVolume,
+  path: string,
+  { signal: ended, confirm }: SaveOptions & { readonly signal: AbortSignal },
+): Promise<void> {
+  const { name, claim } = volume;
+  const [startMs, wasEmpty] = [clock.now(), disk.isEmpty(path)];
+  const { savedAtMs, generation } = records.get(name);
+  if (savedAtMs === undefined) records.change(name, { savedAtMs: 0 });
+  const tags = { claim, volume: name, ...(generation && { generation }), ...(wasEmpty && { empty: 'true' }) };
+  const upload: Upload = ({ signal: stopped, launcher, judge }) =>
+    restic(work, stopped).saveDirectory(
+      path,
+      { host: work.host, tags },
+      async () => {
+        await confirm?.();
+        return judge();
+      },
+      launcher,
+    );
+  // No pod is paused for a repository that is away.
+  if (instants) await restic(work, ended).identify();
+  const outcome = await (instants && work.repository.readOnly === undefined
+    ? instants.save(volume, path, upload, ended)
+    : upload({ signal: ended, judge: async () => ({ isMixed: false }) }).then(() => undefined));
+  const hadMount = await disk.hasMountInside(path);
+  records.change(name, { savedAtMs: startMs, endedAtMs: clock.now(), wasEmpty, outcome, hadMount, problem: undefined });
+}
+
+/** For a replicated volume, whose last whole copy another node has made. */
+function recordOfForeignCopy(copy: ClaimCopy | undefined): CopyRecord {
+  const outcome = copy?.isMixed
+    ? ({ mixed: { reason: 'failed', detail: 'another node made it' } } as const)
+    : undefined;
+  return { savedAtMs: copy?.takenAtMs ?? 0, wasEmpty: copy?.isEmpty, outcome };
 }
 
 /**

@@ -10,7 +10,7 @@ import {
 } from '@trireme/membership';
 import type { HttpTransport } from '@trireme/ports';
 import { bindingAnnotations, type ClaimCopy, chooseClaimCopy, copiesOfClaim } from '@trireme/rules/volumes';
-import { nodes, persistentvolumeclaims, persistentvolumes, pods } from '@trireme/schema/resources';
+import { nodes, persistentvolumeclaims, persistentvolumes, pods, storageclasses } from '@trireme/schema/resources';
 import type { Node, PersistentVolume, Pod } from '@trireme/schema/types/core/v1';
 import { backupPaths, type CopyList } from '@trireme/server';
 import { type ClaimFacts, keyOf, movedVolume, nodeOfClaim, planClaimRestore } from './plan-claim-restore.ts';
@@ -128,8 +128,11 @@ async function readClaim(client: ApiClient, target: ClaimName): Promise<ClaimFac
       `there is no claim ${target.namespace}/${target.name}. To restore a deleted one, create it again first`,
     );
   const name = claim.spec.volumeName;
+  const className = name ? undefined : claim.spec.storageClassName;
+  const storageClass = className ? await ifFound(client.resource(storageclasses).get({ name: className })) : undefined;
   return {
     claim,
+    provisioner: storageClass?.provisioner,
     volume: name ? await ifFound(client.resource(persistentvolumes).get({ name })) : undefined,
     pods: (await client.resource(pods).listAll({ namespace: target.namespace })).items,
     nodes: (await client.resource(nodes).listAll()).items,

@@ -1,3 +1,4 @@
+import { replicatedDriver } from '@trireme/rules/volumes';
 import type { Node, PersistentVolume, PersistentVolumeClaim, Pod } from '@trireme/schema/types/core/v1';
 import { describe, expect, it } from 'vitest';
 import { type ClaimFacts, movedVolume, planClaimRestore } from './plan-claim-restore.ts';
@@ -28,6 +29,16 @@ const volumeOf = (provisioner: string) =>
     } as unknown as PersistentVolume,
     node('b'),
   );
+const copies = [
+  { node: 'a', id: 1 },
+  { node: 'b', id: 2, state: { isPrimary: true } },
+];
+const record = JSON.stringify({ port: 17_000, serial: 1, revision: 1, phase: 'ready', copies, retired: [] });
+const replicated = (volumeMode: string) =>
+  ({
+    metadata: { name: 'pvc-db', annotations: { 'trireme.dev/replicas': record } },
+    spec: { volumeMode, csi: { driver: replicatedDriver } },
+  }) as unknown as PersistentVolume;
 const base: ClaimFacts = {
   claim: claim('pvc-1'),
   volume: volumeOf('trireme.dev/local-path'),
@@ -77,4 +88,14 @@ describe('planClaimRestore', () => {
   ])('refuses case %#', (facts, wanted, message) => {
     expect(() => planClaimRestore({ ...base, ...facts }, wanted)).toThrow(message);
   });
+});
+
+it('restores a replicated volume only where it is', () => {
+  const facts = { ...base, volume: replicated('Filesystem') };
+  expect(planClaimRestore(facts, undefined)).toMatchObject({ node: node('b'), next: 'nothing' });
+  expect(() => planClaimRestore(facts, 'a')).toThrow('Leave out --node');
+  expect(() => planClaimRestore({ ...facts, nodes: [node('a')] }, undefined)).toThrow('not available');
+  expect(() => planClaimRestore({ ...facts, volume: replicated('Block') }, undefined)).toThrow('raw block');
+  const unbound = { ...base, claim: claim(), volume: undefined, provisioner: replicatedDriver };
+  expect(() => planClaimRestore(unbound, undefined)).toThrow('no volume yet');
 });

@@ -2,9 +2,11 @@ import { CodedError } from '@trireme/base';
 import { isNodeReady } from '@trireme/rules/nodes';
 import { claimNamesOf, isPodTerminal } from '@trireme/rules/pods';
 import {
+  backupNodeOf,
   bindingAnnotations,
+  isReplicated,
   localPathProvisioner,
-  nodeOfVolume,
+  replicatedDriver,
   volumeReportAnnotation,
   volumesDirectoryAnnotation,
 } from '@trireme/rules/volumes';
@@ -14,6 +16,8 @@ export interface ClaimFacts {
   readonly claim: PersistentVolumeClaim;
   /** Undefined unless the claim is bound to a volume that exists. */
   readonly volume: PersistentVolume | undefined;
+  /** Of the claim's class. Only for a claim without a volume. */
+  readonly provisioner?: string | undefined;
   /** Of the claim's namespace. */
   readonly pods: readonly Pod[];
   readonly nodes: readonly Node[];
@@ -32,12 +36,15 @@ export function nodeOfClaim({ claim, volume, nodes }: Omit<ClaimFacts, 'pods'>):
   const provisioner = volume
     ? volume.metadata.annotations?.[bindingAnnotations.provisionedBy]
     : (claim.metadata.annotations?.[bindingAnnotations.storageProvisioner] ?? localPathProvisioner);
-  if (provisioner !== localPathProvisioner)
+  if (volume && isReplicated(volume)) {
+    if (volume.spec.volumeMode === 'Block')
+      throw new CodedError('other-storage', `${keyOf(claim)} is a raw block device, and only files are backed up`);
+  } else if (provisioner !== localPathProvisioner && provisioner !== replicatedDriver)
     throw new CodedError(
       'other-storage',
-      `${keyOf(claim)} is not of the built-in class standard. Use the backups of its storage`,
+      `${keyOf(claim)} is not of the built-in class standard or replicated. Use the backups of its storage`,
     );
-  return volume && nodes.find(({ metadata }) => metadata.name === nodeOfVolume(volume));
+  return volume && nodes.find(({ metadata }) => metadata.name === backupNodeOf(volume));
 }
 
 /** Decides where a claim's data comes back. Throws with the remedy if it cannot now. */
@@ -57,6 +64,13 @@ export function planClaimRestore(facts: ClaimFacts, wantedNode: string | undefin
     throw refuse(
       `it is in use by ${users.map(({ metadata }) => `the pod ${metadata.name}`).join(' and ')}. Scale its workload to 0 first`,
     );
+  if (!volume && facts.provisioner === replicatedDriver)
+    throw refuse('it has no volume yet. Start its workload once, scale it to 0, and repeat this');
+  if (volume && isReplicated(volume)) {
+    if (!own || !isNodeReady(own))
+      throw refuse(`its good copy on ${backupNodeOf(volume) ?? 'a node'} is not available. See ./trireme status`);
+    if (wantedNode) throw refuse('a replicated volume is restored where its copies are. Leave out --node');
+  }
   const node = wantedNode ? nodes.find(({ metadata }) => metadata.name === wantedNode) : (own ?? nodes.find(isUsable));
   if (!node) throw refuse(wantedNode ? `there is no node ${wantedNode}` : 'no node is Ready and schedulable');
   if (!isNodeReady(node)) throw refuse(`the node ${node.metadata.name} is not Ready. Choose another with --node`);

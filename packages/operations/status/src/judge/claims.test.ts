@@ -1,4 +1,5 @@
 import { hourMs } from '@trireme/base';
+import { replicatedDriver } from '@trireme/rules/volumes';
 import type { PersistentVolume } from '@trireme/schema/types/core/v1';
 import { expect, it } from 'vitest';
 import { claimStatusesOf, nodeCopiesOf } from '../claim-status.ts';
@@ -20,6 +21,17 @@ const volume = (name: string, createdAtMs = 0, phase = 'Bound') =>
       nodeAffinity: { required: { nodeSelectorTerms: [{ matchExpressions }] } },
     },
     status: { phase },
+  }) as unknown as PersistentVolume;
+const copies = [
+  { node: 'a', id: 1 },
+  { node: 'm1', id: 2, state: { isPrimary: true } },
+];
+const record = JSON.stringify({ port: 17_000, serial: 1, revision: 1, phase: 'ready', copies, retired: [] });
+const replicated = (volumeMode: string) =>
+  ({
+    metadata: { name: 'pvc-db', annotations: { 'trireme.dev/replicas': record } },
+    spec: { volumeMode, csi: { driver: replicatedDriver }, claimRef: { namespace: 'shop', name: 'db' } },
+    status: { phase: 'Bound' },
   }) as unknown as PersistentVolume;
 const copied = (hoursAgo: number, labels = ',volume="pvc-db"') =>
   `trireme_volume_backup_last_success_timestamp_seconds{claim="shop/db"${labels}} ${(nowMs - hoursAgo * hourMs) / 1000}\n`;
@@ -68,6 +80,12 @@ it.each<[string, Case, RegExp]>([
   ['an unreadable file', { metrics: problem('incomplete') }, /^warning: .* incomplete, as m1 cannot read/],
   ['a copy that takes too long', { metrics: problem('too-slow') }, /^warning: .* did not end in time/],
   ['a directory made by hand', { metrics: problem('not-restored') }, /^warning: .*restore-claim shop\/db/],
+  [
+    'an old copy of a replicated claim',
+    { metrics: copied(13), volumes: [replicated('Filesystem')] },
+    /^warning: .* late/,
+  ],
+  ['a raw block device', { metrics: '', volumes: [replicated('Block')] }, /^note: There is no backup .* raw block/],
   ['a silent node', {}, /^unmeasured: .*no report from m1/],
   ['a node that does not copy the claim', { metrics: '' }, /^unmeasured/],
   ["the copy of the claim's former volume", { metrics: copied(1, ',volume="pvc-former"') }, /^unmeasured/],

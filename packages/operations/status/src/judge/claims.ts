@@ -14,6 +14,7 @@ type Trouble =
   | 'late'
   | 'unknown'
   | 'new'
+  | 'block'
   | 'in-use';
 
 /** One finding for each kind of trouble, however many claims have it. */
@@ -33,7 +34,7 @@ export const checkClaims: Check = (facts, nowMs) => {
   const advise = runtime === undefined ? warning : note;
   if (reports.every(({ lastCopyMs }) => lastCopyMs === undefined))
     return advise(
-      `The data of ${claimsText(claims)} is on one disk only: the cluster has no repository. Set one: ./trireme backup repository set URL`,
+      `The data of ${claimsText(claims)} ${claims.some(({ replicated }) => replicated) ? 'has no backup' : 'is on one disk only'}: the cluster has no repository. Set one: ./trireme backup repository set URL`,
     );
   const byTrouble = Map.groupBy(claims, (claim) =>
     troubleOf(claim, claim.intervalMs || intervalMs, nowOn(facts, claim, nowMs)),
@@ -47,6 +48,7 @@ function nowOn({ nodes }: ClusterFacts, { node }: ClaimStatus, nowMs: number): n
 
 function troubleOf(claim: ClaimStatus, intervalMs: number, nowMs: number): Trouble | undefined {
   const { report, problem, lastCopyMs = 0, createdAtMs } = claim;
+  if (claim.replicated === 'Block') return 'block';
   if (report === 'unknown') return 'unknown';
   if (problem !== undefined) return explained.find((each) => each === problem) ?? 'failing';
   if (lastCopyMs === 0 && nowMs - createdAtMs <= limits.firstBackupMs) return 'new';
@@ -69,6 +71,8 @@ function findingOf(trouble: Trouble, claims: readonly ClaimStatus[], nowMs: numb
   switch (trouble) {
     case 'new':
       return note(`There is no copy of ${what} yet. The first follows within minutes.`);
+    case 'block':
+      return note(`There is no backup of ${what}: raw block devices are not copied. Use the program that writes them.`);
     case 'not-paused':
       return note(`${mixed}: trireme.dev/backup-pause allows no pause. Let the database write a dump into its volume.`);
     case 'no-room':

@@ -5,7 +5,8 @@ const { warning } = findingsOf('claim');
 
 /** One finding for each claim whose data is lost, because each needs a decision of its own. */
 export const checkVolumes: Check = ({ claims = [], nodes, nodesProblem, runtime }) =>
-  claims.flatMap(({ name, node, loss }) => {
+  claims.flatMap(({ name, node, loss, replicated }) => {
+    if (replicated) return [];
     if (runtime !== 'simulated' && nodesProblem === undefined && !nodes.some((each) => each.name === node))
       return warning(
         `The data of the claim ${name} is on ${node}, which is no node of the cluster. Let that machine join again, or bring back a copy: ./trireme backup restore-claim ${name}`,

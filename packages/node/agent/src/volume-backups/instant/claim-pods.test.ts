@@ -8,7 +8,10 @@ const env = [
   { name: 'TRIREME_BACKUP_LIST', value: '["dump", "all"]' },
   { name: 'TRIREME_BACKUP_FROM', valueFrom: { configMapKeyRef: { name: 'a', key: 'b' } } },
 ];
-const pod = { metadata: { name: 'db' }, spec: { containers: [{ name: 'app', env }, { name: 'sidecar' }] } } as Pod;
+const pod = {
+  metadata: { name: 'db' },
+  spec: { containers: [{ name: 'app', env }, { name: 'sidecar' }] },
+} as unknown as Pod;
 const writers = [{ uid: 'u', pod, containers: ['app', 'sidecar'].map((name) => ({ id: name, name })) }];
 
 it.each([

@@ -1,4 +1,4 @@
-import { realpath } from 'node:fs/promises';
+import { mkdir, realpath } from 'node:fs/promises';
 import { join } from 'node:path';
 import { pathsIn, removeRecursively } from '@trireme/adapter-system';
 import { CodedError, dayMs, hasCode, hourMs, messageOf, minuteMs, parseDurationMs } from '@trireme/base';
@@ -57,6 +57,8 @@ export function createInstants(deps: InstantDeps, volumesDirectory: string): Ins
   return {
     async save(volume, directory, upload, signal) {
       await cleaned;
+      // A node may have only replicated volumes.
+      await mkdir(volumesDirectory, { recursive: true, mode: 0o700 });
       const [cwd, stageDirectory] = [await realpath(directory), join(volumesDirectory, volume.name + stageSuffix)];
       const mistakes = new Set<string>();
       const outcome = await save({ ...deps, volume, cwd, stageDirectory, upload, signal, mistakes });
@@ -178,7 +180,7 @@ async function betweenCommands<T>({ pods, volume, mistakes }: Job, work: () => P
     if (!variable) return;
     try {
       known = await pods.writers(volume.claim).catch((error: unknown) => known ?? Promise.reject(error));
-      if (known.some(isRunning)) await pods.runCommand(known, variable);
+      if (known?.some(isRunning)) await pods.runCommand(known, variable);
     } catch (error) {
       mistakes.add(`run the command ${variable}: ${messageOf(error)}`);
     }

@@ -63,7 +63,7 @@ export function stagedAfter(volume: Listing, listedAtMs: number, stage: Listing)
 export function isUnchanged(before: Listing, after: Listing): boolean {
   const isSame = (a: Entry, b: Entry | undefined): boolean =>
     a.id === b?.id && a.ctime === b.ctime && a.shape === b.shape;
-  return before.size === after.size && before.values().every((entry) => isSame(entry, after.get(entry.path)));
+  return before.size === after.size && [...before.values()].every((entry) => isSame(entry, after.get(entry.path)));
 }
 
 /** Each is a mount for restic. */
