@@ -34,6 +34,7 @@ import { nodeRoutes } from './node-routes.ts';
 import { readAdditions, requireContainerHost, startRealRuntime, startSimulatedRuntime } from './node-runtime.ts';
 import { checkWireGuardOptions, prepareWireGuard } from './node-wireguard.ts';
 import { podRangeOf } from './pod-range.ts';
+import { rootCgroupOf } from './process-watchdog.ts';
 import { pullEnvironment } from './pull-environment.ts';
 import { labelsOf, maxPodsOf, taintsOf } from './registration.ts';
 import { withClusterRegistries } from './registries/with-cluster-registries.ts';
@@ -41,6 +42,8 @@ import { podsAtEnd, shutdownGrace } from './shutdown-grace.ts';
 import { kubeletSettings, startKubelet } from './start-kubelet.ts';
 import { suspendNode } from './suspend-node.ts';
 import { enterMountNamespace, ownPaths, takePaths } from './take-paths.ts';
+import { startInstants } from './volume-backups/instant/start-instants.ts';
+import { createReplicatedData, withRestoreGuard } from './volume-backups/replicated-data.ts';
 import { createVolumeBackups } from './volume-backups/volume-backups.ts';
 
 /** Runs a node until a signal asks it to end. Containers, containerd and the proxy continue to run. */
@@ -140,8 +143,21 @@ export async function runAgent(flags: AgentOptions): Promise<void> {
       { ...world, client, transport, tasks, metrics, files: runtime.files },
       { root, nodeName, address, encryptedCidr: encrypts ? podCidr : undefined, volumeGroup: options.volumeGroup },
     ));
+  const instantPlace = { ...places, ...health, nodeName, rootCgroup: rootCgroupOf(paths) };
+  const pausing = host && (await startInstants({ ...world, ...runtime, client }, instantPlace));
+  const replicated = replication && createReplicatedData(replication.volumes);
   const backups = createVolumeBackups(
-    { time, logger, random: world.random, transport, client, metrics, keeperOf },
+    {
+      time,
+      logger,
+      random: world.random,
+      transport,
+      client,
+      metrics,
+      keeperOf,
+      replicated,
+      instants: pausing?.instants,
+    },
     { root, nodeName, volumesDirectory },
     tasks.signal,
   );
@@ -158,11 +174,26 @@ export async function runAgent(flags: AgentOptions): Promise<void> {
     routes,
     health,
   };
+<<<<<<< HEAD
   const pulling = host ? withClusterRegistries({ ...world, client, tasks }, runtime, paths, options) : runtime;
   const sites = { ...places, keeper: backups.keeper, replication, files: runtime.files };
   const kubelet = await startKubelet(
     world,
     { client, metrics, runtime: pulling, backups, builtInStorage: replication?.storage, sites },
+=======
+  const pulling = host
+    ? withClusterRegistries({ ...world, client, tasks }, { ...runtime, ...pausing?.kubeletPorts }, paths, options)
+    : runtime;
+  const kubelet = await startKubelet(
+    world,
+    {
+      client,
+      metrics,
+      runtime: pulling,
+      backups,
+      builtInStorage: replication && withRestoreGuard(replication.storage),
+    },
+>>>>>>> instant
     { ...place, ...registration, ...kubeletSettings(options) },
   );
   logger.log('info', 'kubelet started', { node: nodeName, address, podCidr });

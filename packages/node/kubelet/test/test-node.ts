@@ -68,9 +68,10 @@ export async function createTestNode(
     devicePlugins,
     claimDrivers,
     builtInStorage,
+    wasPaused,
     ...options
   }: Partial<KubeletOptions> &
-    Pick<NodePorts, 'restoreVolume' | 'createPodKey' | 'devicePlugins' | 'claimDrivers' | 'builtInStorage'> & {
+    Pick<NodePorts, 'restoreVolume' | 'createPodKey' | 'devicePlugins' | 'claimDrivers' | 'builtInStorage' | 'wasPaused'> & {
       /** With this, the node keeps the identities of its volumes. */
       readonly copies?: VolumeSource;
     } = {},
@@ -103,6 +104,7 @@ export async function createTestNode(
     devicePlugins,
     claimDrivers,
     builtInStorage,
+    wasPaused,
     time,
     random,
     logger: silentLogger,

@@ -10,7 +10,7 @@ import {
 } from '@trireme/membership';
 import type { HttpTransport } from '@trireme/ports';
 import { bindingAnnotations, type ClaimCopy, chooseClaimCopy, copiesOfClaim } from '@trireme/rules/volumes';
-import { nodes, persistentvolumeclaims, persistentvolumes, pods } from '@trireme/schema/resources';
+import { nodes, persistentvolumeclaims, persistentvolumes, pods, storageclasses } from '@trireme/schema/resources';
 import type { Node, PersistentVolume, Pod } from '@trireme/schema/types/core/v1';
 import { backupPaths, type CopyList } from '@trireme/server';
 import { type ClaimFacts, keyOf, movedVolume, nodeOfClaim, planClaimRestore } from './plan-claim-restore.ts';
@@ -40,15 +40,17 @@ export function listCopies(transport: HttpTransport): Promise<CopyList> {
   return requestJson(transport, { what: 'list the repository', method: 'GET', path: backupPaths.copies });
 }
 
-/** Lets the node of a claim copy its data to the repository now. Returns the node's name. */
-export async function saveClaim(transport: HttpTransport, target: ClaimName): Promise<string> {
+/** Lets the node of a claim copy its data to the repository now. */
+export async function saveClaim(
+  transport: HttpTransport,
+  target: ClaimName,
+): Promise<VolumeCommandAnswer & { readonly nodeName: string }> {
   await requireCopies(transport);
   const facts = await readClaim(createApiClient(transport, { time: createSystemTime() }), target);
   const claim = keyOf(facts.claim);
   const node = nodeOfClaim(facts);
   if (!node) throw new CodedError('no-volume', `save ${claim}: no node has data of it`);
-  await command(transport, node, { claim });
-  return node.metadata.name;
+  return { ...(await command(transport, node, { claim })), nodeName: node.metadata.name };
 }
 
 /** The copy with the beginning of an id, or the latest whole one. Throws if there is none. */
@@ -126,8 +128,11 @@ async function readClaim(client: ApiClient, target: ClaimName): Promise<ClaimFac
       `there is no claim ${target.namespace}/${target.name}. To restore a deleted one, create it again first`,
     );
   const name = claim.spec.volumeName;
+  const className = name ? undefined : claim.spec.storageClassName;
+  const storageClass = className ? await ifFound(client.resource(storageclasses).get({ name: className })) : undefined;
   return {
     claim,
+    provisioner: storageClass?.provisioner,
     volume: name ? await ifFound(client.resource(persistentvolumes).get({ name })) : undefined,
     pods: (await client.resource(pods).listAll({ namespace: target.namespace })).items,
     nodes: (await client.resource(nodes).listAll()).items,

@@ -1,4 +1,5 @@
 import { hourMs } from '@trireme/base';
+import { replicatedDriver } from '@trireme/rules/volumes';
 import type { PersistentVolume } from '@trireme/schema/types/core/v1';
 import { expect, it } from 'vitest';
 import { claimStatusesOf, nodeCopiesOf } from '../claim-status.ts';
@@ -21,8 +22,20 @@ const volume = (name: string, createdAtMs = 0, phase = 'Bound') =>
     },
     status: { phase },
   }) as unknown as PersistentVolume;
+const copies = [
+  { node: 'a', id: 1 },
+  { node: 'm1', id: 2, state: { isPrimary: true } },
+];
+const record = JSON.stringify({ port: 17_000, serial: 1, revision: 1, phase: 'ready', copies, retired: [] });
+const replicated = (volumeMode: string) =>
+  ({
+    metadata: { name: 'pvc-db', annotations: { 'trireme.dev/replicas': record } },
+    spec: { volumeMode, csi: { driver: replicatedDriver }, claimRef: { namespace: 'shop', name: 'db' } },
+    status: { phase: 'Bound' },
+  }) as unknown as PersistentVolume;
 const copied = (hoursAgo: number, labels = ',volume="pvc-db"') =>
   `trireme_volume_backup_last_success_timestamp_seconds{claim="shop/db"${labels}} ${(nowMs - hoursAgo * hourMs) / 1000}\n`;
+const mixed = (reason: string) => `${copied(1)}trireme_volume_backup_in_use{claim="shop/db",reason="${reason}"} 1`;
 const problem = (reason: string) => `${copied(7)}trireme_volume_backup_problem{claim="shop/db",reason="${reason}"} 1\n`;
 
 interface Case extends Partial<ClusterFacts> {
@@ -53,11 +66,11 @@ it.each<[string, Case, RegExp]>([
   ],
   ['a recent copy', { metrics: copied(7) }, /^$/],
   ['a recent copy on a node of 0.3', { metrics: copied(7, '') }, /^$/],
-  [
-    'writes during the copy',
-    { metrics: `${copied(1)}trireme_volume_backup_in_use{claim="shop/db"} 1` },
-    /^note: .* dump/,
-  ],
+  ['writes during a copy without a pause', { metrics: mixed('not-paused') }, /^note: .* one instant.* dump/],
+  ['a pause that was too short', { metrics: mixed('too-busy') }, /^warning: .* one instant.*backup-pause/],
+  ['no room for a stage', { metrics: mixed('no-room') }, /^warning: .* one instant.* lacks room/],
+  ['another cause of a mixed copy', { metrics: mixed('other') }, /^warning: .* one instant.*save-claim/],
+  ['a command that fails', { metrics: problem('annotation') }, /^warning: A backup command/],
   ['an old copy', { metrics: copied(13) }, /^warning: .* late: .* 13h.* old.*save-claim shop\/db$/],
   ['a copy from the future', { metrics: copied(-13) }, /^warning/],
   ['no copy', { metrics: copied(1000) }, /^warning: .* there is no whole copy/],
@@ -67,6 +80,12 @@ it.each<[string, Case, RegExp]>([
   ['an unreadable file', { metrics: problem('incomplete') }, /^warning: .* incomplete, as m1 cannot read/],
   ['a copy that takes too long', { metrics: problem('too-slow') }, /^warning: .* did not end in time/],
   ['a directory made by hand', { metrics: problem('not-restored') }, /^warning: .*restore-claim shop\/db/],
+  [
+    'an old copy of a replicated claim',
+    { metrics: copied(13), volumes: [replicated('Filesystem')] },
+    /^warning: .* late/,
+  ],
+  ['a raw block device', { metrics: '', volumes: [replicated('Block')] }, /^note: There is no backup .* raw block/],
   ['a silent node', {}, /^unmeasured: .*no report from m1/],
   ['a node that does not copy the claim', { metrics: '' }, /^unmeasured/],
   ["the copy of the claim's former volume", { metrics: copied(1, ',volume="pvc-former"') }, /^unmeasured/],
