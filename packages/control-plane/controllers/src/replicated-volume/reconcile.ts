@@ -93,9 +93,11 @@ function deleteCopies(
 }
 
 /** A pod on a silent node is left to the failover, and a pod that no controller would create again to its owner. */
-function evictions(volume: PersistentVolume, { confirmedBy }: Replicas, view: View): readonly Action[] {
+function evictions(volume: PersistentVolume, { confirmedBy, copies }: Replicas, view: View): readonly Action[] {
   const { name } = volume.metadata;
   const good = nodesWithGoodCopy(volume);
+  // A node tries a failed disk again only when no pod has it mounted.
+  const failed = copies.find(({ state }) => state?.condition === 'Failed' && state.isPrimary)?.node;
   const isReady = (nodeName: string): boolean => {
     const node = view.get(nodes, nodeName);
     return node !== undefined && isNodeReady(node);
@@ -104,7 +106,7 @@ function evictions(volume: PersistentVolume, { confirmedBy }: Replicas, view: Vi
   if (confirmedBy || !namespace || !good.some(isReady)) return [];
   return view.list(pods, namespace).flatMap((pod) => {
     const { nodeName } = pod.spec;
-    if (!nodeName || good.includes(nodeName) || !isReady(nodeName) || !isPodActive(pod)) return [];
+    if (!nodeName || (good.includes(nodeName) && nodeName !== failed) || !isReady(nodeName) || !isPodActive(pod)) return [];
     if (!controllerOf(pod) || !volumesOf(pod, view).includes(name)) return [];
     // Its template names this node, so the next pod would be here too.
     if (isPinned(pod, view)) return [];

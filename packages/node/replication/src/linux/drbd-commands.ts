@@ -1,5 +1,7 @@
 /** Drives DRBD with drbdsetup and drbdmeta. They need no files in /etc, and unlike drbdadm they report no usage. */
 import { rmSync, writeFileSync } from 'node:fs';
+import { readdir, readFile } from 'node:fs/promises';
+import { signalAll } from '@trireme/adapter-node-os';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { mustRun } from '@trireme/adapter-system';
 import { hostPort, ipFamilyOf, rethrowWithout } from '@trireme/base';
@@ -26,7 +28,7 @@ export async function attach(
 ): Promise<void> {
   const rate = `${Math.floor(rebuildBytesPerSecond / 1024)}k`;
   await drbdmeta(minor, metadata, 'apply-al');
-  await drbdsetup('new-resource', resourceOf(minor), '--on-no-data-accessible=io-error');
+  await drbdsetup('new-resource', resourceOf(minor), '--on-no-data-accessible=suspend-io');
   await drbdsetup('new-minor', resourceOf(minor), minor, 0);
   await drbdsetup(
     ...['attach', minor, data, metadata, 0, '--fencing=resource-and-stonith', '--on-io-error=detach'],
@@ -79,9 +81,19 @@ export function resume(minor: number, link: Link | undefined): Promise<void> {
   });
 }
 
-/** Without a peer and a disk, the held requests fail. With either, `resume-io` would acknowledge them. */
-export async function abort(minor: number, link: Link | undefined): Promise<void> {
+/** DRBD reports success for a held write that has reached the local disk. So the pods are killed before it thaws. */
+export async function abort(minor: number, link: Link | undefined, mounts: readonly string[]): Promise<void> {
   await disconnect(minor, link);
   if (readDevice(minor)?.disk !== 'Diskless') await drbdsetup('detach', minor, '--force');
+  await killPodsOf(mounts);
   await drbdsetup('resume-io', minor);
+}
+
+/** The uid of a pod is in the paths of its mounts and of its control groups. */
+async function killPodsOf(mounts: readonly string[]): Promise<void> {
+  const uids = mounts.flatMap((path) => /\/pods\/([^/]+)\/volumes\//.exec(path)?.[1] ?? []);
+  for (const pid of (await readdir('/proc')).filter((name) => /^\d+$/.test(name))) {
+    const groups = await readFile(`/proc/${pid}/cgroup`, 'latin1').catch(() => '');
+    if (uids.some((uid) => groups.includes(`/pod${uid}`))) signalAll([Number(pid)], 'SIGKILL');
+  }
 }

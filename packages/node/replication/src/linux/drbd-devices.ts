@@ -103,7 +103,7 @@ export class DrbdDevices implements CopyDevices {
       case 'resume':
         return resume(minor, link);
       case 'abort':
-        return abort(minor, link);
+        return abort(minor, link, this.observe(volume).mounts);
       case 'format':
         await format(devicePathOf(minor));
         return this.#noteDevice(volume, { isFormatted: true });

@@ -25,7 +25,7 @@ export async function releaseDevices(): Promise<readonly string[]> {
 }
 
 async function release({ minor, link, mounts }: DeviceNote): Promise<void> {
-  if (readDevice(minor)?.isFrozen) await abort(minor, link);
+  if (readDevice(minor)?.isFrozen) await abort(minor, link, mounts);
   // Also the mounts of subPaths.
   await runCommand('umount', ['--all-targets', devicePathOf(minor)]);
   for (const path of mounts) await unmount(path);
