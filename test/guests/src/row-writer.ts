@@ -45,7 +45,11 @@ export function createRowWriter(addresses: readonly string[], pauseMs = 3000): R
     },
     async untilNextRow() {
       const firstId = round * addresses.length;
-      await eventually('the database acknowledges a row', async () => acknowledged.find((id) => id >= firstId), limitMs);
+      await eventually(
+        'the database acknowledges a row',
+        async () => acknowledged.find((id) => id >= firstId),
+        limitMs,
+      );
     },
     count: () => acknowledged.length,
     async expectNoLostRow() {

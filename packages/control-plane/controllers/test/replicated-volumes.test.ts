@@ -29,10 +29,12 @@ async function clusterWithOffers(count: number, offering = count) {
   const cluster = await createCluster({ time: 'virtual', nodes: count });
   const { client } = cluster;
   const offer = (position: number, value: unknown = { address: `10.0.0.${position + 1}`, freeBytes: 2 ** 43 }) =>
-    client.resource(nodes).patch(
-      { name: cluster.nodes[position]?.name ?? '' },
-      { type: 'merge', body: { metadata: { annotations: { [replicaOfferAnnotation]: JSON.stringify(value) } } } },
-    );
+    client
+      .resource(nodes)
+      .patch(
+        { name: cluster.nodes[position]?.name ?? '' },
+        { type: 'merge', body: { metadata: { annotations: { [replicaOfferAnnotation]: JSON.stringify(value) } } } },
+      );
   for (let i = 0; i < count; i++) await offer(i, i < offering ? undefined : 'install drbd-utils');
   const volumes = async () => (await client.resource(persistentvolumes).listAll()).items;
   return {
@@ -64,7 +66,10 @@ it("keeps a pod's volumes on one pair of nodes, and its pods on a good copy", as
   expect([otherPair, places]).toEqual([pair, [first, first]]);
   expect((await records()).map(({ port }) => port).sort()).toEqual([17_000, 17_001]);
 
-  const mark = (node?: string) => change(({ copies }) => ({ copies: copies.map((copy) => ({ ...copy, outdatedSinceMs: copy.node === node ? 1 : undefined })) }));
+  const mark = (node?: string) =>
+    change(({ copies }) => ({
+      copies: copies.map((copy) => ({ ...copy, outdatedSinceMs: copy.node === node ? 1 : undefined })),
+    }));
   await mark(first);
   expect(await placesAfter(15_000)).toEqual([second, second]);
 
@@ -89,7 +94,12 @@ ${claim('shared', { mode: 'ReadWriteMany' })}${claim('huge', { size: '5Ti' })}${
   expect(await messages()).toContain('2 node(s) cannot hold a replicated volume (install drbd-utils)');
   await offer(0);
   await cluster.sleep(12_000);
-  for (const text of ['second copy (node-2: install drbd-utils)', 'Ask for ReadWriteOnce', 'at most 4000Gi', 'unknown parameter "numberOfReplicas"'])
+  for (const text of [
+    'second copy (node-2: install drbd-utils)',
+    'Ask for ReadWriteOnce',
+    'at most 4000Gi',
+    'unknown parameter "numberOfReplicas"',
+  ])
     expect(await messages()).toContain(text);
   await offer(1);
   await cluster.sleep(12_000);

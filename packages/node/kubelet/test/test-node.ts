@@ -71,7 +71,10 @@ export async function createTestNode(
     wasPaused,
     ...options
   }: Partial<KubeletOptions> &
-    Pick<NodePorts, 'restoreVolume' | 'createPodKey' | 'devicePlugins' | 'claimDrivers' | 'builtInStorage' | 'wasPaused'> & {
+    Pick<
+      NodePorts,
+      'restoreVolume' | 'createPodKey' | 'devicePlugins' | 'claimDrivers' | 'builtInStorage' | 'wasPaused'
+    > & {
       /** With this, the node keeps the identities of its volumes. */
       readonly copies?: VolumeSource;
     } = {},

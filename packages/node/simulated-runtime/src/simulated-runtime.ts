@@ -131,11 +131,13 @@ function createWatchdog(world: World): PodWatchdog {
     async arm(podUids, deadlineMs, extendedMs) {
       for (const timer of timers) timer.cancel();
       const byDeadline = Map.groupBy(podUids, (uid) => Math.max(deadlineMs, extendedMs?.get(uid) ?? deadlineMs));
-      timers = [...byDeadline].map(([dueMs, uids]) => world.time.after(Math.max(0, dueMs - world.time.monotonic()), () => {
-        for (const sandbox of world.sandboxes.values()) {
-          if (sandbox.ready && uids.includes(sandbox.config.uid)) stopSandbox(world, sandbox);
-        }
-      }));
+      timers = [...byDeadline].map(([dueMs, uids]) =>
+        world.time.after(Math.max(0, dueMs - world.time.monotonic()), () => {
+          for (const sandbox of world.sandboxes.values()) {
+            if (sandbox.ready && uids.includes(sandbox.config.uid)) stopSandbox(world, sandbox);
+          }
+        }),
+      );
     },
   };
 }

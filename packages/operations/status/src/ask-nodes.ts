@@ -16,7 +16,12 @@ const kubeletsAtOnce = 16;
 export async function askNodes(
   transport: HttpTransport,
   expected: readonly string[] = [],
-): Promise<Pick<ClusterFacts, 'nodes' | 'nodesProblem' | 'podsProblem' | 'claims' | 'lostClaims' | 'replicated' | 'claimsProblem'>> {
+): Promise<
+  Pick<
+    ClusterFacts,
+    'nodes' | 'nodesProblem' | 'podsProblem' | 'claims' | 'lostClaims' | 'replicated' | 'claimsProblem'
+  >
+> {
   const [listed, podList, volumeList, claimList] = await Promise.all([
     measure(transport, '/api/v1/nodes', patientTimeoutMs),
     measure(transport, '/api/v1/pods', patientTimeoutMs),

@@ -25,8 +25,10 @@ export const faults: Readonly<Record<string, Fault>> = {
     await ip(`link set ${primary.tap} nomaster`);
     return nextCommit(scene).finally(() => ip(`link set ${primary.tap} master hub`));
   },
-  "fail the pod's disk": (scene, { primary }) => withFailedDisk(primary, () => untilMarked(scene, primary).then(() => undefined)),
-  'fail the other disk': (scene, { secondary }) => withFailedDisk(secondary, () => untilMarked(scene, secondary).then(() => undefined)),
+  "fail the pod's disk": (scene, { primary }) =>
+    withFailedDisk(primary, () => untilMarked(scene, primary).then(() => undefined)),
+  'fail the other disk': (scene, { secondary }) =>
+    withFailedDisk(secondary, () => untilMarked(scene, secondary).then(() => undefined)),
   async 'cut the link while the store is away'({ server, writer }, pair) {
     await server.stop();
     await writer.untilNextRow();
@@ -72,7 +74,9 @@ export function faultStages(): Stages {
   const kinds = Object.entries(faults);
   const shuffled = () => kinds.map((kind) => ({ kind, rank: random.float() })).sort((a, b) => a.rank - b.rank);
   const order = Array.from({ length: faultCount / kinds.length }, shuffled).flat();
-  return Object.fromEntries(order.map(({ kind: [name, fault] }, i) => [`${i + 1}. ${name}`, faultStage(fault, random.float() * 3000)]));
+  return Object.fromEntries(
+    order.map(({ kind: [name, fault] }, i) => [`${i + 1}. ${name}`, faultStage(fault, random.float() * 3000)]),
+  );
 }
 
 export function faultStage(fault: Fault, delayMs = 0): Stages[string] {
@@ -106,26 +110,34 @@ async function cutPower(scene: Scene, guest: Guest): Promise<string> {
 
 /** Isolated ports of a bridge reach all ports but each other. */
 async function withoutLink<T>({ primary, secondary }: Pair, work: () => Promise<T>): Promise<T> {
-  const isolate = (state: string) => Promise.all([primary, secondary].map(({ tap }) => ip(`link set ${tap} type bridge_slave isolated ${state}`)));
+  const isolate = (state: string) =>
+    Promise.all([primary, secondary].map(({ tap }) => ip(`link set ${tap} type bridge_slave isolated ${state}`)));
   await isolate('on');
   return work().finally(() => isolate('off'));
 }
 
 /** The kernel fails each read and write of DRBD's data and metadata. */
 async function withFailedDisk(guest: Guest, work: () => Promise<void>): Promise<void> {
-  const fail = (percent: number) => guest.type(`cd /sys/module/drbd/parameters && sudo sh -c 'echo 63 >enable_faults; echo ${percent} >fault_rate'`);
+  const fail = (percent: number) =>
+    guest.type(`cd /sys/module/drbd/parameters && sudo sh -c 'echo 63 >enable_faults; echo ${percent} >fault_rate'`);
   await fail(100);
   await work().finally(() => fail(0));
 }
 
 /** Sends the pod to the stale copy as an impatient person would, sees it wait there, and boots the machine with the newer copy. */
-async function expectRefusal({ server, boot, writer }: Scene, { primary, secondary }: Pair, reason: RegExp): Promise<void> {
+async function expectRefusal(
+  { server, boot, writer }: Scene,
+  { primary, secondary }: Pair,
+  reason: RegExp,
+): Promise<void> {
   const before = writer.count();
   await server.kubectl(`cordon ${primary.name}`);
   await server.kubectl('delete pod db-0 --force');
   const message = await eventually(`the pod waits on ${secondary.name}`, async () => {
     const uid = await server.kubectl('get pod db-0 -o jsonpath={.metadata.uid}');
-    const events = await server.kubectl(`get events --field-selector involvedObject.uid=${uid} -o jsonpath={..message}`);
+    const events = await server.kubectl(
+      `get events --field-selector involvedObject.uid=${uid} -o jsonpath={..message}`,
+    );
     return reason.test(events) || writer.count() > before ? events : undefined;
   });
   ok(writer.count() === before, 'a stale copy has served');

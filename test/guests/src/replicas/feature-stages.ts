@@ -7,7 +7,8 @@ import { type Scene, type Stages, startSleeper, untilMarked, untilPaired, untilR
 
 const inWeb = ({ server }: Scene, line: string): Promise<string> => server.kubectl('exec deploy/web -- sh -ec', line);
 const readBoth = 'cat /files/note; head -c 4 /raw';
-const expectWebData = async (scene: Scene): Promise<void> => equal(await eventually('web answers', () => inWeb(scene, readBoth)), 'file\nraw\n');
+const expectWebData = async (scene: Scene): Promise<void> =>
+  equal(await eventually('web answers', () => inWeb(scene, readBoth)), 'file\nraw\n');
 
 export const featureStages: Stages = {
   async 'use a file system and a raw device in a Deployment, and roll it out'(scene) {
@@ -44,7 +45,8 @@ export const featureStages: Stages = {
     for (const guest of guests) doesNotMatch(await guest.type(list), new RegExp(volumes.replace(' ', '|')));
   },
   'keep the port closed to pods': faultStage(async (scene, { primary, secondary, port }) => {
-    const knock = (address: string, to: number) => scene.server.kubectl('exec db-0 -- sh -c', `nc -w 2 ${address} ${to} </dev/null 2>&1 || true`);
+    const knock = (address: string, to: number) =>
+      scene.server.kubectl('exec db-0 -- sh -c', `nc -w 2 ${address} ${to} </dev/null 2>&1 || true`);
     match(await knock(secondary.address, 22), /SSH/);
     // Without the filter, a connected DRBD would refuse at once.
     for (const { address } of [primary, secondary]) match(await knock(address, port), /timed out/);
@@ -53,16 +55,18 @@ export const featureStages: Stages = {
     await scene.server.kubectl(`drain ${primary.name} --ignore-daemonsets ${waitLimit}`);
     return nextCommit(scene).finally(() => scene.server.kubectl(`uncordon ${primary.name}`));
   }),
-  'shut the other machine down, and refuse to drain the last good copy': faultStage(async (scene, { primary, secondary }) => {
-    await secondary.shutDown();
-    await untilMarked(scene, secondary);
-    await rejects(scene.server.kubectl(`drain ${primary.name} --ignore-daemonsets --timeout=5s`), /good copy/);
-    await scene.server.kubectl(`uncordon ${primary.name}`);
-    await primary.shutDown();
-    await scene.boot(primary);
-    await scene.writer.untilNextRow();
-    await scene.boot(secondary);
-  }),
+  'shut the other machine down, and refuse to drain the last good copy': faultStage(
+    async (scene, { primary, secondary }) => {
+      await secondary.shutDown();
+      await untilMarked(scene, secondary);
+      await rejects(scene.server.kubectl(`drain ${primary.name} --ignore-daemonsets --timeout=5s`), /good copy/);
+      await scene.server.kubectl(`uncordon ${primary.name}`);
+      await primary.shutDown();
+      await scene.boot(primary);
+      await scene.writer.untilNextRow();
+      await scene.boot(secondary);
+    },
+  ),
   'write for 70 s without the store': faultStage(async ({ server, writer }) => {
     const container = () => server.kubectl('get pod db-0 -o jsonpath={..containerID}');
     const before = await container();
@@ -82,7 +86,9 @@ export const featureStages: Stages = {
   'force the copy that returns alone': faultStage(async (scene, { primary, secondary }) => {
     await Promise.all([primary.powerOff(), secondary.powerOff()]);
     await scene.boot(secondary);
-    await eventually('the copy is forced', () => scene.server.type(`volume force ${databaseClaim} --node ${secondary.name} --yes`));
+    await eventually('the copy is forced', () =>
+      scene.server.type(`volume force ${databaseClaim} --node ${secondary.name} --yes`),
+    );
     await scene.writer.untilNextRow();
     await scene.boot(primary);
   }),

@@ -22,7 +22,11 @@ export interface OutsideServer {
 export function createOutsideServer({ nas, scratch, logs }: Rig): OutsideServer {
   const program = join(nas, 'trireme-first/trireme');
   const dataDirectory = join(scratch, 'server');
-  const env = { TRIREME_EGRESS: 'off', TRIREME_HOME: join(scratch, 'home'), KUBECONFIG: join(dataDirectory, 'admin.kubeconfig') };
+  const env = {
+    TRIREME_EGRESS: 'off',
+    TRIREME_HOME: join(scratch, 'home'),
+    KUBECONFIG: join(dataDirectory, 'admin.kubeconfig'),
+  };
   let kubectl = '';
   let stop = async (): Promise<unknown> => undefined;
   const outputOf = (line: string, { code, stdout, stderr }: Done): string => {

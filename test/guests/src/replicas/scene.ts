@@ -32,7 +32,10 @@ export function replicaStages(rig: Rig, stages: Stages): readonly Stage[] {
 }
 
 export function createScene(rig: Rig): Scene {
-  const writer = createRowWriter(rig.guests.map(({ address }) => address), 700);
+  const writer = createRowWriter(
+    rig.guests.map(({ address }) => address),
+    700,
+  );
   return { ...rig, server: createOutsideServer(rig), writer };
 }
 
@@ -43,7 +46,9 @@ export const firstStages: Stages = {
     await m3.type('sudo vgcreate --yes copies /dev/ubdb');
     const token = await server.type('token create');
     const setup = `sudo ./trireme setup --join ${routerAddress}:6443 --token-file - --timeout 10m`;
-    await Promise.all(guests.map((guest) => guest.type(`${setup}${guest === m3 ? ' --volume-group copies' : ''}`, token)));
+    await Promise.all(
+      guests.map((guest) => guest.type(`${setup}${guest === m3 ? ' --volume-group copies' : ''}`, token)),
+    );
     await server.type('load', join(nas, 'database.tar'));
   },
   async 'start a database on a replicated volume'(scene) {
@@ -63,9 +68,16 @@ ${databaseManifest('impatient')}`);
 };
 
 /** Waits until the record of a claim's volume gives a result. */
-export function untilRecord<T>({ server }: Scene, what: string, read: (record: Replicas) => T | undefined, claim = 'data-db-0'): Promise<T> {
+export function untilRecord<T>(
+  { server }: Scene,
+  what: string,
+  read: (record: Replicas) => T | undefined,
+  claim = 'data-db-0',
+): Promise<T> {
   const ask = async (): Promise<T> => {
-    const { items } = JSON.parse(await server.kubectl('get --raw /api/v1/persistentvolumes')) as { items: PersistentVolume[] };
+    const { items } = JSON.parse(await server.kubectl('get --raw /api/v1/persistentvolumes')) as {
+      items: PersistentVolume[];
+    };
     const [record] = items.flatMap((volume) => (volume.spec.claimRef?.name === claim && replicasOf(volume)) || []);
     const result = record && read(record);
     if (result !== undefined) return result;
@@ -87,7 +99,11 @@ export function untilPaired(scene: Scene, claim?: string): Promise<Pair> {
 }
 
 export function untilMarked(scene: Scene, { name }: Guest): Promise<unknown> {
-  return untilRecord(scene, `the copy on ${name} is marked`, ({ copies }) => copies.every((copy) => copy.node !== name || isOutdated(copy)) || undefined);
+  return untilRecord(
+    scene,
+    `the copy on ${name} is marked`,
+    ({ copies }) => copies.every((copy) => copy.node !== name || isOutdated(copy)) || undefined,
+  );
 }
 
 export interface ClaimWish {
@@ -98,7 +114,12 @@ export interface ClaimWish {
 }
 
 /** Starts a Deployment that only sleeps, with each claim at /NAME. */
-export async function startSleeper({ server }: Scene, name: string, claims: readonly ClaimWish[], node?: Guest): Promise<void> {
+export async function startSleeper(
+  { server }: Scene,
+  name: string,
+  claims: readonly ClaimWish[],
+  node?: Guest,
+): Promise<void> {
   const labels = { app: name };
   const container = {
     name,
@@ -118,9 +139,19 @@ export async function startSleeper({ server }: Scene, name: string, claims: read
       apiVersion: 'v1',
       kind: 'PersistentVolumeClaim',
       metadata: { name: claim.name, labels },
-      spec: { storageClassName: storageClass, volumeMode: claim.isBlock ? 'Block' : 'Filesystem', accessModes: ['ReadWriteOnce'], resources: { requests: { storage: size } } },
+      spec: {
+        storageClassName: storageClass,
+        volumeMode: claim.isBlock ? 'Block' : 'Filesystem',
+        accessModes: ['ReadWriteOnce'],
+        resources: { requests: { storage: size } },
+      },
     })),
-    { apiVersion: 'apps/v1', kind: 'Deployment', metadata: { name, labels }, spec: { selector: { matchLabels: labels }, template: { metadata: { labels }, spec } } },
+    {
+      apiVersion: 'apps/v1',
+      kind: 'Deployment',
+      metadata: { name, labels },
+      spec: { selector: { matchLabels: labels }, template: { metadata: { labels }, spec } },
+    },
   ];
   await server.apply(JSON.stringify({ apiVersion: 'v1', kind: 'List', items: objects }));
   await server.kubectl(`rollout status deploy/${name} ${waitLimit}`);

@@ -14,14 +14,32 @@ export const speedStages: Stages = {
     await writer.stop();
     // So both pairs are in sparse files on m1 and m2.
     await server.kubectl('cordon m3');
-    await startSleeper(scene, 'speed', [{ name: 'ours', size: '1Gi' }, { name: 'standard', storageClass: 'standard', size: '1Gi' }], m1);
+    await startSleeper(
+      scene,
+      'speed',
+      [
+        { name: 'ours', size: '1Gi' },
+        { name: 'standard', storageClass: 'standard', size: '1Gi' },
+      ],
+      m1,
+    );
     await setUpByHand(m1, m2);
     const standard = await server.kubectl('get pvc standard -o jsonpath={.spec.volumeName}');
-    const directories = [await directoryOfOurs(scene), '/mnt/by-hand', await server.kubectl(`get pv ${standard} -o jsonpath={.spec.local.path}`)];
+    const directories = [
+      await directoryOfOurs(scene),
+      '/mnt/by-hand',
+      await server.kubectl(`get pv ${standard} -o jsonpath={.spec.local.path}`),
+    ];
     const inserts = `(echo 'create table if not exists t (n);'; yes 'insert into t values (1);' | head -n ${commits}) | sqlite3 db`;
     return [
       await compare(m1, directories, inserts, commits, 'commits/s'),
-      await compare(m1, directories, `dd if=/dev/zero of=large bs=1M count=${mebibytes} conv=fsync,notrunc status=none`, mebibytes, 'MiB/s'),
+      await compare(
+        m1,
+        directories,
+        `dd if=/dev/zero of=large bs=1M count=${mebibytes} conv=fsync,notrunc status=none`,
+        mebibytes,
+        'MiB/s',
+      ),
     ].join('; ');
   },
   async 'write to loop devices with 100 MiB of free memory on both nodes'(scene) {
@@ -30,15 +48,24 @@ export const speedStages: Stages = {
     const directory = await directoryOfOurs(scene);
     for (const guest of [m1, m2]) await guest.type('sudo sh -e', fill);
     const startMs = performance.now();
-    await m1.type('sudo sh -e', `cd ${directory}; seq 4 | xargs -P 4 -I N dd if=/dev/zero of=N bs=1M count=200 conv=fsync status=none`);
+    await m1.type(
+      'sudo sh -e',
+      `cd ${directory}; seq 4 | xargs -P 4 -I N dd if=/dev/zero of=N bs=1M count=200 conv=fsync status=none`,
+    );
     const seconds = Math.round((performance.now() - startMs) / 1000);
-    for (const guest of [m1, m2]) doesNotMatch(await guest.type('sudo umount /mnt/ballast && sudo dmesg'), /Out of memory/);
+    for (const guest of [m1, m2])
+      doesNotMatch(await guest.type('sudo umount /mnt/ballast && sudo dmesg'), /Out of memory/);
     await untilPaired(scene, 'ours');
     return `800 MiB by four writers in ${seconds} s`;
   },
   async 'measure the memory of ten idle volumes'(scene) {
     const before = await agentMegabytes(scene.m2);
-    await startSleeper(scene, 'idle', Array.from({ length: 10 }, (_, i) => ({ name: `idle-${i}` })), scene.m1);
+    await startSleeper(
+      scene,
+      'idle',
+      Array.from({ length: 10 }, (_, i) => ({ name: `idle-${i}` })),
+      scene.m1,
+    );
     const after = await agentMegabytes(scene.m2);
     await scene.server.kubectl('delete deploy,pvc -l', 'app in (idle, speed)');
     await scene.server.kubectl('uncordon m3');
@@ -46,10 +73,16 @@ export const speedStages: Stages = {
   },
   async 'switch to WireGuard'(scene) {
     scene.writer.start();
-    for (const guest of scene.guests) await guest.type('sudo sh -e', "sed -i '1i node-routes: wireguard' /etc/trireme/config.yaml; systemctl restart trireme-agent");
+    for (const guest of scene.guests)
+      await guest.type(
+        'sudo sh -e',
+        "sed -i '1i node-routes: wireguard' /etc/trireme/config.yaml; systemctl restart trireme-agent",
+      );
     await eventually('the copies meet in the tunnel', async () => {
       const { primary, port } = await untilPaired(scene);
-      const [, peer] = /_remote_host\s*\{\s*address\s+ipv4 ([\d.]+)/.exec(await primary.type(`sudo drbdsetup show trireme-${port}`)) ?? [];
+      const [, peer] =
+        /_remote_host\s*\{\s*address\s+ipv4 ([\d.]+)/.exec(await primary.type(`sudo drbdsetup show trireme-${port}`)) ??
+        [];
       match(await primary.type(`ip route get ${peer}; sudo drbdsetup cstate ${port}`), /dev trireme-wg.*^Connected/ms);
       return true;
     });
@@ -69,15 +102,26 @@ async function setUpByHand(first: Guest, second: Guest): Promise<void> {
 echo 'global { usage-count no; } resource by-hand { protocol C; device minor 1; disk /dev/loop100; meta-disk internal; ${hosts} }' >/etc/drbd.conf
 drbdadm -- --force create-md by-hand; drbdadm up by-hand`;
   for (const guest of [first, second]) await guest.type('sudo sh -e', script);
-  await first.type('sudo sh -e', `drbdsetup wait-connect 1; drbdadm -- --clear-bitmap new-current-uuid by-hand/0; drbdadm primary by-hand
-mkfs.ext4 -q /dev/drbd1; mount --mkdir /dev/drbd1 /mnt/by-hand`);
+  await first.type(
+    'sudo sh -e',
+    `drbdsetup wait-connect 1; drbdadm -- --clear-bitmap new-current-uuid by-hand/0; drbdadm primary by-hand
+mkfs.ext4 -q /dev/drbd1; mount --mkdir /dev/drbd1 /mnt/by-hand`,
+  );
 }
 
 /** Runs the line in the three directories in turn, and compares the medians. */
-async function compare(guest: Guest, directories: readonly string[], line: string, amount: number, unit: string): Promise<string> {
+async function compare(
+  guest: Guest,
+  directories: readonly string[],
+  line: string,
+  amount: number,
+  unit: string,
+): Promise<string> {
   const script = `for i in $(seq ${rounds}); do for d in ${directories.join(' ')}; do cd $d; t=$(date +%s%N); ${line}; echo $(($(date +%s%N) - t)); done; done`;
   const nanoseconds = (await guest.type('sudo sh -e', script)).trim().split('\n').map(Number);
-  const [ours = 0, byHand = 0, standard = 0] = directories.map((_, i) => (amount * 1e9) / median(nanoseconds.filter((_, at) => at % directories.length === i)));
+  const [ours = 0, byHand = 0, standard = 0] = directories.map(
+    (_, i) => (amount * 1e9) / median(nanoseconds.filter((_, at) => at % directories.length === i)),
+  );
   const beside = (name: string, rate: number): string => `${(ours / rate).toFixed(2)} of ${name} (${rate.toFixed(0)})`;
   return `${ours.toFixed(0)} ${unit}: ${beside('DRBD by hand', byHand)}, ${beside('standard', standard)}`;
 }
@@ -88,6 +132,8 @@ const median = (values: readonly number[]): number => values.toSorted((a, b) => 
 async function agentMegabytes(guest: Guest): Promise<string> {
   await guest.type('sudo systemctl restart trireme-agent');
   await sleep(40_000);
-  const kibibytes = await guest.type("awk '/RssAnon/ { print $2 }' /proc/$(systemctl show -P MainPID trireme-agent)/status");
+  const kibibytes = await guest.type(
+    "awk '/RssAnon/ { print $2 }' /proc/$(systemctl show -P MainPID trireme-agent)/status",
+  );
   return ((Number(kibibytes) * 1024) / 1e6).toFixed(1);
 }

@@ -106,7 +106,8 @@ function evictions(volume: PersistentVolume, { confirmedBy, copies }: Replicas, 
   if (confirmedBy || !namespace || !good.some(isReady)) return [];
   return view.list(pods, namespace).flatMap((pod) => {
     const { nodeName } = pod.spec;
-    if (!nodeName || (good.includes(nodeName) && nodeName !== failed) || !isReady(nodeName) || !isPodActive(pod)) return [];
+    if (!nodeName || (good.includes(nodeName) && nodeName !== failed) || !isReady(nodeName) || !isPodActive(pod))
+      return [];
     if (!controllerOf(pod) || !volumesOf(pod, view).includes(name)) return [];
     // Its template names this node, so the next pod would be here too.
     if (isPinned(pod, view)) return [];

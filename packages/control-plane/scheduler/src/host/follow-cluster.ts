@@ -110,4 +110,9 @@ const factsOfPod = (pod: Pod) => [
   mayBeResizing(pod),
   pod.status?.conditions?.flatMap(({ type, reason }) => (type.startsWith('PodResize') ? [type, reason] : [])) ?? [],
 ];
-const factsOfNode = ({ metadata, spec, status }: Node) => [metadata.labels, metadata.annotations?.[replicaOfferAnnotation], spec, status?.allocatable];
+const factsOfNode = ({ metadata, spec, status }: Node) => [
+  metadata.labels,
+  metadata.annotations?.[replicaOfferAnnotation],
+  spec,
+  status?.allocatable,
+];

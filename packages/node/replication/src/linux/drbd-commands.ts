@@ -1,8 +1,8 @@
 /** Drives DRBD with drbdsetup and drbdmeta. They need no files in /etc, and unlike drbdadm they report no usage. */
 import { rmSync, writeFileSync } from 'node:fs';
 import { readdir, readFile } from 'node:fs/promises';
-import { signalAll } from '@trireme/adapter-node-os';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { signalAll } from '@trireme/adapter-node-os';
 import { mustRun } from '@trireme/adapter-system';
 import { hostPort, ipFamilyOf, rethrowWithout } from '@trireme/base';
 import { type Link, pingTimes } from '../copy-facts.ts';

@@ -20,7 +20,10 @@ ${counters}
 
 it.each([
   [1, { connection: 'connected', isPrimary: true, disk: 'Diskless', peerDisk: 'UpToDate', syncedPercent: undefined }],
-  [17_000, { connection: 'connected', isPrimary: false, isPeerPrimary: true, disk: 'Inconsistent', syncedPercent: 8.3 }],
+  [
+    17_000,
+    { connection: 'connected', isPrimary: false, isPeerPrimary: true, disk: 'Inconsistent', syncedPercent: 8.3 },
+  ],
   [17_001, { connection: 'connecting', isFrozen: true, peerDisk: 'DUnknown' }],
   [17_002, { connection: 'standalone', isPrimary: false, disk: 'Diskless', peerDisk: 'DUnknown' }],
   [17_003, { connection: 'standalone', isFrozen: false, disk: 'UpToDate', peerDisk: 'Outdated' }],
