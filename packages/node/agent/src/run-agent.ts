@@ -174,13 +174,7 @@ export async function runAgent(flags: AgentOptions): Promise<void> {
     routes,
     health,
   };
-<<<<<<< HEAD
-  const pulling = host ? withClusterRegistries({ ...world, client, tasks }, runtime, paths, options) : runtime;
   const sites = { ...places, keeper: backups.keeper, replication, files: runtime.files };
-  const kubelet = await startKubelet(
-    world,
-    { client, metrics, runtime: pulling, backups, builtInStorage: replication?.storage, sites },
-=======
   const pulling = host
     ? withClusterRegistries({ ...world, client, tasks }, { ...runtime, ...pausing?.kubeletPorts }, paths, options)
     : runtime;
@@ -189,11 +183,10 @@ export async function runAgent(flags: AgentOptions): Promise<void> {
     {
       client,
       metrics,
-      runtime: pulling,
+      runtime: pulling, sites,
       backups,
       builtInStorage: replication && withRestoreGuard(replication.storage),
     },
->>>>>>> instant
     { ...place, ...registration, ...kubeletSettings(options) },
   );
   logger.log('info', 'kubelet started', { node: nodeName, address, podCidr });

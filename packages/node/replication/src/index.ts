@@ -1,10 +1,3 @@
-/**
- * Decides what a node reports about its copy of a replicated volume, and what it does next. Pure functions.
- *
- * @example
- * const { assignment, mayWriteAlone } = await arbiter.report({ volume, known, report: reportOf(facts) });
- * const step = nextStep({ ...facts, assignment }, mayWriteAlone);
- */
-export type { CopyFacts, DeviceState, DiskState, Link, LocalCopy } from './copy-facts.ts';
-export { nextStep, type Step } from './next-step.ts';
-export { reportOf } from './report.ts';
+/** The states of a node's copy of a replicated volume, and the steps that change it. `./host` plans and runs these steps. */
+export type { DeviceState, DiskState, Link } from './copy-facts.ts';
+export type { Step } from './next-step.ts';

@@ -13,7 +13,7 @@ const faultCount = 30;
 /** Each fault begins with two equal copies, ends its cause, and may return what it measured. */
 type Fault = (scene: Scene, pair: Pair) => Promise<unknown>;
 
-export const faults: Readonly<Record<string, Fault>> = {
+const faults: Readonly<Record<string, Fault>> = {
   "cut the power of the pod's machine": (scene, { primary }) => cutPower(scene, primary),
   'cut the power of the other machine': (scene, { secondary }) => cutPower(scene, secondary),
   async 'cut the power of both'({ boot }, { primary, secondary }) {

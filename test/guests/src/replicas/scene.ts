@@ -31,7 +31,7 @@ export function replicaStages(rig: Rig, stages: Stages): readonly Stage[] {
   return Object.entries({ ...firstStages, ...stages }).map(([name, run]) => ({ name, run: () => run(scene) }));
 }
 
-export function createScene(rig: Rig): Scene {
+function createScene(rig: Rig): Scene {
   const writer = createRowWriter(
     rig.guests.map(({ address }) => address),
     700,
@@ -39,7 +39,7 @@ export function createScene(rig: Rig): Scene {
   return { ...rig, server: createOutsideServer(rig), writer };
 }
 
-export const firstStages: Stages = {
+const firstStages: Stages = {
   async 'join three nodes to a server outside'({ server, guests, m3, nas }) {
     offerProgram(nas, 'trireme-first');
     await server.start();

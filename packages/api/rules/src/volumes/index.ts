@@ -15,7 +15,7 @@ export {
   namedCopy,
 } from './claim-copies.ts';
 export { awaitsNodeResize, failedResizeStatus, pendingResizeStatus, resizedStatus } from './claim-resize.ts';
-export { atRevision, decideReplicas, type ReplicaFacts } from './decide-replicas.ts';
+export { atRevision, decideReplicas } from './decide-replicas.ts';
 export { findVolume, hasSameMode, isUsableOn, storageOf, volumeMismatch } from './find-volume.ts';
 export {
   enforceSizeAnnotation,
@@ -25,7 +25,7 @@ export {
   sizeEnforcedCondition,
   volumesDirectoryAnnotation,
 } from './local-path.ts';
-export { type OnlyCopy, onlyCopyOn } from './only-copy.ts';
+export {  onlyCopyOn } from './only-copy.ts';
 export { type CopyHealth, claimOfVolume, type ReplicaHealth, replicaHealth } from './replica-health.ts';
 export {
   placementProblem,

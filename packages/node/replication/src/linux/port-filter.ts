@@ -10,7 +10,7 @@ export const replicationTable = 'trireme-replication';
 export type PortLink = Pick<Link, 'peerAddress'> & { readonly port: number };
 
 /** Only the peer of a volume reaches its port at `address`, and no pod of this node passes for the node. */
-export function portRules(address: string, links: readonly PortLink[]): RuleSet {
+function portRules(address: string, links: readonly PortLink[]): RuleSet {
   const family = nftFamily(ipFamilyOf(address));
   const own = links.filter(({ peerAddress }) => ipFamilyOf(peerAddress) === ipFamilyOf(address));
   const elements = (keyOf: (link: PortLink) => string) => new Map(own.map((link) => [keyOf(link), '']));
