@@ -183,7 +183,8 @@ export async function runAgent(flags: AgentOptions): Promise<void> {
     {
       client,
       metrics,
-      runtime: pulling, sites,
+      runtime: pulling,
+      sites,
       backups,
       builtInStorage: replication && withRestoreGuard(replication.storage),
     },

@@ -25,7 +25,7 @@ export {
   sizeEnforcedCondition,
   volumesDirectoryAnnotation,
 } from './local-path.ts';
-export {  onlyCopyOn } from './only-copy.ts';
+export { onlyCopyOn } from './only-copy.ts';
 export { type CopyHealth, claimOfVolume, type ReplicaHealth, replicaHealth } from './replica-health.ts';
 export {
   placementProblem,
