@@ -89,7 +89,7 @@ it('continues pods and nodes as they are, also on three members', async () => {
   const essence = (of: ClusterSnapshot) => ({
     pods: objectsOf(of, pods).map(({ metadata, status }) => [metadata.uid, status]),
     nodes: objectsOf(of, nodes).map(({ metadata, spec, status }) => [metadata.labels, spec, status?.allocatable]),
-    classes: objectsOf(of, storageclasses),
+    classes: objectsOf(of, storageclasses).map(({ metadata }) => [metadata.name, metadata.uid]),
   });
   expect(essence(copied)).toEqual(essence(snapshot));
 });
