@@ -35,3 +35,8 @@ it.each<[string, Replicas, Partial<ReplicaReport>, string[]]>([
 it('notes the size of a disk, which a restore can forget', () => {
   expect(decide(record, 'a', { diskBytes: 4096 }).record.copies[0]?.state?.diskBytes).toBe(4096);
 });
+
+it('remembers that a retired copy is incomplete', () => {
+  const retired = [{ node: 'c', id: 1, state: { condition: 'Incomplete', isPrimary: false } } as const];
+  expect(decide({ ...record, retired }, 'c', { condition: 'Starting' }).record.retired).toEqual(retired);
+});

@@ -85,7 +85,12 @@ function withReport(record: Replicas, { node, known, report }: ReplicaFacts): Re
     return { ...copy, state: { condition, isPrimary, syncedPercent, problem, diskBytes } };
   };
   const retired = record.retired.filter((copy) => copy.node !== node || copy.id === id);
-  return { ...record, copies: record.copies.map(noted), retired: retired.map(noted) };
+  // A retired copy is never started, so only its last state says whether it is whole.
+  const kept = (copy: Replica): Replica =>
+    condition === 'Starting' && copy.node === node && copy.state
+      ? { ...copy, state: { ...copy.state, isPrimary: false } }
+      : noted(copy);
+  return { ...record, copies: record.copies.map(noted), retired: retired.map(kept) };
 }
 
 /** A record counts again when the nodes of all its copies know no newer one. A node without its data has lost that knowledge too. */

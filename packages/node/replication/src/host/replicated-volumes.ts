@@ -105,7 +105,10 @@ export function createReplicatedVolumes(deps: ReplicatedVolumesDeps): Replicated
         const directory = `${workDirectory}/${volume}`;
         try {
           await volumes.mount(volume, directory);
-          return await work(directory);
+          const result = await work(directory);
+          // The step 'abort' kills only pods, so `work` may have seen success for writes that the other copy lacks.
+          if (!isWritable(devices.observe(volume))) throw new CodedError('not-ready', 'this node has lost the volume');
+          return result;
         } finally {
           await volumes.unmount(volume, directory);
         }

@@ -4,7 +4,7 @@ import type { ReplicatedVolumes } from './replicated-volumes.ts';
 
 /** Replicated volumes as a storage driver for the kubelet. A text from `current` says why the node cannot hold copies. */
 export function storageDriverOf(
-  files: Pick<NodeFiles, 'spaceOf'>,
+  files: Pick<NodeFiles, 'spaceOf' | 'unmount'>,
   current: () => ReplicatedVolumes | string,
 ): BuiltInStorage {
   const started = (): ReplicatedVolumes | undefined => {
@@ -28,7 +28,7 @@ export function storageDriverOf(
         ...(volumeCapability.mount?.mountFlags ?? []),
         ...(readonly ? ['ro'] : []),
       ]),
-    unpublish: async ({ volumeId, targetPath }) => started()?.unmount(volumeId, targetPath),
+    unpublish: ({ volumeId, targetPath }) => started()?.unmount(volumeId, targetPath) ?? files.unmount(targetPath),
     expand: async ({ volumeId, requiredBytes }) => required().grow(volumeId, requiredBytes),
     async stats({ volumeId, volumePath }) {
       if (required().copies().get(volumeId)?.assignment.isBlock) return [];

@@ -34,6 +34,7 @@ export class DrbdDevices implements CopyDevices {
   readonly #options: DrbdOptions;
   readonly #copies: Map<string, CopyNote>;
   readonly #devices = new Map(readDeviceNotes().map((note) => [note.volume, note]));
+  readonly #attaching = new KeyedMutex();
   readonly #mounting = new KeyedMutex();
 
   constructor(options: DrbdOptions) {
@@ -77,7 +78,8 @@ export class DrbdDevices implements CopyDevices {
       case 'create':
         return this.#create(volume, step.id);
       case 'attach':
-        return this.#attach(volume);
+        // After a restore, two volumes can have one port.
+        return this.#attaching.run(String(minor), () => this.#attach(volume));
       case 'down':
         return this.#down(volume, minor);
       case 'remove':

@@ -4,6 +4,8 @@ import { isMountPoint } from '@trireme/adapter-node-os';
 import { mustRun, runCommand } from '@trireme/adapter-system';
 
 const unlimited = { timeoutMs: 0 };
+/** A bit in the exit code of e2fsck. */
+const errorsLeft = 4;
 
 export const devicePathOf = (minor: number): string => `/dev/drbd${minor}`;
 
@@ -11,12 +13,12 @@ export const devicePathOf = (minor: number): string => `/dev/drbd${minor}`;
 export async function format(device: string): Promise<void> {
   // blkid answers "nothing found" also for a device that it cannot read.
   const magic = await mustRun('od', ['-An', '-tx1', '-j1080', '-N2', device], unlimited);
-  if (magic.trim() === '53 ef') return;
-  await mustRun(
-    'mkfs.ext4',
-    ['-qF', '-T', 'default', '-m', '0', '-e', 'remount-ro', '-E', 'nodiscard', device],
-    unlimited,
-  );
+  if (magic.trim() !== '53 ef')
+    await mustRun(
+      'mkfs.ext4',
+      ['-qF', '-T', 'default', '-m', '0', '-e', 'remount-ro', '-E', 'nodiscard', device],
+      unlimited,
+    );
   // initdb and others refuse a directory with lost+found.
   await mustRun('debugfs', ['-w', '-f', '-', device], { ...unlimited, stdin: 'rmdir lost+found\nsif / mode 040777\n' });
 }
@@ -30,7 +32,7 @@ export async function mountFileSystem(
 ): Promise<void> {
   if (!(await isMountPoint(path))) {
     const checked = isFirst ? await runCommand('e2fsck', ['-p', device], unlimited) : undefined;
-    if (checked?.code === 4)
+    if (checked && checked.code < 64 && checked.code & errorsLeft)
       throw new Error(`the file system is damaged. Run 'e2fsck ${device}' on the node: ${checked.stdout}`);
     await mkdir(path, { recursive: true, mode: 0o750 });
     const shared = ['rw', ...options.filter((option) => option !== 'ro')];
