@@ -116,6 +116,8 @@ function kernelOptions(plan: RunPlan, name: string, { tap, mac }: Card): readonl
     'systemd.show_status=no',
     // The kernel panics when a process with an io_uring, such as Node.js, starts a program.
     'sysctl.kernel.io_uring_disabled=2',
+    // As in the kernels of distributions. The guests' resize2fs needs it.
+    'bdev_allow_write_mounted=1',
   ];
 }
 

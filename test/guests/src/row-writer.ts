@@ -14,8 +14,8 @@ export interface RowWriter {
   /** Waits until a row is acknowledged that was sent after this call. */
   untilNextRow(): Promise<void>;
   count(): number;
-  /** Waits for further acknowledged rows, and then checks that the database has all acknowledged ones. */
-  expectNoLostRow(): Promise<string>;
+  /** Waits for further acknowledged rows, and then checks that the database has all acknowledged ones. `gone`: the address of a former node. */
+  expectNoLostRow(gone?: string): Promise<string>;
 }
 
 /** It uses the Service at all addresses at once, with `pauseMs` between two rows of one address. */
@@ -52,14 +52,15 @@ export function createRowWriter(addresses: readonly string[], pauseMs = 3000): R
       );
     },
     count: () => acknowledged.length,
-    async expectNoLostRow() {
+    async expectNoLostRow(gone) {
+      const used = addresses.filter((address) => address !== gone);
       const former = acknowledged.length;
       const usedAll = async () =>
-        new Set(acknowledged.slice(former).map(addressFor)).size === addresses.length || undefined;
+        new Set(acknowledged.slice(former).map(addressFor)).size === used.length || undefined;
       await eventually('the database acknowledges rows through each node', usedAll, limitMs);
       const expected = [...acknowledged];
       const read = async () => {
-        const answer = await ask(addressFor(0), "select id from rows; pragma integrity_check; select 'end';");
+        const answer = await ask(used[0] ?? '', "select id from rows; pragma integrity_check; select 'end';");
         return answer.endsWith('end\n') ? new Set(answer.split('\n')) : undefined;
       };
       const lines = await eventually('the database lists its rows', read, limitMs);

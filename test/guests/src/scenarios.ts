@@ -4,6 +4,7 @@ import { accidentStages } from './accident-stages.ts';
 import { offerProgram } from './fill-nas.ts';
 import { faultStages } from './replicas/fault-stages.ts';
 import { featureStages } from './replicas/feature-stages.ts';
+import { operationStages } from './replicas/operation-stages.ts';
 import { replicaStages } from './replicas/scene.ts';
 import { speedStages } from './replicas/speed-stages.ts';
 import { type Rig, readGuide, type Stage } from './rig.ts';
@@ -12,7 +13,7 @@ import { type Rig, readGuide, type Stage } from './rig.ts';
 export const scenarios: ReadonlyMap<string, (rig: Rig) => readonly Stage[]> = new Map([
   ['database', (rig: Rig) => [bootStage(rig), ...accidentStages(rig)]],
   ['guide', (rig: Rig) => [bootStage(rig), ...guideStages(rig)]],
-  ['replicas', (rig: Rig) => [bootStage(rig), ...replicaStages(rig, { ...featureStages, ...speedStages })]],
+  ['replicas', (rig: Rig) => [bootStage(rig), ...replicaStages(rig, { ...featureStages, ...speedStages, ...operationStages })]],
   ['replica-faults', (rig: Rig) => [bootStage(rig), ...replicaStages(rig, faultStages())]],
 ]);
 

@@ -44,6 +44,8 @@ const faults: Readonly<Record<string, Fault>> = {
   /** Nothing records that the other copy misses rows, and it returns first. */
   async 'fail a disk while the store is away, then cut the power of both'(scene, { primary, secondary, port }) {
     await scene.server.stop();
+    // Its agent would end the connection, and the primary would freeze.
+    await secondary.type('sudo systemctl kill --kill-whom=main --signal=STOP trireme-agent');
     await withFailedDisk(secondary, () => rowsArrive(scene));
     await Promise.all([primary.powerOff(), secondary.powerOff()]);
     await Promise.all([scene.server.start(), scene.boot(secondary)]);
@@ -59,8 +61,8 @@ const faults: Readonly<Record<string, Fault>> = {
     await ip(`link set ${pair.secondary.tap} nomaster`);
     await rowsArrive(scene);
     await Promise.all([pair.primary.powerOff(), server.stop()]);
-    const places = ['--data-dir', server.dataDirectory, '--config', join(scratch, 'config.yaml')];
-    await server.type('backup restore --force', backup, '--passphrase-file', passphrase, ...places);
+    const config = ['--config', join(scratch, 'config.yaml')];
+    await server.type('backup restore --force', backup, '--passphrase-file', passphrase, ...config);
     await ip(`link set ${pair.secondary.tap} master hub`);
     await server.start();
     await untilRecord(scene, 'the record is doubted', ({ confirmedBy }) => confirmedBy);

@@ -16,7 +16,6 @@ export interface OutsideServer {
   type(line: string, ...more: readonly string[]): Promise<string>;
   kubectl(line: string, ...more: readonly string[]): Promise<string>;
   apply(manifest: string): Promise<void>;
-  readonly dataDirectory: string;
 }
 
 export function createOutsideServer({ nas, scratch, logs }: Rig): OutsideServer {
@@ -34,7 +33,6 @@ export function createOutsideServer({ nas, scratch, logs }: Rig): OutsideServer 
     return stdout;
   };
   const server: OutsideServer = {
-    dataDirectory,
     async start() {
       const log = openSync(join(logs, 'server.log'), 'a');
       const args = ['server', '--no-config', '--data-dir', dataDirectory, '--advertise-address', routerAddress];
@@ -42,11 +40,11 @@ export function createOutsideServer({ nas, scratch, logs }: Rig): OutsideServer 
       closeSync(log);
       const ended = once(child, 'exit');
       stop = async () => child.kill() && ended;
-      kubectl ||= (await server.type('kubectl --which')).trim();
+      kubectl ||= (await eventually('the server starts', () => server.type('kubectl --which'))).trim();
       await eventually('the server answers', () => server.kubectl('get --raw /readyz'));
     },
     stop: async () => void (await stop()),
-    run: (line, ...more) => run(program, [...line.split(' '), ...more], { env }),
+    run: (line, ...more) => run(program, [...line.split(' '), ...more, '--data-dir', dataDirectory], { env }),
     type: async (line, ...more) => outputOf(line, await server.run(line, ...more)),
     kubectl: async (line, ...more) => outputOf(line, await run(kubectl, [...line.split(' '), ...more], { env })),
     apply: async (input) => void outputOf('kubectl apply', await run(kubectl, ['apply', '-f', '-'], { env, input })),
