@@ -77,3 +77,10 @@ it.each([
   );
   expect(isWantedElsewhere('a', 'shop/db', pods)).toBe(expected);
 });
+
+it('lets a node restore a volume that is not named after its claim', () => {
+  const far = volume('db', 'b');
+  const moved = { ...far, metadata: { ...far.metadata, name: 'pvc-moved' } };
+  const claims = [claim('db', 'pvc-moved', toA), claim('mistaken', 'pvc-moved', toA)];
+  expect(volumesOfNode({ name: 'a' }, [moved], claims)).toEqual([{ name: 'pvc-moved', claim: 'shop/db' }]);
+});

@@ -2,6 +2,7 @@ import type { ApiClient } from '@trireme/client';
 import { type BackedUpVolume, backupAnnotations, restoreOnNodeAnnotation } from '@trireme/membership';
 import { claimNamesOf, isPodTerminal } from '@trireme/rules/pods';
 import {
+  nodeOfVolume,
   backupNodeOf,
   isReplicated,
   replicasOf,
@@ -47,12 +48,12 @@ export function volumesOfNode(
   const here = volumes.filter((volume) => backupNodeOf(volume) === name && hasFiles(volume));
   const replicated = new Set(volumes.filter(isReplicated).map(({ metadata }) => metadata.name));
   const claimOfVolume = new Map(here.map(({ metadata, spec }) => [metadata.name, spec.claimRef?.uid]));
+  const owners = new Map(volumes.filter(nodeOfVolume).map(({ metadata, spec }) => [metadata.name, spec.claimRef?.uid]));
   return claims.flatMap(({ metadata, spec }) => {
-    const own = `pvc-${metadata.uid}`;
-    const volume = spec.volumeName ?? own;
+    const volume = spec.volumeName ?? `pvc-${metadata.uid}`;
     // Users can edit their claims, so the annotation alone never names another claim's directory.
-    const isTarget =
-      metadata.annotations?.[restoreOnNodeAnnotation] === name && volume === own && !replicated.has(volume);
+    const isOwn = !spec.volumeName || owners.get(volume) === metadata.uid;
+    const isTarget = metadata.annotations?.[restoreOnNodeAnnotation] === name && isOwn && !replicated.has(volume);
     if (!isTarget && claimOfVolume.get(volume) !== metadata.uid) return [];
     const restoreFrom = metadata.annotations?.[restoreFromAnnotation];
     const wishes = Object.entries(backupAnnotations).map(([field, key]) => [field, metadata.annotations?.[key]]);
