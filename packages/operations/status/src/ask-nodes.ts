@@ -1,3 +1,4 @@
+import { claimOfVolume, isHeldByMove } from '@trireme/rules/volumes';
 import { clockOffset } from '@trireme/adapter-system';
 import type { HttpTransport } from '@trireme/ports';
 import { isNodeReady } from '@trireme/rules/nodes';
@@ -19,7 +20,7 @@ export async function askNodes(
 ): Promise<
   Pick<
     ClusterFacts,
-    'nodes' | 'nodesProblem' | 'podsProblem' | 'claims' | 'lostClaims' | 'replicated' | 'claimsProblem'
+    'nodes' | 'nodesProblem' | 'podsProblem' | 'claims' | 'lostClaims' | 'movingClaims' | 'replicated' | 'claimsProblem'
   >
 > {
   const [listed, podList, volumeList, claimList] = await Promise.all([
@@ -65,6 +66,7 @@ export async function askNodes(
     lostClaims: claims?.flatMap(({ metadata, spec, status }) =>
       status?.phase === 'Lost' ? { name: `${metadata.namespace}/${metadata.name}`, volume: spec.volumeName ?? '' } : [],
     ),
+    movingClaims: volumes && [...new Set(volumes.filter(isHeldByMove).map(claimOfVolume))],
     claimsProblem: volumes && claims ? undefined : (volumeList.problem ?? claimList.problem ?? 'the answer is no list'),
     replicated: volumes && items && replicatedStatusesOf(volumes, items),
   };

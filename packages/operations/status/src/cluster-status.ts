@@ -58,6 +58,8 @@ export interface ClusterFacts {
   readonly claims?: readonly ClaimStatus[] | undefined;
   /** The claims of any class in the phase Lost, with the names of their PersistentVolumes. */
   readonly lostClaims?: readonly Pick<ClaimStatus, 'name' | 'volume'>[] | undefined;
+  /** The claims with a volume that `volume move` holds. */
+  readonly movingClaims?: readonly string[] | undefined;
   readonly claimsProblem?: string | undefined;
   /** Absent if the volumes or the nodes could not be listed. */
   readonly replicated?: readonly ReplicatedStatus[] | undefined;

@@ -62,7 +62,7 @@ export {
   withForcedCopy,
   withReplicas,
 } from './replicas.ts';
-export { bindingAnnotations, isReservedFor, reserveVolume } from './reserve-volume.ts';
+export { bindingAnnotations, isHeldByMove, isReservedFor, movePrefix, reserveVolume } from './reserve-volume.ts';
 export { betaClassAnnotation, isDefaultStorageClass, storageClassName } from './storage-class-name.ts';
 export {
   type FileUsage,

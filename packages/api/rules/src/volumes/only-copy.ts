@@ -1,3 +1,4 @@
+import { isHeldByMove } from './reserve-volume.ts';
 import type { Node, PersistentVolume } from '@trireme/schema/types/core/v1';
 import { nodeOfVolume } from './local-path.ts';
 import { claimOfVolume, replicaHealth } from './replica-health.ts';
@@ -12,7 +13,7 @@ export interface OnlyCopy {
 
 /** Undefined if the volume does not need the node, or is of no built-in class. */
 export function onlyCopyOn(node: string, volume: PersistentVolume, nodes: readonly Node[]): OnlyCopy | undefined {
-  const [claim, isBound] = [claimOfVolume(volume), volume.status?.phase === 'Bound'];
+  const [claim, isBound] = [claimOfVolume(volume), volume.status?.phase === 'Bound' || isHeldByMove(volume)];
   if (isBound && nodeOfVolume(volume) === node) {
     const remedy = `Move it with 'trireme volume move ${claim} --to NODE', or give it two copies with --class replicated`;
     return { isReplicated: false, text: `${node} has the only data of the claim ${claim}`, remedy };

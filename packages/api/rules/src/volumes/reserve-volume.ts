@@ -35,3 +35,12 @@ export function reserveVolume(volume: PersistentVolume, claim: PersistentVolumeC
   const reserved = { ...volume, spec: { ...volume.spec, claimRef } };
   return isReserved ? reserved : withAnnotations(reserved, { [bindingAnnotations.boundByController]: 'yes' });
 }
+
+/** Begins the name of each move of `trireme volume move`. */
+export const movePrefix = 'volume-move-';
+
+/** A move keeps pods from a volume by putting its name in place of the claim's uid. The volume is then Released, and its claim Lost. */
+export function isHeldByMove({ spec }: PersistentVolume): boolean {
+  // A move gives up a volume by setting the policy Delete.
+  return spec.persistentVolumeReclaimPolicy !== 'Delete' && (spec.claimRef?.uid?.startsWith(movePrefix) ?? false);
+}

@@ -1,5 +1,6 @@
 import { claimNamesOf } from '@trireme/rules/pods';
 import {
+  isHeldByMove,
   claimOfVolume,
   isReplicated,
   isUsableOn,
@@ -101,6 +102,11 @@ export function* volumesWithoutData(pod: Pod): Reading<readonly Finding[]> {
 
 export function released(volume: PersistentVolume, inState: typeof failing): Finding {
   const { namespace, name } = volume.spec.claimRef ?? {};
+  if (isHeldByMove(volume))
+    return inState(volume, 'Moving', `is held by a move of the claim ${namespace}/${name}`, {
+      next: 'Wait for the move. If it was interrupted, the list of claims shows how to continue.',
+      command: `trireme volume list -n ${namespace}`,
+    });
   return inState(
     volume,
     'Released',

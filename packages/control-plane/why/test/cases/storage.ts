@@ -75,6 +75,14 @@ export const storageCases: Readonly<Record<string, Case>> = {
     chain: 'Unbound > Released',
     says: `kubectl patch persistentvolume/released -p '{"spec":{"claimRef":null}}'`,
   },
+  'moving volume': {
+    objects: [
+      volume('moving', { claimRef: { namespace: 'moving-volume', name: 'web', uid: 'volume-move-1' } }),
+      claim({ storageClassName: 'moving', volumeName: 'moving' }),
+    ],
+    chain: 'Unbound > Moving',
+    says: 'volume list -n moving-volume',
+  },
   'volume without its claim': {
     objects: [],
     ask: 'pv/released',

@@ -99,3 +99,9 @@ it('restores a replicated volume only where it is', () => {
   const unbound = { ...base, claim: claim(), volume: undefined, provisioner: replicatedDriver };
   expect(() => planClaimRestore(unbound, undefined)).toThrow('no volume yet');
 });
+
+it('leaves a volume to its move', () => {
+  const volume = volumeOf('trireme.dev/local-path');
+  const held = { ...volume, spec: { ...volume.spec, claimRef: { uid: 'volume-move-1' } } };
+  expect(() => planClaimRestore({ ...base, volume: held }, 'a')).toThrow('--abort');
+});

@@ -2,6 +2,7 @@ import { CodedError } from '@trireme/base';
 import { isNodeReady } from '@trireme/rules/nodes';
 import { claimNamesOf, isPodTerminal } from '@trireme/rules/pods';
 import {
+  isHeldByMove,
   backupNodeOf,
   bindingAnnotations,
   isReplicated,
@@ -53,6 +54,8 @@ export function planClaimRestore(facts: ClaimFacts, wantedNode: string | undefin
   const refuse = (why: string): Error => new CodedError('cannot-restore', `restore ${keyOf(claim)}: ${why}`);
   if (claim.spec.volumeName && !volume)
     throw refuse('its volume is gone. Delete the claim, create it again, and repeat this');
+  if (volume && isHeldByMove(volume))
+    throw refuse(`it is being moved. First run: ./trireme volume move ${keyOf(claim)} --abort`);
   const own = nodeOfClaim(facts);
   // A pod without a node waits for this restore.
   const names = new Set<string | undefined>(nodes.map(({ metadata }) => metadata.name));

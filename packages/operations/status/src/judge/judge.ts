@@ -9,7 +9,7 @@ import { checkKeeper, checkMembers, checkNodes, checkProcesses, checkVersions } 
 import { checkReplicated, checkStrayCopies } from './replicated.ts';
 import { checkAlarms, checkDiskSpeed, checkFreeSpace, checkPause, checkRepairs } from './storage.ts';
 import { checkCertificates, checkClocks } from './times.ts';
-import { checkLostClaims, checkStrayVolumes, checkVolumes } from './volumes.ts';
+import { checkLostClaims, checkMovingClaims, checkStrayVolumes, checkVolumes } from './volumes.ts';
 
 const checks: readonly Check[] = [
   checkMajority,
@@ -29,6 +29,7 @@ const checks: readonly Check[] = [
   checkCertificates,
   checkVolumes,
   checkLostClaims,
+  checkMovingClaims,
   checkStrayVolumes,
   checkReplicated,
   checkStrayCopies,

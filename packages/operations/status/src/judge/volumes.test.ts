@@ -48,7 +48,15 @@ it('has no finding for a volume with its data', () => {
   expect(checkVolumes(factsOf('m1'), 0)).toEqual([]);
 });
 
-it('warns for a claim in the phase Lost', async () => {
+const held = {
+  metadata: { name: 'pvc-1' },
+  spec: { claimRef: { namespace: 'shop', name: 'Lost', uid: 'volume-move-1' } },
+};
+
+it.each([
+  ['has lost its PersistentVolume pvc-1', []],
+  ['is being moved', [held]],
+])('says that a claim in the phase Lost %s', async (text, volumes) => {
   const claims = ['Lost', 'Bound'].map((phase) => ({
     metadata: { namespace: 'shop', name: phase },
     spec: { volumeName: 'pvc-1' },
@@ -58,10 +66,10 @@ it('warns for a claim in the phase Lost', async () => {
     request: async ({ path }) => ({
       status: 200,
       headers: {},
-      body: utf8(JSON.stringify({ items: path.endsWith('claims') ? claims : [] })),
+      body: utf8(JSON.stringify({ items: path.endsWith('claims') ? claims : path.endsWith('volumes') ? volumes : [] })),
     }),
   });
   expect(judge({ ...factsOf('m1'), ...asked }, 0).findings.filter(({ topic }) => topic === 'claim')).toMatchObject([
-    { level: 'warning', message: expect.stringContaining('shop/Lost has lost its PersistentVolume pvc-1') },
+    { level: 'warning', message: expect.stringContaining(`shop/Lost ${text}`) },
   ]);
 });

@@ -27,9 +27,18 @@ export const checkStrayVolumes: Check = ({ nodes }) =>
         ),
   );
 
-export const checkLostClaims: Check = ({ lostClaims = [] }) =>
-  lostClaims.flatMap(({ name, volume }) =>
+export const checkLostClaims: Check = ({ lostClaims = [], movingClaims = [] }) =>
+  lostClaims
+    .filter(({ name }) => !movingClaims.includes(name))
+    .flatMap(({ name, volume }) =>
+      warning(
+        `The claim ${name} has lost its PersistentVolume ${volume}, so no pod starts on it. If the data still exists, create that PersistentVolume again. Otherwise delete the claim, create it again, and restore a copy; for the class standard: ./trireme backup restore-claim ${name}`,
+      ),
+    );
+
+export const checkMovingClaims: Check = ({ movingClaims = [] }) =>
+  movingClaims.flatMap((name) =>
     warning(
-      `The claim ${name} has lost its PersistentVolume ${volume}, so no pod starts on it. If the data still exists, create that PersistentVolume again. Otherwise delete the claim, create it again, and restore a copy; for the class standard: ./trireme backup restore-claim ${name}`,
+      `The claim ${name} is being moved, and its pods may be stopped. If the move was interrupted, see how to continue: ./trireme volume list -A`,
     ),
   );

@@ -3,6 +3,7 @@ import { getOwn } from '@trireme/base';
 import { isNodeReady } from '@trireme/rules/nodes';
 import { claimNamesOf, isPodTerminal } from '@trireme/rules/pods';
 import {
+  movePrefix,
   hexHash,
   isReplicated,
   isUsableOn,
@@ -59,7 +60,7 @@ export function planMove(request: MoveRequest, facts: StartFacts, driver: string
     return [{ ...source, to: { node: nodeName, volume: name, isReplicated: name === '' } }];
   });
   if (!parts[0]) return undefined;
-  const name = `volume-move-${hexHash(`${namespace}/${parts[0].claim.metadata.name}`).slice(0, 12)}`;
+  const name = movePrefix + hexHash(`${namespace}/${parts[0].claim.metadata.name}`).slice(0, 12);
   const move: Move = { name, driver, namespace, node: nodeName, className, parts, phase: 'copying' };
   const node = named(facts.nodes, nodeName);
   if (!node) throw refusal(`there is no node ${nodeName}`);
