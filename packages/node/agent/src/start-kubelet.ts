@@ -138,7 +138,7 @@ export async function startKubelet(
     port: server.addresses[0]?.port ?? port,
     podCidrs: splitRanges(podCidr),
   });
-  const withVolumes = withVolumeTransfers(sites, withVolumeCommands(backups, agent.handler));
+  const withVolumes = withVolumeTransfers(time, sites, withVolumeCommands(backups, agent.handler));
   const routes = withUpgradeRoutes({ time, logger }, root, withVolumes);
   handler = withNeighbourMetrics(routes, () => readProxyMetrics(root));
   await agent.start();

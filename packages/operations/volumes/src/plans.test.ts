@@ -1,11 +1,5 @@
-import {
-  type Replica,
-  type Replicas,
-  replicaOfferAnnotation,
-  replicasOf,
-  replicatedDriver,
-  withReplicas,
-} from '@trireme/rules/volumes';
+import { offeringNode } from '@trireme/rules/testing';
+import { type Replica, type Replicas, replicasOf, replicatedDriver, withReplicas } from '@trireme/rules/volumes';
 import type { Node, PersistentVolume, PersistentVolumeClaim, Pod } from '@trireme/schema/types/core/v1';
 import { expect, it } from 'vitest';
 import { planForce } from './force-copy.ts';
@@ -17,16 +11,7 @@ import { planMove, type StartFacts } from './move/plan-move.ts';
 
 const apiVersion = 'v1';
 const namespace = 'shop';
-const annotations = { [replicaOfferAnnotation]: JSON.stringify({ address: '10.0.0.1', freeBytes: 2 ** 40 }) };
-const nodes = ['a', 'b', 'c', 'off'].map(
-  (name): Node => ({
-    apiVersion,
-    kind: 'Node',
-    metadata: { name, annotations },
-    spec: {},
-    status: { conditions: [{ type: 'Ready', status: name === 'off' ? 'Unknown' : 'True' }] },
-  }),
-);
+const nodes = ['a', 'b', 'c', 'off'].map((name) => offeringNode(name, name === 'off' ? 'Unknown' : 'True'));
 
 function copy(
   node: string,

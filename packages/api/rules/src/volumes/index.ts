@@ -18,6 +18,7 @@ export { awaitsNodeResize, failedResizeStatus, pendingResizeStatus, resizedStatu
 export { atRevision, decideReplicas } from './decide-replicas.ts';
 export { findVolume, hasSameMode, isUsableOn, storageOf, volumeMismatch } from './find-volume.ts';
 export {
+  directoryOn,
   enforceSizeAnnotation,
   localPathProvisioner,
   nodeOfVolume,

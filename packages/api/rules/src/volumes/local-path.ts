@@ -1,4 +1,4 @@
-import type { PersistentVolume } from '@trireme/schema/types/core/v1';
+import type { Node, PersistentVolume } from '@trireme/schema/types/core/v1';
 import { bindingAnnotations } from './reserve-volume.ts';
 
 /** The built-in provisioner. Its volumes are directories on the node that the scheduler selected. */
@@ -27,4 +27,16 @@ export function nodeOfVolume({ metadata, spec }: PersistentVolume): string | und
   if (metadata.annotations?.[bindingAnnotations.provisionedBy] !== localPathProvisioner) return undefined;
   const expressions = spec.nodeAffinity?.required?.nodeSelectorTerms[0]?.matchExpressions;
   return expressions?.find(({ key, operator }) => key === 'kubernetes.io/hostname' && operator === 'In')?.values?.[0];
+}
+
+/** The fields that put a volume of the built-in provisioner on another node. */
+export function directoryOn(
+  { metadata }: Node,
+  volumeName: string,
+): Pick<PersistentVolume['spec'], 'local' | 'nodeAffinity'> {
+  const matchExpressions = [{ key: 'kubernetes.io/hostname', operator: 'In', values: [metadata.name] }] as const;
+  return {
+    local: { path: `${metadata.annotations?.[volumesDirectoryAnnotation]}/${volumeName}` },
+    nodeAffinity: { required: { nodeSelectorTerms: [{ matchExpressions }] } },
+  };
 }

@@ -1,3 +1,4 @@
+import { signalAll } from '@trireme/adapter-node-os';
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
@@ -5,13 +6,14 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import type { Duplex } from 'node:stream';
-import { byteStreamOf, commandEnvironment, createSystemTime, mustRun, runCommand } from '@trireme/adapter-system';
+import { byteStreamOf, commandEnvironment, mustRun, runCommand } from '@trireme/adapter-system';
 import { CodedError } from '@trireme/base';
-import type { ByteStream } from '@trireme/ports';
+import type { ByteStream, Time } from '@trireme/ports';
 import type { FileUsage, TransferPass } from '@trireme/rules/volumes';
 import { joinStreams } from '@trireme/streaming';
 
 export interface RsyncRun {
+  readonly time: Time;
   readonly directory: string;
   /** Leads to the rsync of the other node. */
   readonly stream: ByteStream;
@@ -74,17 +76,11 @@ async function runOnStream(command: string, args: string[], run: RsyncRun, harml
   signal.throwIfAborted();
   const env = { ...commandEnvironment(), VOLUME: directory };
   const child = spawn(command, args, { env, detached: true, stdio: ['ignore', 'ignore', 'pipe', 'pipe'] });
-  const stop = (): void => {
-    try {
-      if (child.pid !== undefined) process.kill(-child.pid, 'SIGKILL');
-    } catch {
-      // All processes of the group have ended.
-    }
-  };
+  const stop = (): void => signalAll(child.pid ? [-child.pid] : [], 'SIGKILL');
   signal.addEventListener('abort', stop);
   child.once('exit', stop);
   // A sender does not notice the end of its input while it can write.
-  joinStreams(stream, byteStreamOf(child.stdio[3] as Duplex), createSystemTime());
+  joinStreams(stream, byteStreamOf(child.stdio[3] as Duplex), run.time);
   await succeeds('rsync', child, harmless).finally(() => signal.removeEventListener('abort', stop));
 }
 

@@ -1,3 +1,4 @@
+import { createVirtualTime } from '@trireme/testkit';
 import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -11,7 +12,9 @@ import { withVolumeTransfers } from './with-volume-transfers.ts';
 function createNode(mounts: readonly string[] = []) {
   const directory = mkdtempSync(join(tmpdir(), 'volume transfers-'));
   onTestFinished(() => rmSync(directory, { recursive: true }));
+  const time = createVirtualTime();
   const handler = withVolumeTransfers(
+    time,
     {
       directory,
       podsDirectory: '/pods',
@@ -29,6 +32,8 @@ function createNode(mounts: readonly string[] = []) {
   const state = async (name: string) => JSON.parse(fromUtf8((await ask(`state?volume=${name}`)).body as Uint8Array));
   return {
     directory,
+    time,
+    state,
     ask,
     sh: (script: string) => mustRun('sh', ['-ec', `cd "$0"; ${script}`, directory]),
     /** From a replicated volume to a directory. Resolves to the states of both ends. */
@@ -70,4 +75,11 @@ it.each([
 ])('refuses %s', async (_, [path = '', method, name], status) => {
   const { ask } = createNode(['/pods/1/volumes/kubernetes.io~local-volume/old']);
   expect((await ask(path, method, name)).status).toBe(status);
+});
+
+it('gives up a transfer whose command does not connect', async () => {
+  const { ask, time, state } = createNode();
+  await ask('send?volume=old');
+  await time.advance(10_000);
+  await expect.poll(() => state('old')).toEqual({ type: 'failed', message: 'the command did not connect' });
 });

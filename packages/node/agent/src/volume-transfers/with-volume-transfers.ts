@@ -1,6 +1,7 @@
+import { withTimeout } from '@trireme/async';
 import { dnsSubdomainErrors } from '@trireme/api-machinery';
 import { CodedError, emptyBytes, getOwn, hasCode, messageOf, utf8 } from '@trireme/base';
-import type { ByteStream, HttpHandler, HttpResponse } from '@trireme/ports';
+import type { ByteStream, HttpHandler, HttpResponse, Time } from '@trireme/ports';
 import { type TransferPass, type TransferState, type TransferVerb, transferPath } from '@trireme/rules/volumes';
 import { measureFiles, receiveFiles, requireRsync, sendFiles } from './rsync.ts';
 import { directorySite, replicatedSite, type SiteDeps, type VolumeSite } from './volume-sites.ts';
@@ -17,7 +18,7 @@ const apiserver = 'kube-apiserver-kubelet-client';
 const upgradeWithinMs = 10_000;
 
 /** Adds the requests of `volume move` to the kubelet's API. The API server passes a POST only for users who may create nodes/proxy. */
-export function withVolumeTransfers(deps: SiteDeps, next: HttpHandler): HttpHandler {
+export function withVolumeTransfers(time: Time, deps: SiteDeps, next: HttpHandler): HttpHandler {
   /** The last transfer of each volume. */
   const transfers = new Map<string, Transfer>();
 
@@ -27,7 +28,7 @@ export function withVolumeTransfers(deps: SiteDeps, next: HttpHandler): HttpHand
     const site = (query.get('replicated') === 'true' ? replicatedSite : directorySite)(deps, name);
     const pass = (['live', 'relink'] as const).find((each) => each === query.get('pass')) ?? 'last';
     const start = (isSender: boolean): Promise<HttpResponse> => {
-      const transfer = startTransfer(site, isSender, pass, transfers.get(name));
+      const transfer = startTransfer(time, site, isSender, pass, transfers.get(name));
       transfers.set(name, transfer);
       return transfer.response;
     };
@@ -66,18 +67,29 @@ function json(answer: unknown): HttpResponse {
 }
 
 /** `former` can still run, if the connection of an interrupted command is silent. */
-function startTransfer(site: VolumeSite, isSender: boolean, pass: TransferPass, former?: Transfer): Transfer {
+function startTransfer(
+  time: Time,
+  site: VolumeSite,
+  isSender: boolean,
+  pass: TransferPass,
+  former?: Transfer,
+): Transfer {
   const stopped = new AbortController();
   const response = Promise.withResolvers<HttpResponse>();
   let state: TransferState = { type: 'running' };
   const copy = async (directory: string): Promise<number | undefined> => {
-    const stream = await new Promise<ByteStream>((onUpgrade, reject) => {
-      setTimeout(() => reject(new Error('the command did not connect')), upgradeWithinMs).unref();
-      const headers = { connection: 'Upgrade', upgrade: 'rsync' };
-      response.resolve({ status: 101, headers, body: emptyBytes, onUpgrade });
+    const { promise: upgraded, resolve: onUpgrade } = Promise.withResolvers<ByteStream>();
+    response.resolve({
+      status: 101,
+      headers: { connection: 'Upgrade', upgrade: 'rsync' },
+      body: emptyBytes,
+      onUpgrade,
+    });
+    const stream = await withTimeout(time, upgradeWithinMs, upgraded, () => {
+      throw new Error('the command did not connect');
     });
     stopped.signal.addEventListener('abort', () => stream.destroy());
-    const run = { directory, stream, pass, signal: stopped.signal };
+    const run = { time, directory, stream, pass, signal: stopped.signal };
     await (isSender ? sendFiles(run) : receiveFiles(run));
     return pass === 'live' ? undefined : (await measureFiles(directory, false)).inodes;
   };

@@ -9,7 +9,7 @@ import {
   localPathProvisioner,
   replicatedDriver,
   volumeReportAnnotation,
-  volumesDirectoryAnnotation,
+  directoryOn,
 } from '@trireme/rules/volumes';
 import type { Node, PersistentVolume, PersistentVolumeClaim, Pod } from '@trireme/schema/types/core/v1';
 
@@ -85,14 +85,11 @@ export function movedVolume({ metadata, spec }: PersistentVolume, node: Node): P
   const { name, labels } = metadata;
   // The report is about the disk that the volume leaves.
   const { [volumeReportAnnotation]: _report, ...annotations } = metadata.annotations ?? {};
-  const key = 'kubernetes.io/hostname';
-  const matchExpressions = [{ key, operator: 'In', values: [node.metadata.name] }] as const;
-  const local = { path: `${node.metadata.annotations?.[volumesDirectoryAnnotation]}/${name}` };
   return {
     apiVersion: 'v1',
     kind: 'PersistentVolume',
     metadata: { name, labels, annotations },
-    spec: { ...spec, local, nodeAffinity: { required: { nodeSelectorTerms: [{ matchExpressions }] } } },
+    spec: { ...spec, ...directoryOn(node, name) },
   };
 }
 

@@ -6,7 +6,7 @@ import {
   enforceSizeAnnotation,
   localPathProvisioner,
   volumeIdAnnotation,
-  volumesDirectoryAnnotation,
+  directoryOn,
 } from '@trireme/rules/volumes';
 import type {
   ValidatingAdmissionPolicy,
@@ -36,7 +36,6 @@ export function newDirectoryVolume(move: Move, part: MovePart, node: Node): Pers
   const { metadata, spec, ...type } = oldVolume(part);
   const name = part.to.volume;
   const annotations = { [bindingAnnotations.provisionedBy]: localPathProvisioner, [enforceSizeAnnotation]: 'true' };
-  const matchExpressions = [{ key: 'kubernetes.io/hostname', operator: 'In', values: [node.metadata.name] }] as const;
   const volume: PersistentVolume = {
     ...type,
     metadata: part.from.isReplicated ? { name, annotations } : { ...metadata, name },
@@ -44,8 +43,7 @@ export function newDirectoryVolume(move: Move, part: MovePart, node: Node): Pers
       accessModes: spec.accessModes,
       capacity: spec.capacity,
       storageClassName: move.className ?? spec.storageClassName,
-      local: { path: `${node.metadata.annotations?.[volumesDirectoryAnnotation]}/${name}` },
-      nodeAffinity: { required: { nodeSelectorTerms: [{ matchExpressions }] } },
+      ...directoryOn(node, name),
     },
   };
   return withAnnotations(volume, { [volumeIdAnnotation]: metadata.annotations?.[volumeIdAnnotation] ?? move.name });
