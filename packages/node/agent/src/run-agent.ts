@@ -174,7 +174,7 @@ export async function runAgent(flags: AgentOptions): Promise<void> {
     routes,
     health,
   };
-  const sites = { ...places, keeper: backups.keeper, replication, files: runtime.files };
+  const sites = { ...places, keeper: backups.keeper, series: backups.series, replication, files: runtime.files };
   const pulling = host
     ? withClusterRegistries({ ...world, client, tasks }, { ...runtime, ...pausing?.kubeletPorts }, paths, options)
     : runtime;

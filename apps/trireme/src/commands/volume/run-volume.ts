@@ -111,9 +111,9 @@ If the manifest or chart of the claim names a class, set storageClassName: ${cla
 A StatefulSet goes on as it is, and gives new replicas the former class. To change its volumeClaimTemplates, delete it with --cascade=orphan and apply it again.`;
 }
 
-/** A node does not continue the backups of another disk by itself. */
+/** The old data is gone, and a volume of another class has no backup yet. */
 async function backUp({ transport, stage }: MoveDeps, { namespace, parts }: Move): Promise<void> {
-  for (const { claim } of parts.filter(({ to }) => !to.isReplicated)) {
+  for (const { claim } of parts) {
     const { name } = claim.metadata;
     try {
       if ((await listCopies(transport)).url === undefined) return;

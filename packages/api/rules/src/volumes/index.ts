@@ -67,6 +67,7 @@ export { bindingAnnotations, isHeldByMove, isReservedFor, movePrefix, reserveVol
 export { betaClassAnnotation, isDefaultStorageClass, storageClassName } from './storage-class-name.ts';
 export {
   type FileUsage,
+  type MeasuredVolume,
   type TransferPass,
   type TransferState,
   type TransferVerb,

@@ -3,10 +3,11 @@ export const transferPath = '/volumeTransfer';
 
 /**
  * - 'room': the `freeBytes` for a new directory. Fails if the node cannot receive the volume.
- * - 'measure': the `FileUsage` of the volume.
+ * - 'measure': the `MeasuredVolume`.
  * - 'check': fails unless the directory is the volume.
  * - 'send', 'receive', with `&pass=`: upgrade to the two ends of one run of rsync. 'state' answers with its `TransferState`.
- * - 'commit': makes the received directory the volume. 'discard' deletes it instead.
+ * - 'commit': makes the received directory the volume. With `&generation=`, its backups continue that series.
+ * - 'discard': deletes the received directory.
  */
 export type TransferVerb = 'room' | 'measure' | 'check' | 'send' | 'receive' | 'state' | 'commit' | 'discard';
 
@@ -18,6 +19,11 @@ export interface FileUsage {
   /** On the disk, so without holes. */
   readonly usedBytes: number;
   readonly largestFileBytes: number;
+}
+
+export interface MeasuredVolume extends FileUsage {
+  /** Of its backups; '' for the first. Absent if the node has never saved or restored the directory. */
+  readonly generation?: string | undefined;
 }
 
 export type TransferState =

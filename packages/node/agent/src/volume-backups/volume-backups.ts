@@ -21,6 +21,7 @@ import { createVolumeWork, type VolumeWork } from './volume-work.ts';
 export interface VolumeBackups {
   /** For the kubelet. It fetches missing volumes from these backups. Undefined on a simulated node. */
   readonly keeper: VolumeKeeper | undefined;
+  readonly series: Pick<VolumeCopies, 'recordOf' | 'continueSeries'>;
   /** Saves each volume at the cluster's interval, until the signal aborts. */
   keep(): Promise<void>;
   /** Does what an administrator asks for. */
@@ -71,7 +72,7 @@ export function createVolumeBackups(
   );
   const copier = createCopyKeeper({ ...shared, requireIntact: async (name) => keeper?.requireIntact(name) }, signal);
   const parts = { ...shared, nodeName: place.nodeName, keeper, copier };
-  return { keeper, keep: copier.keep, perform: (command) => perform(parts, command) };
+  return { keeper, series: copies, keep: copier.keep, perform: (command) => perform(parts, command) };
 }
 
 async function perform(parts: Parts, { claim, snapshotId, isLatest }: VolumeCommand): Promise<VolumeCommandAnswer> {

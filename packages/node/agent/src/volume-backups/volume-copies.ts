@@ -27,6 +27,8 @@ export interface VolumeCopies {
   recordProblem(volume: Named, problem: CopyProblem): void;
   /** The volume has other data from now on. Its copies are a new series, which pushes out none of the former. */
   startAgain(volume: Named): void;
+  /** The volume has come from another node, whose copies had this generation. */
+  continueSeries(volume: Named, generation: string | undefined): void;
   /** Takes back the time of a copy that the repository does not have, as after a change of the repository. Learns of copies by other nodes. */
   compare(work: VolumeBackupWork): Promise<void>;
   /** The copies of the volume's claim, the oldest first. */
@@ -103,6 +105,7 @@ export function createVolumeCopies(
     recordProblem: ({ name }, problem) => records.change(name, { problem }),
     startAgain: ({ name }) =>
       records.change(name, { savedAtMs: 0, generation: timeInName(clock.now()), problem: undefined }),
+    continueSeries: ({ name }, generation) => records.change(name, { savedAtMs: 0, generation, problem: undefined }),
     async compare(work) {
       const before = work.volumes.map((volume) => ({ volume, record: records.get(volume.name) }));
       const all = await list(work);

@@ -6,6 +6,8 @@ import { CodedError } from '@trireme/base';
 import type { VolumeKeeper } from '@trireme/kubelet/host';
 import type { NodeFiles } from '@trireme/ports';
 import type { ReplicatedVolumes } from '@trireme/replication/host';
+import { createReplicatedData } from '../volume-backups/replicated-data.ts';
+import type { VolumeBackups } from '../volume-backups/volume-backups.ts';
 
 /** The place of one volume's files on this node. */
 export interface VolumeSite {
@@ -15,8 +17,10 @@ export interface VolumeSite {
   read<T>(work: (directory: string) => Promise<T>): Promise<T>;
   write<T>(work: (directory: string) => Promise<T>): Promise<T>;
   isUsedByPod(): Promise<boolean>;
+  /** See `MeasuredVolume`. */
+  generation(): string | undefined;
   /** Both are safe to repeat. */
-  commit(): Promise<void>;
+  commit(generation: string | undefined): Promise<void>;
   discard(): Promise<void>;
 }
 
@@ -24,6 +28,7 @@ export interface SiteDeps {
   /** Both are undefined on a simulated node. */
   readonly keeper: Pick<VolumeKeeper, 'requireIntact' | 'expectRestored'> | undefined;
   readonly replication: { volumes(): Pick<ReplicatedVolumes, 'use' | 'copies'> | string } | undefined;
+  readonly series: VolumeBackups['series'];
   readonly files: Pick<NodeFiles, 'mountsBelow'>;
   readonly directory: string;
   readonly podsDirectory: string;
@@ -32,7 +37,7 @@ export interface SiteDeps {
 const simulated = 'the node is simulated, and its volumes have no data';
 
 /** Files arrive beside the volume's directory, so that no pod can get a part of them. */
-export function directorySite({ keeper, files, directory, podsDirectory }: SiteDeps, name: string): VolumeSite {
+export function directorySite({ keeper, series, files, directory, podsDirectory }: SiteDeps, name: string): VolumeSite {
   if (!keeper) throw new CodedError('refused', simulated);
   const path = join(directory, name);
   const incoming = `${path}.moving`;
@@ -59,10 +64,15 @@ export function directorySite({ keeper, files, directory, podsDirectory }: SiteD
     },
     isUsedByPod: async () =>
       (await files.mountsBelow(podsDirectory)).some((mount) => mount.endsWith(`~local-volume/${name}`)),
-    async commit() {
+    generation() {
+      const { savedAtMs, generation = '' } = series.recordOf({ name });
+      return savedAtMs === undefined ? undefined : generation;
+    },
+    async commit(generation) {
       if (!existsSync(incoming)) return keeper.requireIntact(name);
       requireAbsent();
       await keeper.expectRestored(name, incoming);
+      if (generation !== undefined) series.continueSeries({ name }, generation || undefined);
       moveDurably(incoming, path);
     },
     discard: () => removeRecursively(incoming),
@@ -78,9 +88,10 @@ export function replicatedSite({ replication, podsDirectory }: SiteDeps, name: s
   return {
     freeBytes: nothing,
     check: nothing,
-    read: (work) => volumes.use(name, work),
+    read: (work) => createReplicatedData(() => volumes).read(name, work),
     write: (work) => volumes.use(name, work),
     isUsedByPod: async () => mounts().some((path) => path.startsWith(`${podsDirectory}/`)),
+    generation: () => undefined,
     commit: nothing,
     discard: nothing,
   };

@@ -1,3 +1,4 @@
+import { createVolumeCopies } from '../volume-backups/volume-copies.ts';
 import { createVirtualTime } from '@trireme/testkit';
 import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -13,10 +14,16 @@ function createNode(mounts: readonly string[] = []) {
   const directory = mkdtempSync(join(tmpdir(), 'volume transfers-'));
   onTestFinished(() => rmSync(directory, { recursive: true }));
   const time = createVirtualTime();
+  const series = createVolumeCopies(
+    time,
+    { root: directory, volumesDirectory: directory },
+    new AbortController().signal,
+  );
   const handler = withVolumeTransfers(
     time,
     {
       directory,
+      series,
       podsDirectory: '/pods',
       files: { mountsBelow: async () => mounts },
       keeper: { requireIntact: async () => {}, expectRestored: async () => {} },
@@ -65,6 +72,13 @@ describe.skipIf(process.getuid?.() !== 0 || !hasPrograms('tests of transfers', '
     expect(await list('new')).toBe(await list('old'));
     expect((await ask('receive?volume=new')).status).toBe(422);
   });
+
+  it.each([undefined, '', 'second'])('hands on the generation %j of the backups', async (generation) => {
+    const { sh, ask } = createNode();
+    await sh('mkdir new.moving');
+    await ask(`commit?volume=new${generation === undefined ? '' : `&generation=${generation}`}`);
+    expect(JSON.parse(fromUtf8((await ask('measure?volume=new')).body as Uint8Array)).generation).toBe(generation);
+  });
 });
 
 it.each([
@@ -82,4 +96,10 @@ it('gives up a transfer whose command does not connect', async () => {
   await ask('send?volume=old');
   await time.advance(10_000);
   await expect.poll(() => state('old')).toEqual({ type: 'failed', message: 'the command did not connect' });
+});
+
+it('does not send a replicated volume whose restore has not ended', async () => {
+  const { sh, ask } = createNode();
+  await sh('mkdir old; touch old/.trireme-restoring');
+  expect((await ask('send?volume=old&replicated=true')).status).toBe(422);
 });

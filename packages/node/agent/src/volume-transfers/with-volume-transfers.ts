@@ -36,7 +36,10 @@ export function withVolumeTransfers(time: Time, deps: SiteDeps, next: HttpHandle
       await transfers.get(name)?.stop();
       transfers.delete(name);
     };
-    const measure = () => site.read((directory) => measureFiles(directory, true));
+    const measure = async () => ({
+      ...(await site.read((directory) => measureFiles(directory, true))),
+      generation: site.generation(),
+    });
     return {
       room: async () => json({ freeBytes: await requireRsync().then(site.freeBytes) }),
       measure: () => requireRsync().then(measure).then(json),
@@ -44,7 +47,10 @@ export function withVolumeTransfers(time: Time, deps: SiteDeps, next: HttpHandle
       send: () => start(true),
       receive: () => start(false),
       state: async () => json(transfers.get(name)?.state() ?? { type: 'failed', message: 'the agent has restarted' }),
-      commit: () => end().then(site.commit).then(json),
+      commit: () =>
+        end()
+          .then(() => site.commit(query.get('generation') ?? undefined))
+          .then(json),
       discard: () => end().then(site.discard).then(json),
     };
   };

@@ -19,8 +19,9 @@ const answerWithinMs = 60_000;
 /** After a longer pass, another one shortens the outage. */
 const shortPassMs = 30_000;
 
-const pathOf = ({ node, volume, isReplicated }: Site, verb: TransferVerb): string =>
-  `/api/v1/nodes/${node}/proxy${transferPath}/${verb}?volume=${volume}&replicated=${isReplicated}`;
+const pathOf = ({ node, volume, isReplicated, generation }: Site, verb: TransferVerb): string =>
+  `/api/v1/nodes/${node}/proxy${transferPath}/${verb}?volume=${volume}&replicated=${isReplicated}` +
+  (generation === undefined ? '' : `&generation=${encodeURIComponent(generation)}`);
 
 export function askNode<Answer>(transport: HttpTransport, site: Site, verb: TransferVerb): Promise<Answer> {
   const request = { what: `ask the node ${site.node}`, method: 'POST', path: pathOf(site, verb) };

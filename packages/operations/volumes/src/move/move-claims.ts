@@ -2,7 +2,7 @@ import { isStatus } from '@trireme/api-machinery';
 import { mebibyte, messageOf } from '@trireme/base';
 import type { ApiClient } from '@trireme/client';
 import { randomUuid } from '@trireme/ports';
-import { type FileUsage, isReplicated, replicaSizeBytes } from '@trireme/rules/volumes';
+import { type MeasuredVolume, isReplicated, replicaSizeBytes } from '@trireme/rules/volumes';
 import {
   configmaps,
   persistentvolumeclaims,
@@ -15,7 +15,7 @@ import {
 import { boundClaim, listOf, readClaims, refusal } from '../read-claims.ts';
 import { askNode } from './copy-files.ts';
 import { claimAgain } from './move-objects.ts';
-import { claimKeysOf, commandOf, hasClaim, type Move, readMoves, recordOf } from './move-record.ts';
+import { claimKeysOf, commandOf, hasClaim, type Move, type MovePart, readMoves, recordOf } from './move-record.ts';
 import { nextCopyStep } from './next-copy-step.ts';
 import { nextStep, release, save } from './next-step.ts';
 import { changesClass, type MoveFacts, type MoveRequest, planMove, type StartFacts } from './plan-move.ts';
@@ -38,14 +38,14 @@ export async function moveClaims(deps: MoveDeps, request: MoveRequest): Promise<
     return { ...begun, parts: [...begun.parts, ...(later?.parts ?? [])] };
   }
   const facts = await readStartFacts(client, namespace);
-  const move = planMove(request, facts, randomUuid(deps.random));
+  const plan = planMove(request, facts, randomUuid(deps.random));
   const copies = names
-    .filter((name) => isReplicated(boundClaim(facts, name).volume) && !(move && hasClaim(move, namespace, name)))
+    .filter((name) => isReplicated(boundClaim(facts, name).volume) && !(plan && hasClaim(plan, namespace, name)))
     .flatMap((name) => (node === undefined ? [] : { name, to: node, from }));
   if (from !== undefined && copies.length === 0) throw refusal('--from is only for a claim that stays replicated');
   // All refusals come before the first change.
   for (const copy of copies) nextCopyStep(copy, facts, time.now());
-  if (move) await deps.stage('check the nodes', () => requireRoom(deps, move));
+  const move = plan && { ...plan, parts: await deps.stage('check the nodes', () => measureParts(deps, plan)) };
   if (move && facts.quotas.length === 0) await requireAdmission(client, move);
   for (const copy of copies)
     await runSteps(deps, async () => nextCopyStep(copy, await readClaims(client, namespace), time.now()));
@@ -97,14 +97,16 @@ async function readStartFacts(client: ApiClient, namespace: string): Promise<Sta
   };
 }
 
-/** rsync writes a changed file beside its former version, so the largest file counts twice. */
-async function requireRoom({ transport }: MoveDeps, { parts }: Move): Promise<void> {
+/** Throws unless the target has room. rsync writes a changed file beside its former version, so the largest file counts twice. */
+async function measureParts({ transport }: MoveDeps, { parts }: Move): Promise<readonly MovePart[]> {
   const text = (bytes: number): string => `${Math.ceil(bytes / mebibyte)}Mi`;
   let takenBytes = 0;
-  for (const { claim, from, to } of parts) {
+  const measured: MovePart[] = [];
+  for (const part of parts) {
+    const { claim, from, to } = part;
     const site = { ...to, volume: to.volume || from.volume };
     const { freeBytes = 0 } = await askNode<{ freeBytes?: number }>(transport, site, 'room');
-    const { usedBytes, largestFileBytes } = await askNode<FileUsage>(transport, from, 'measure');
+    const { usedBytes, largestFileBytes, generation } = await askNode<MeasuredVolume>(transport, from, 'measure');
     const sizeBytes = replicaSizeBytes(claim.spec.resources?.requests) * usableShare;
     const [roomBytes, remedy] = to.isReplicated
       ? [sizeBytes, 'in a replicated volume of its size. Grow the claim first']
@@ -113,7 +115,9 @@ async function requireRoom({ transport }: MoveDeps, { parts }: Move): Promise<vo
     if (neededBytes > roomBytes)
       throw refusal(`${claim.metadata.name} needs ${text(neededBytes)}, but ${text(roomBytes)} are free ${remedy}`);
     takenBytes += usedBytes;
+    measured.push(changesClass(part) ? part : { ...part, to: { ...to, generation } });
   }
+  return measured;
 }
 
 /** Asks webhooks, policies and LimitRanges about the new claims. A quota would count them twice. */

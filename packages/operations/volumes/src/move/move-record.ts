@@ -50,6 +50,8 @@ export interface Site {
   readonly node: string;
   readonly volume: string;
   readonly isReplicated: boolean;
+  /** For a directory that keeps its name on a new node: see `MeasuredVolume`. */
+  readonly generation?: string | undefined;
 }
 
 export async function readMoves(client: ApiClient): Promise<readonly Move[]> {
