@@ -41,16 +41,23 @@ export async function createMovingCluster() {
   const readyPod = () =>
     cluster.waitFor('a ready pod', async () => (await listOf(cluster.client, pods, 'default')).find(isPodReady));
   const first = (await readyPod()).spec.nodeName ?? '';
-  const agents = { freeBytes: 2 ** 40, failsLastPass: false, podsInLastPass: 0 };
+  const agents = { freeBytes: 2 ** 40, failsLastPass: false, podsInLastPass: 0, lastCommit: '' };
 
   const answer = async ({ path }: HttpRequest): Promise<HttpResponse> => {
+    if (path.includes('/commit')) agents.lastCommit = path;
     if (path.endsWith('pass=last')) {
       agents.podsInLastPass += (await listOf(admin, pods, 'default')).filter(({ spec }) => spec.nodeName).length;
       if (agents.failsLastPass) return { status: 422, headers: {}, body: utf8('disk full') };
       await pairCopies();
     }
     if (path.includes('pass=')) return { status: 101, headers: {}, body: emptyBytes, stream: silent };
-    const all = { type: 'done', freeBytes: agents.freeBytes, usedBytes: 2 ** 20, largestFileBytes: 0 };
+    const all = {
+      type: 'done',
+      freeBytes: agents.freeBytes,
+      usedBytes: 2 ** 20,
+      largestFileBytes: 0,
+      generation: 'second',
+    };
     return { status: 200, headers: {}, body: utf8(JSON.stringify(all)) };
   };
   const pairCopies = async (): Promise<void> => {

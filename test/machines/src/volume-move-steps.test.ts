@@ -1,7 +1,8 @@
+import { copyOn } from '@trireme/rules/testing';
 import { fromUtf8 } from '@trireme/base';
 import type { HttpRequest } from '@trireme/ports';
-import { nodeOfVolume } from '@trireme/rules/volumes';
-import { persistentvolumeclaims, validatingadmissionpolicies } from '@trireme/schema/resources';
+import { bindingAnnotations, type Replicas, replicasOf, withReplicas, nodeOfVolume } from '@trireme/rules/volumes';
+import { persistentvolumes, persistentvolumeclaims, validatingadmissionpolicies } from '@trireme/schema/resources';
 import type { PersistentVolumeClaim } from '@trireme/schema/types/core/v1';
 import { endMove, listClaims, moveClaims } from '@trireme/volumes';
 import { expect, it } from 'vitest';
@@ -22,6 +23,7 @@ function atEachNewWrite() {
 const identityOf = ({ metadata }: PersistentVolumeClaim) => [
   metadata.labels,
   metadata.annotations?.note,
+  metadata.annotations?.[bindingAnnotations.storageProvisioner],
   metadata.ownerReferences,
 ];
 
@@ -37,6 +39,7 @@ it('moves to a node, to the class replicated and back, although the command dies
     }
   };
   await move({ node: other });
+  expect(agents.lastCommit).toContain('&generation=second');
   expect([(await readyPod()).spec.nodeName, (await state()).claim.metadata.uid]).toEqual([
     other,
     before.claim.metadata.uid,
@@ -45,7 +48,19 @@ it('moves to a node, to the class replicated and back, although the command dies
   // Simulated nodes cannot mount a replicated volume.
   await expect(move({ className: 'replicated' })).rejects.toThrow(/waiting for the pod db-0.*old data is kept/s);
   expect((await state()).volumes).toHaveLength(2);
-  await command((deps) => endMove(deps, request, 'finish', agree));
+  const change = async (fields: Partial<Replicas>): Promise<Replicas> => {
+    const { volume } = await state();
+    const former = replicasOf(volume) as Replicas;
+    await cluster.client.resource(persistentvolumes).update(withReplicas(volume, { ...former, ...fields }));
+    return former;
+  };
+  const end = (how: 'abort' | 'finish') => command((deps) => endMove(deps, request, how, agree));
+  const { copies } = await change({ copies: [copyOn(other, 'Failed')] });
+  await expect(end('finish')).rejects.toThrow('no good copy');
+  await change({ copies, move: { from: first, to: 'third' } });
+  await end('finish');
+  await end('abort');
+  expect(replicasOf((await state()).volume)?.move).toBeUndefined();
   expect(await listClaims(cluster.client, undefined)).toMatchObject([{ class: 'replicated', state: 'healthy' }]);
 
   await move({ node: first, className: 'standard' });

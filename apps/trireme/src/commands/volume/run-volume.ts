@@ -94,6 +94,7 @@ export async function runMove(claims: readonly ClaimName[], options: MoveOptions
     const move = await work.catch((cause: unknown) => {
       throw new CodedError('cannot-move', `move ${keys}: ${messageOf(cause)}`, { cause });
     });
+    if (!move && end) return print(`${keys}: the move of the copy is cancelled.`);
     if (!move) return print(`${keys}: the data is ${node ? `on ${node}` : `in the class ${className}`}.`);
     print(resultOf(move));
     if (!move.isAborted) await backUp(deps, move);

@@ -2,8 +2,16 @@ import { isStatus } from '@trireme/api-machinery';
 import { mebibyte, messageOf } from '@trireme/base';
 import type { ApiClient } from '@trireme/client';
 import { randomUuid } from '@trireme/ports';
-import { type MeasuredVolume, isReplicated, replicaSizeBytes } from '@trireme/rules/volumes';
 import {
+  nextSerial,
+  replicasOf,
+  withReplicas,
+  type MeasuredVolume,
+  isReplicated,
+  replicaSizeBytes,
+} from '@trireme/rules/volumes';
+import {
+  persistentvolumes,
   configmaps,
   persistentvolumeclaims,
   pods,
@@ -19,7 +27,7 @@ import { claimKeysOf, commandOf, hasClaim, type Move, type MovePart, readMoves, 
 import { nextCopyStep } from './next-copy-step.ts';
 import { nextStep, release, save } from './next-step.ts';
 import { changesClass, type MoveFacts, type MoveRequest, planMove, type StartFacts } from './plan-move.ts';
-import { type MoveDeps, perform, runSteps } from './run-steps.ts';
+import { type MoveDeps, perform, requireData, runSteps } from './run-steps.ts';
 
 /** The share of a replicated volume that ext4 leaves for files, roughly. */
 const usableShare = 0.9;
@@ -55,29 +63,47 @@ export async function moveClaims(deps: MoveDeps, request: MoveRequest): Promise<
   return move;
 }
 
-/** 'abort' returns to the old data, and 'finish' deletes it without a ready pod. `agree` throws unless the person accepts the loss. */
+/**
+ * 'abort' returns to the old data, and 'finish' deletes it without a ready pod. `agree` throws unless the person accepts the loss.
+ * Resolves to undefined if it has cancelled the move of a copy.
+ */
 export async function endMove(
   deps: MoveDeps,
   request: MoveRequest,
   how: 'abort' | 'finish',
   agree: (loss: string) => Promise<void>,
-): Promise<Move> {
+): Promise<Move | undefined> {
   const move = await findMove(deps.client, request);
+  if (!move && how === 'abort' && (await cancelCopyMoves(deps, request))) return undefined;
   if (!move) throw refusal('no move of its files is under way');
   const claims = claimKeysOf(move).join(' and ');
   if (how === 'finish') {
     if (move.isAborted || (move.phase !== 'starting' && move.phase !== 'finishing'))
       throw refusal(`the claim is not on the new volume. Continue the move: ${commandOf(move)}`);
-    for (const { to } of move.parts) await askNode(deps.transport, to, 'check');
+    for (const { to } of move.parts) await requireData(deps, to);
     await agree(`The old data of ${claims} will be deleted, although no pod was seen ready on the new volume.`);
     return takeOver(deps, move, { phase: 'finishing' });
   }
   if (move.isAborted) return takeOver(deps, move, {});
   if (move.phase === 'finishing') throw refusal(`the old data is being deleted. Continue: ${commandOf(move)}`);
-  for (const { from } of move.isCopied ? move.parts : []) await askNode(deps.transport, from, 'check');
+  for (const { from } of move.isCopied ? move.parts : []) await requireData(deps, from);
   if (move.phase === 'starting')
     await agree(`All writes to ${claims} since the switch to the new volume will be lost.`);
   return takeOver(deps, move, { isAborted: true, phase: move.isCopied ? 'holding' : 'finishing' });
+}
+
+/** Such a move waits in the volume's record for as long as its target cannot take the copy. */
+async function cancelCopyMoves({ client, time }: MoveDeps, { namespace, names }: MoveRequest): Promise<boolean> {
+  const facts = await readClaims(client, namespace);
+  const changed = names.flatMap((name) => {
+    const { volume } = boundClaim(facts, name);
+    const record = replicasOf(volume);
+    return record?.move
+      ? withReplicas(volume, { ...record, serial: nextSerial(record, time.now()), move: undefined })
+      : [];
+  });
+  for (const volume of changed) await client.resource(persistentvolumes).update(volume);
+  return changed.length > 0;
 }
 
 async function findMove(client: ApiClient, { namespace, names }: MoveRequest): Promise<Move | undefined> {
@@ -125,7 +151,7 @@ async function requireAdmission(client: ApiClient, move: Move): Promise<void> {
   for (const part of move.parts.filter(changesClass))
     await client
       .resource(persistentvolumeclaims)
-      .create(claimAgain(part, part.from.volume, move.className), { dryRun: true })
+      .create(claimAgain(part, part.from, move.className), { dryRun: true })
       .catch((error: unknown) => {
         if (!isStatus(error, 'AlreadyExists')) throw refusal(`the new claim would be refused: ${messageOf(error)}`);
       });

@@ -1,6 +1,8 @@
 /** The objects that a move writes. */
 import { withAnnotations } from '@trireme/api-machinery';
 import {
+  replicatedDriver,
+  restoreFromAnnotation,
   betaClassAnnotation,
   bindingAnnotations,
   enforceSizeAnnotation,
@@ -13,7 +15,7 @@ import type {
   ValidatingAdmissionPolicyBinding,
 } from '@trireme/schema/types/admissionregistration/v1';
 import type { Node, PersistentVolume, PersistentVolumeClaim, Pod } from '@trireme/schema/types/core/v1';
-import { commandOf, type Move, type MovePart, moveNamespace } from './move-record.ts';
+import { commandOf, type Move, type MovePart, moveNamespace, type Site } from './move-record.ts';
 
 /**
  * The volume with the claim of this uid. With the name of the move in place of a uid, the volume is held: its claim is Lost for each
@@ -50,16 +52,21 @@ export function newDirectoryVolume(move: Move, part: MovePart, node: Node): Pers
 }
 
 /** The class and the volume of a claim cannot change, so this claim takes its place. */
-export function claimAgain({ claim }: MovePart, volumeName?: string, storageClassName?: string): PersistentVolumeClaim {
+export function claimAgain({ claim, from }: MovePart, site: Site, storageClassName?: string): PersistentVolumeClaim {
   const { namespace, name, labels, annotations, ownerReferences, finalizers } = claim.metadata;
   const again: PersistentVolumeClaim = {
     apiVersion: 'v1',
     kind: 'PersistentVolumeClaim',
     metadata: { namespace, name, labels, annotations, ownerReferences, finalizers },
-    spec: { ...claim.spec, volumeName, storageClassName },
+    spec: { ...claim.spec, volumeName: site.volume, storageClassName },
   };
-  const outdated = [...Object.values(bindingAnnotations), betaClassAnnotation];
-  return withAnnotations(again, Object.fromEntries(outdated.map((key) => [key, undefined])));
+  const outdated: string[] = [...Object.values(bindingAnnotations), betaClassAnnotation];
+  if (site.volume !== from.volume) outdated.push(restoreFromAnnotation);
+  return withAnnotations(again, {
+    ...Object.fromEntries(outdated.map((key) => [key, undefined])),
+    // It tells `undelete` that the claim has backups.
+    [bindingAnnotations.storageProvisioner]: site.isReplicated ? replicatedDriver : localPathProvisioner,
+  });
 }
 
 /** Makes the provisioner create the replicated volume of a part. */

@@ -101,7 +101,7 @@ function switching(move: Move, facts: MoveFacts): Step {
   const changes = move.parts.flatMap((part) => {
     const site = move.isAborted ? part.from : part.to;
     const volume = volumeAt(site, facts);
-    return volume ? switchClaim(part, volume, facts) : switchVolume(move, part, site, facts);
+    return volume ? switchClaim(part, site, volume, facts) : switchVolume(move, part, site, facts);
   });
   const actions = changes.length > 0 ? changes : [save(move, { phase: move.isAborted ? 'finishing' : 'starting' })];
   return { title: `switch to the ${move.isAborted ? 'old' : 'new'} volume`, actions };
@@ -120,9 +120,14 @@ function switchVolume(move: Move, part: MovePart, site: Site, facts: MoveFacts):
   ];
 }
 
-function switchClaim(part: MovePart, { metadata, spec }: PersistentVolume, facts: MoveFacts): readonly Action[] {
+function switchClaim(
+  part: MovePart,
+  site: Site,
+  { metadata, spec }: PersistentVolume,
+  facts: MoveFacts,
+): readonly Action[] {
   const claim = claimOf(part, facts);
-  const create = write('create', persistentvolumeclaims, claimAgain(part, metadata.name, spec.storageClassName));
+  const create = write('create', persistentvolumeclaims, claimAgain(part, site, spec.storageClassName));
   if (!claim) return [create];
   if (claim.spec.volumeName && !isOfPart(claim, part))
     throw refusal(`another claim ${claim.metadata.name} was created, with a volume of its own. Delete it`);

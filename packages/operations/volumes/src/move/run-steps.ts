@@ -1,9 +1,12 @@
+import { nodes, persistentvolumes } from '@trireme/schema/resources';
+import { replicaHealth } from '@trireme/rules/volumes';
 import { isStatus } from '@trireme/api-machinery';
 import { hasCode, messageOf } from '@trireme/base';
 import { type ApiClient, requestJson } from '@trireme/client';
 import { type HttpTransport, type Random, sleep, type Time } from '@trireme/ports';
-import { refusal } from '../read-claims.ts';
+import { listOf, refusal } from '../read-claims.ts';
 import { askNode, copyFiles } from './copy-files.ts';
+import type { Site } from './move-record.ts';
 import { type Action, fieldManager, type Step } from './step.ts';
 
 export interface MoveDeps {
@@ -65,6 +68,7 @@ export async function perform(
 ): Promise<unknown> {
   const { client, transport } = deps;
   if (action.type === 'copy') return copyFiles({ ...deps, note }, action.from, action.to, action.isLast);
+  if (action.type === 'check') return requireData(deps, action.site);
   if ('site' in action) {
     const { node, volume } = action.site;
     if (action.type !== 'remove') return askNode(transport, action.site, action.type);
@@ -87,4 +91,12 @@ export async function perform(
       return objects.patch({ namespace, name }, { type: 'merge', body }).catch(ignore('NotFound'));
     }
   }
+}
+
+/** Throws unless the volume has its data, so that the other volume of the move may be given up. */
+export async function requireData({ client, transport }: MoveDeps, site: Site): Promise<void> {
+  if (!site.isReplicated) return askNode(transport, site, 'check');
+  const volume = await client.resource(persistentvolumes).get({ name: site.volume });
+  if (!replicaHealth(volume, await listOf(client, nodes))?.goodCopies)
+    throw refusal(`the volume ${site.volume} has no good copy, so the other data stays. See ./trireme status`);
 }

@@ -13,7 +13,7 @@ export type Action =
       readonly metadata: JsonObject;
     }
   | { readonly type: 'copy'; readonly from: Site; readonly to: Site; readonly isLast: boolean }
-  /** Requests to the node. 'remove' deletes the directory of a volume. */
+  /** Requests to the node, except for the check of a replicated volume. 'remove' deletes the directory of a volume. */
   | { readonly type: 'check' | 'commit' | 'discard' | 'remove'; readonly site: Site };
 
 export interface Step {
