@@ -64,7 +64,7 @@ it("keeps a pod's volumes on one pair of nodes, and its pods on a good copy", as
   const [pair = [], otherPair] = (await records()).map(({ copies }) => copies.map(({ node }) => node));
   const [first, second] = pair;
   expect([otherPair, places]).toEqual([pair, [first, first]]);
-  expect((await records()).map(({ port }) => port).sort()).toEqual([17_000, 17_001]);
+  expect(new Set((await records()).map(({ port }) => port)).size).toBe(2);
 
   const mark = (node?: string) =>
     change(({ copies }) => ({
@@ -107,7 +107,26 @@ ${claim('shared', { mode: 'ReadWriteMany' })}${claim('huge', { size: '5Ti' })}${
   await cluster.client.resource(persistentvolumeclaims).delete({ namespace: 'default', name: 'data' });
   await cluster.sleep(20_000);
   expect(await records()).toMatchObject([{ copies: [], retired: [{ node: 'node-1' }, { node: 'node-2' }] }]);
+  const [deleted] = await records();
   await change(() => ({ retired: [] }));
   await cluster.sleep(2000);
   expect(await records()).toEqual([]);
+
+  await cluster.apply(`
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata: { name: names }
+spec:
+  matchConstraints:
+    resourceRules: [{ apiGroups: [""], apiVersions: [v1], operations: [CREATE], resources: [persistentvolumes] }]
+  validations: [{ expression: "object.spec.claimRef.name != 'banned'", message: not this one }]
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata: { name: names }
+spec: { policyName: names, validationActions: [Deny] }
+---${claim('banned')}${claim('next')}${deployment('next', ['banned', 'next'])}`);
+  await cluster.sleep(3000);
+  expect(await messages()).toMatch(/failed to provision .* not this one/);
+  expect((await records()).map(({ port }) => port === deleted?.port)).toEqual([false]);
 });

@@ -1,4 +1,5 @@
 import {
+  storageClassName,
   bindingAnnotations,
   enforceSizeAnnotation,
   localPathProvisioner,
@@ -8,6 +9,13 @@ import {
 } from '@trireme/rules/volumes';
 import type { Node, PersistentVolume, PersistentVolumeClaim } from '@trireme/schema/types/core/v1';
 import type { StorageClass } from '@trireme/schema/types/storage/v1';
+import { eventAction } from '../actions.ts';
+import type { Action } from '../controller.ts';
+
+export function provisioningFailure(claim: PersistentVolumeClaim, reason: string): Action {
+  const message = `failed to provision volume with StorageClass "${storageClassName(claim)}": ${reason}`;
+  return eventAction(claim, 'Warning', 'ProvisioningFailed', message);
+}
 
 /** What the claim asks for that no built-in provisioner has. */
 export function unsupportedRequest({ spec }: PersistentVolumeClaim, provisioner: string): string | undefined {
@@ -29,7 +37,7 @@ export function provisioningProblem(
 /** A volume for the claim: a directory in `directory` on the node. */
 export function localVolume(
   claim: PersistentVolumeClaim,
-  { metadata: { name: storageClassName }, reclaimPolicy }: StorageClass,
+  { metadata: { name: className }, reclaimPolicy }: StorageClass,
   node: Node,
   directory: string,
 ): PersistentVolume {
@@ -53,7 +61,7 @@ export function localVolume(
       local: { path: `${directory}/${name}` },
       nodeAffinity: { required: { nodeSelectorTerms: [{ matchExpressions }] } },
       persistentVolumeReclaimPolicy: reclaimPolicy ?? 'Delete',
-      storageClassName,
+      storageClassName: className,
       volumeMode: 'Filesystem',
     },
   };

@@ -10,7 +10,7 @@ import { nodes, persistentvolumeclaims, persistentvolumes, storageclasses } from
 import type { PersistentVolume, PersistentVolumeClaim } from '@trireme/schema/types/core/v1';
 import { createAction, eventAction, inOrder, updateAction } from '../actions.ts';
 import { type Action, type Controller, nothing, type Plan, type View, watchOf, watchSelf } from '../controller.ts';
-import { localVolume, provisioningProblem } from './local-volume.ts';
+import { localVolume, provisioningFailure, provisioningProblem } from './local-volume.ts';
 import { dataFinalizer, isReleased, reclaim } from './reclaim.ts';
 
 const { provisionedBy, selectedNode, storageProvisioner } = bindingAnnotations;
@@ -63,10 +63,9 @@ function provision(claim: PersistentVolumeClaim, view: View): Plan {
   if (claim.spec.volumeName || deletionTimestamp || view.get(persistentvolumes, `pvc-${uid}`)) return nothing;
   const storageClass = view.get(storageclasses, storageClassName(claim) ?? '');
   if (!storageClass) return nothing;
-  const refuse = (reason: string, before: readonly Action[] = []): Plan => {
-    const message = `failed to provision volume with StorageClass "${storageClass.metadata.name}": ${reason}`;
-    return { actions: [...before, eventAction(claim, 'Warning', 'ProvisioningFailed', message)] };
-  };
+  const refuse = (reason: string, before: readonly Action[] = []): Plan => ({
+    actions: [...before, provisioningFailure(claim, reason)],
+  });
   const problem = provisioningProblem(claim, storageClass);
   if (problem !== undefined) return refuse(problem);
   const nodeName = annotations[selectedNode];

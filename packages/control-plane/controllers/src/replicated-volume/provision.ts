@@ -1,5 +1,6 @@
 import { withAnnotations } from '@trireme/api-machinery';
 import {
+  hexHash,
   bindingAnnotations,
   isReplicated,
   nextSerial,
@@ -28,10 +29,11 @@ import type { PersistentVolume, PersistentVolumeClaim } from '@trireme/schema/ty
 import type { CSIDriver, StorageClass } from '@trireme/schema/types/storage/v1';
 import { createAction, eventAction, inOrder, updateAction } from '../actions.ts';
 import type { Action, Plan, View } from '../controller.ts';
-import { unsupportedRequest } from '../local-path/local-volume.ts';
+import { provisioningFailure, unsupportedRequest } from '../local-path/local-volume.ts';
 
 const { provisionedBy, selectedNode, storageProvisioner } = bindingAnnotations;
 const retryMs = 10_000;
+const ports = Array.from({ length: replicaPorts.last - replicaPorts.first + 1 }, (_, at) => replicaPorts.first + at);
 
 /** Tells kubelets and controllers that nothing attaches these volumes. */
 const driver: CSIDriver = {
@@ -54,30 +56,35 @@ export function provisionAll(view: View, nowMs: number): Plan {
     .list(persistentvolumeclaims)
     .filter((claim) => awaitsVolume(claim) && !view.get(persistentvolumes, `pvc-${claim.metadata.uid}`));
   const actions: Action[] = [];
+  const claimOfAction = new Map<Action, PersistentVolumeClaim>();
   for (const claim of waiting) {
     const storageClass = view.get(storageclasses, storageClassName(claim) ?? '');
     if (!storageClass) continue;
     const result = volumeFor(claim, storageClass, { view, volumes, nowMs });
     if ('problem' in result) {
-      const message = `failed to provision volume with StorageClass "${storageClass.metadata.name}": ${result.problem}`;
       // Without the annotation the scheduler chooses another node.
       if (result.needsOtherNode)
         actions.push(updateAction(persistentvolumeclaims, withAnnotations(claim, { [selectedNode]: undefined })));
-      actions.push(eventAction(claim, 'Warning', 'ProvisioningFailed', message));
+      actions.push(provisioningFailure(claim, result.problem));
     } else {
       volumes.push(result);
+      const create = createAction(persistentvolumes, result);
+      claimOfAction.set(create, claim);
       const message = `Successfully provisioned volume ${result.metadata.name}`;
-      actions.push(
-        ...inOrder([
-          createAction(persistentvolumes, result),
-          eventAction(claim, 'Normal', 'ProvisioningSucceeded', message),
-        ]),
-      );
+      actions.push(...inOrder([create, eventAction(claim, 'Normal', 'ProvisioningSucceeded', message)]));
     }
   }
   if (volumes.length > 0 && !view.get(csidrivers, replicatedDriver))
     actions.unshift(createAction(csidrivers, driver, { ignoreExists: true }));
-  return { actions, requeueAfterMs: waiting.length > 0 ? retryMs : undefined };
+  return {
+    actions,
+    requeueAfterMs: waiting.length > 0 ? retryMs : undefined,
+    onFailure: (failures) =>
+      failures.flatMap(({ action, reason, message }) => {
+        const claim = claimOfAction.get(action);
+        return claim && reason !== 'AlreadyExists' ? provisioningFailure(claim, message) : [];
+      }),
+  };
 }
 
 interface Facts {
@@ -108,14 +115,21 @@ function volumeFor(
   });
   const [second] = placement.candidates;
   if (second === undefined) return { problem: placementProblem(placement) };
-  const taken = new Set(volumes.map((each) => replicasOf(each)?.port));
-  let port: number = replicaPorts.first;
-  while (taken.has(port)) port++;
-  if (port > replicaPorts.last)
-    return { problem: `a cluster has at most ${port - replicaPorts.first} replicated volumes` };
+  const port = freePort(volume, volumes);
+  if (port === undefined) return { problem: `a cluster has at most ${ports.length} replicated volumes` };
   const serial = nextSerial({ serial: 0 }, nowMs);
   const copies = [first, second].map((name) => ({ node: name, id: serial, order: 'create' as const }));
   return withReplicas(volume, { port, serial, revision: 0, phase: 'blank', copies, retired: [] });
+}
+
+/**
+ * The search begins at a port that follows from the name. The lowest free port would be that of the last deleted volume, whose copies
+ * may still run, and which can be created again.
+ */
+function freePort({ metadata }: PersistentVolume, volumes: readonly PersistentVolume[]): number | undefined {
+  const taken = new Set(volumes.map((each) => replicasOf(each)?.port));
+  const start = Number.parseInt(hexHash(metadata.name).slice(0, 8), 16) % ports.length;
+  return [...ports.slice(start), ...ports].find((port) => !taken.has(port));
 }
 
 function requestProblem(claim: PersistentVolumeClaim, { parameters }: StorageClass): string | undefined {
