@@ -60,11 +60,11 @@ export function planForce({ claims, volumes, nodes }: ClaimFacts, { namespace, n
 
 function flawOf({ phase, confirmedBy, copies }: Replicas, copy: Replica): string | undefined {
   const condition = copy.state?.condition;
-  const backup = 'Start the other machine, or restore the claim from a backup';
+  const backup = 'Start the other machine, or create the claim again and restore it from a backup';
   if (condition === 'Incomplete' || phase === 'blank') return `the copy is incomplete. ${backup}`;
   if (condition === 'Missing') return `the copy is missing. ${backup}`;
   if (condition === 'Failed') return `its disk has failed. ${backup}`;
-  // The node of a retired copy does not start its device, so such a copy stays 'Starting'.
+  // The node of a retired copy does not start its device, so such a copy can stay 'Starting'.
   const isUnheard = copies.includes(copy) && (condition === 'Starting' || confirmedBy?.includes(copy.node) === false);
   return condition === undefined || isUnheard ? 'its node has not reported its state. Try again soon' : undefined;
 }
@@ -78,6 +78,11 @@ function lossesOf({ copies, confirmedBy }: Replicas, copy: Replica): readonly st
     copy.outdatedSinceMs !== undefined && !confirmedBy
       ? `All writes since ${timeText(copy.outdatedSinceMs)} will be lost. They are only on ${names(newer)}.`
       : `${cause}, so it is unknown whether and since when ${names(newer)} has written alone. Any such writes will be lost.`,
+    ...(copies.includes(copy)
+      ? []
+      : [
+          `The copy on ${copy.node} was replaced and does not run, so it may be incomplete. Then no pod starts, and no other copy is deleted.`,
+        ]),
     ...others.map(
       ({ node }) =>
         `The copy on ${node} will be deleted. That machine must stay off until it can reach the servers again: a pod there could go on writing.`,

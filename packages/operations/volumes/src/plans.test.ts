@@ -70,6 +70,7 @@ it.each([
   ['unknown whether and since when off has written', factsWith([lost, copy('b', 'Unconfirmed')])],
   ['The cluster was restored', factsWith([lost, copy('b', 'Unpaired')], { confirmedBy: ['b'] })],
   ['The copy on off will be deleted', factsWith([lost], { retired: [copy('b', 'Starting', 'outdated')] })],
+  ['may be incomplete', factsWith([lost], { retired: [copy('b', 'Starting', 'outdated')] })],
   ['the copy is incomplete', factsWith([lost, copy('b', 'Incomplete', 'outdated')])],
   ['the copy is missing', factsWith([lost, copy('b', 'Missing', 'outdated')])],
   ['has not reported', factsWith([lost, { node: 'b', id: 1 }])],

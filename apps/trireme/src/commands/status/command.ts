@@ -13,7 +13,8 @@ export function registerStatus(program: Command): void {
         'after',
         `${examples('status', 'status -o json', 'status --name other')}
 
-Exits with 1 if the cluster has no majority, several leaders or no ready member. Warnings do not change the exit code.`,
+Exits with 1 if the cluster has no majority, several leaders or no ready member, or if a replicated volume has no good copy.
+Warnings do not change the exit code.`,
       ),
     'reads',
   ).action(async (options: StatusOptions) => {

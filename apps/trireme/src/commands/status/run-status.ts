@@ -10,7 +10,7 @@ export interface StatusOptions extends ClusterOptions {
   readonly alertRules?: boolean;
 }
 
-/** Exits with 1 if the cluster does not work, so that scripts can wait for the cluster. */
+/** Exits with 1 if the cluster or a replicated volume does not work, so that scripts can wait for them. */
 export async function runStatus(options: StatusOptions): Promise<void> {
   if (options.alertRules) return void process.stdout.write(alertRulesText());
   const status = await collect(options);
@@ -19,7 +19,7 @@ export async function runStatus(options: StatusOptions): Promise<void> {
       ? `${JSON.stringify(status, null, 2)}\n`
       : withCommandName(renderStatus(status, Date.now())),
   );
-  if (status.verdict === 'failed') process.exitCode = 1;
+  if (status.findings.some(({ level }) => level === 'error')) process.exitCode = 1;
 }
 
 async function collect(options: StatusOptions): Promise<ClusterStatus> {

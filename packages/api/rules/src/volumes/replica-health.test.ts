@@ -48,6 +48,13 @@ it.each<[string, PersistentVolume, readonly Node[], string, RegExp]>([
     'unavailable unknown* unknown*',
     /restored record.*repair b/,
   ],
+  [
+    'half a forced copy',
+    volumeWith([{ ...copyOn('a', 'Incomplete'), order: 'force' }]),
+    [a],
+    'unavailable outdated*',
+    /forced copy cannot serve/,
+  ],
   ['a new volume', volumeWith(pair, { phase: 'blank' }), [a, b], 'creating new new', /port 17000/],
   ['a damaged record', volumeWith(pair, { port: 1 }), [a, b], 'unavailable', /damaged/],
   ['deleted copies', volumeWith([]), [a, b], 'unavailable', /were deleted/],

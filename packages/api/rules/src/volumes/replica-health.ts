@@ -160,9 +160,14 @@ function remedyForOne(goodNode: string, { volume, record, nodes, copies }: Facts
   return `${repair}, or wait until the cluster rebuilds the copy. To begin now: trireme volume move ${claimOfVolume(volume)} --from ${other.node} --to ${target}`;
 }
 
+/** A restore needs a volume that works. */
+const startAgain = 'delete the claim, create it again, and restore it from a backup';
+
 function remedyForNone({ volume, record, nodes, copies }: Facts): string {
   const isDown = (copy: Replica): boolean =>
     silenceOf(copy, nodes) !== undefined || copy.state?.condition === 'Failed' || copy.state?.condition === 'Missing';
+  if (record.copies.some(({ order, state }) => order === 'force' && state?.condition === 'Incomplete'))
+    return `The forced copy cannot serve. Start the node of another copy, and run 'trireme volume force ${claimOfVolume(volume)} --node NODE'. Otherwise ${startAgain}`;
   const down = record.copies.filter(isDown);
   if (down.length === 0)
     return record.confirmedBy || copies.length === 1
@@ -175,6 +180,6 @@ function remedyForNone({ volume, record, nodes, copies }: Facts): string {
   );
   const lastResort = whole
     ? `accept the loss of its newer writes: trireme volume force ${claimOfVolume(volume)} --node ${whole.node}`
-    : 'restore the claim from a backup';
+    : startAgain;
   return `Start or repair ${names}. If the data there is lost for good, ${lastResort}`;
 }
