@@ -36,6 +36,9 @@ export async function prepareHost(
         );
       }),
     );
+  // The check below warns if it is still missing.
+  if (needs.node && (await runCommand('rsync', ['--version'])).code !== 0)
+    await progress.stage('install rsync', (note) => installPackages(['rsync'], note).catch(() => undefined));
   if (needs.wireguard && (await runCommand('wg', ['--version'])).code !== 0)
     await progress.stage('install wireguard-tools', (note) => installPackages(['wireguard-tools'], note));
   const warnings = await progress.stage('check this machine', async () => {

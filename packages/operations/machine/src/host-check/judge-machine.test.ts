@@ -32,6 +32,7 @@ const good: Measurements = {
   listeners: [{ port: 6443, protocol: 'udp' }],
   firewall: { name: 'none' },
   drbd: { problem: 'the package drbd-utils is not installed' },
+  hasRsync: true,
   swap: ['/swapfile'],
   otherContainerd: true,
   forwardPolicy: 'DROP',
@@ -66,6 +67,7 @@ test.each<[string, Partial<Measurements>, ...RegExp[]]>([
   ['WireGuard without wg', withWireGuard(true), /^kernel obstacle .*wireguard-tools/],
   ['only wireguard-go', withWireGuard(false, 'wg', 'wireguard-go'), /^kernel warning .*slower wireguard-go/],
   ['no WireGuard', withWireGuard(false, 'wg'), /^kernel obstacle wireguard does not work/],
+  ['no rsync', { hasRsync: false }, /^packages warning .*volume move/],
   ['no overlay', on({ overlayfs: false }), /^kernel warning overlay/],
   [
     'no nft',

@@ -101,7 +101,7 @@ function judgeWireGuard({ kernel, wireGuardPrograms: programs }: Measurements): 
   return obstacle('wireguard does not work', `${modulesRemedy}. Or install wireguard-go`);
 }
 
-function judgePackages({ host }: Measurements, { hasRuntime }: HostNeeds): readonly Result[] {
+function judgePackages({ host, hasRsync }: Measurements, { hasRuntime }: HostNeeds): readonly Result[] {
   const needed = judgeHost(host, { busybox: 'optional', hasRuntime });
   const runtime = hasRuntime ? '' : `containerd ${host.containerdVersion}, runc ${host.runcVersion}, `;
   const results = [
@@ -110,6 +110,7 @@ function judgePackages({ host }: Measurements, { hasRuntime }: HostNeeds): reado
       : obstacle(`missing: ${needed.missingPackages.join(', ')}`, needed.installAdvice),
   ];
   if (!host.nsenter) results.push(obstacle('nsenter is missing', 'Install the package util-linux'));
+  if (!hasRsync) results.push(warning('rsync is missing, which volume move needs', 'Install the package rsync'));
   if (host.busybox === undefined) {
     const message = 'no static busybox: the node must pull its sandbox image from registry.k8s.io';
     results.push(warning(message, judgeHost(host).installAdvice));

@@ -26,6 +26,7 @@ export interface Measurements {
   readonly kernel: Partial<Record<KernelFeature, boolean>>;
   /** Which of wg and wireguard-go are installed. Measured only for a node that needs WireGuard. */
   readonly wireGuardPrograms?: readonly string[];
+  readonly hasRsync: boolean;
   /** `problem`: why the machine can hold no copies of replicated volumes. */
   readonly drbd: { readonly problem?: string | undefined } | undefined;
   readonly listeners: readonly Listener[] | undefined;
@@ -61,6 +62,7 @@ export async function measureMachine({ node, dataDir, wireguard = false }: HostN
     kernelRelease: release(),
     kernel,
     ...(wireguard && { wireGuardPrograms: await installed('wg', 'wireguard-go') }),
+    hasRsync: (await installed('rsync')).length > 0,
     drbd: node && host.root ? { problem: await drbdProblem().catch(messageOf) } : undefined,
     listeners,
     firewall,

@@ -61,6 +61,7 @@ const testPrograms = {
   ufw: 'ufw',
   age: 'age',
   restic: 'restic',
+  rsync: 'rsync',
   chromium: 'chromium',
 } as const;
 
