@@ -40,6 +40,7 @@ async function clusterWithOffers(count: number, offering = count) {
   return {
     cluster,
     offer,
+    volumes,
     records: async () => (await volumes()).flatMap((volume) => replicasOf(volume) ?? []),
     async change(fieldsOf: (record: Replicas) => Partial<Replicas>) {
       for (const volume of await volumes()) {
@@ -125,8 +126,9 @@ apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding
 metadata: { name: names }
 spec: { policyName: names, validationActions: [Deny] }
----${claim('banned')}${claim('next')}${deployment('next', ['banned', 'next'])}`);
+---${claim('banned')}${claim('next, annotations: { trireme.dev/restore-from: 4f1c }')}${deployment('next', ['banned', 'next'])}`);
   await cluster.sleep(3000);
   expect(await messages()).toMatch(/failed to provision .* not this one/);
   expect((await records()).map(({ port }) => port === deleted?.port)).toEqual([false]);
+  expect((await rig.volumes())[0]?.spec.csi?.volumeAttributes).toEqual({ 'trireme.dev/restore-from': '4f1c' });
 });

@@ -186,7 +186,7 @@ export async function runAgent(flags: AgentOptions): Promise<void> {
       runtime: pulling,
       sites,
       backups,
-      builtInStorage: replication && withRestoreGuard(replication.storage),
+      builtInStorage: replication && withRestoreGuard(replication.storage, backups.fill),
     },
     { ...place, ...registration, ...kubeletSettings(options) },
   );

@@ -15,7 +15,7 @@ export const sizeEnforcedCondition = 'SizeEnforced';
 
 /**
  * On a new claim: the node fills its volume from a copy of a former claim of the same name, before a pod starts. The value is the
- * full id of the copy, or the name of the former volume for its last whole copy.
+ * full id of the copy, or the name of the former volume for its last whole copy. A replicated volume gets it as an attribute.
  */
 export const restoreFromAnnotation = 'trireme.dev/restore-from';
 

@@ -1,3 +1,4 @@
+import { restoreFromAnnotation } from './local-path.ts';
 import { quantityValue, tryParseQuantity } from '@trireme/api-machinery';
 import { mebibyte, minuteMs, parseDurationMs } from '@trireme/base';
 
@@ -18,7 +19,7 @@ export const replicaSizes = { minBytes: 16 * mebibyte, maxBytes: 4000 * 1024 * m
 /** Reads the parameters of a StorageClass, which its volumes keep as attributes. A text names a mistake. */
 export function replicaSettingsOf(parameters: Readonly<Record<string, string>> = {}): ReplicaSettings | string {
   const { rebuildAfter, rebuildRate, ...others } = parameters;
-  const [unknown] = Object.keys(others);
+  const unknown = Object.keys(others).find((key) => key !== restoreFromAnnotation);
   if (unknown !== undefined) return `unknown parameter "${unknown}". Use rebuildAfter and rebuildRate`;
   const rebuildAfterMs = parseDurationMs(rebuildAfter ?? `${defaultReplicaSettings.rebuildAfterMs}ms`) ?? 0;
   if (rebuildAfterMs < minuteMs) return `rebuildAfter is "${rebuildAfter}". Give a duration of at least 1m`;

@@ -1,5 +1,6 @@
 import { withAnnotations } from '@trireme/api-machinery';
 import {
+  restoreFromAnnotation,
   hexHash,
   bindingAnnotations,
   isReplicated,
@@ -148,6 +149,7 @@ function newVolume(claim: PersistentVolumeClaim, storageClass: StorageClass): Pe
   const { parameters, mountOptions, reclaimPolicy, allowedTopologies = [] } = storageClass;
   const { accessModes, volumeMode = 'Filesystem', resources } = claim.spec;
   const name = `pvc-${claim.metadata.uid}`;
+  const restoreFrom = volumeMode === 'Filesystem' && claim.metadata.annotations?.[restoreFromAnnotation];
   const nodeSelectorTerms = allowedTopologies.map(({ matchLabelExpressions = [] }) => ({
     matchExpressions: matchLabelExpressions.map((each) => ({ ...each, operator: 'In' as const })),
   }));
@@ -161,7 +163,7 @@ function newVolume(claim: PersistentVolumeClaim, storageClass: StorageClass): Pe
       csi: {
         driver: replicatedDriver,
         volumeHandle: name,
-        volumeAttributes: parameters,
+        volumeAttributes: restoreFrom ? { ...parameters, [restoreFromAnnotation]: restoreFrom } : parameters,
         ...(volumeMode === 'Filesystem' && { fsType: 'ext4' }),
       },
       mountOptions,

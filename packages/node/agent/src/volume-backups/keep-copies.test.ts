@@ -1,3 +1,4 @@
+import { createMissingVolumes, fillerOf } from './missing-volumes.ts';
 import type { Snapshot } from '@trireme/adapter-restic';
 import { KeyedMutex } from '@trireme/async';
 import { CodedError, hourMs, minuteMs } from '@trireme/base';
@@ -68,6 +69,7 @@ function createNode(directories: Record<string, Directory>, files: Record<string
       mounted.add(name);
       return read(`/mounts/${name}`).finally(() => mounted.delete(name));
     },
+    fill: async (name) => void disk.set(`/mounts/${name}`, {}),
     replace: async (name, _source, _kept, check) => void replaced.push(await check().then(() => name)),
   };
   const open = () =>
@@ -245,6 +247,23 @@ describe('the copies of a replicated volume', () => {
     expect([node.whole('db').length, node.problem('db')]).toEqual([2, undefined]);
     await node.copies.restore(node.work, volume, 'far');
     expect([node.replaced, node.disk.size]).toEqual([['db'], 0]);
+  });
+
+  it('begin only after an undeleted claim has its data, which it gets once', async () => {
+    const node = createNode({});
+    const work = { ask: async () => ({ intervalMs, work: node.work }) };
+    const fill = fillerOf(
+      createMissingVolumes({ ...node, work, logger: silentLogger, mutex: new KeyedMutex(), countFailure() {} }),
+    );
+    node.disk.set('/mounts/new', { isEmpty: true });
+    node.volumes.push({ ...volume, name: 'new', restoreFrom: 'former' });
+    expect(await fill('new')).toContain('no whole copy former');
+    node.snapshots.push({ ...ofRelease03('former', node.time.now()), sizeBytes: 1 });
+    await node.time.advance(6 * minuteMs);
+    expect(await fill('new')).toContain('was downloaded');
+    await node.time.advance(6 * minuteMs);
+    expect(node.whole('new').map(({ tags }) => tags.empty)).toEqual([undefined]);
+    expect(await fill('new')).toBeUndefined();
   });
 
   it('free the volume within seconds when the other node needs it', async () => {

@@ -2,6 +2,7 @@ import { type KeyedMutex, withTimeout } from '@trireme/async';
 import { messageOf } from '@trireme/base';
 import type { FetchAnswer, VolumeSource } from '@trireme/kubelet/host';
 import type { Logger, Timers } from '@trireme/ports';
+import type { VolumeFiller } from './replicated-data.ts';
 import type { VolumeCopies } from './volume-copies.ts';
 import type { VolumeWork } from './volume-work.ts';
 
@@ -9,12 +10,13 @@ export interface MissingVolumeDeps {
   readonly time: Timers;
   readonly logger: Logger;
   readonly work: Pick<VolumeWork, 'ask'>;
-  readonly copies: Pick<VolumeCopies, 'startAgain' | 'newest' | 'restore'>;
+  readonly copies: Pick<VolumeCopies, 'startAgain' | 'newest' | 'restore' | 'fill'>;
   readonly mutex: KeyedMutex;
   countFailure(): void;
 }
 
 const waitMs = 10_000;
+const noCopy: FetchAnswer = { copy: 'none', why: 'the repository has no copy of this volume' };
 
 /** Brings back the volumes that the kubelet misses, from the cluster's repository. */
 export function createMissingVolumes(deps: MissingVolumeDeps): VolumeSource {
@@ -29,11 +31,12 @@ export function createMissingVolumes(deps: MissingVolumeDeps): VolumeSource {
     const volume = work?.volumes.find((each) => each.name === name);
     if (!work || !volume) return { copy: 'unreachable', why: 'the servers do not list the volume for this node' };
     const newest = await copies.newest(work, volume);
-    if (!newest) return { copy: 'none', why: 'the repository has no copy of this volume' };
+    if (!newest) return noCopy;
     const copy = `the copy ${newest.id.slice(0, 8)}`;
     progress.set(name, { copy: 'coming', why: `${copy} is being downloaded` });
     logger.log('info', 'restoring a volume that is not on this disk', { claim: volume.claim, snapshot: newest.id });
-    await copies.restore(work, volume, newest.id, (path) => beforeSwap(path, newest.takenAtMs));
+    if (volume.isReplicated) await copies.fill(work, volume, newest.id);
+    else await copies.restore(work, volume, newest.id, (path) => beforeSwap(path, newest.takenAtMs));
     return { copy: 'coming', why: `${copy} was downloaded` };
   };
 
@@ -68,5 +71,13 @@ export function createMissingVolumes(deps: MissingVolumeDeps): VolumeSource {
       return withTimeout(time, waitMs, started, () => progress.get(name) ?? silent);
     },
     startAgain: (name) => copies.startAgain({ name }),
+  };
+}
+
+/** For replicated volumes, which have no identity to renew. */
+export function fillerOf({ fetch }: VolumeSource): VolumeFiller {
+  return async (name) => {
+    const answer = await fetch(name, async () => undefined);
+    return answer === noCopy ? undefined : answer.why;
   };
 }

@@ -4,7 +4,7 @@ import type { BuiltInStorage } from '@trireme/ports';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { createReplicatedData, withRestoreGuard } from './replicated-data.ts';
 
-function createVolume() {
+function createVolume(volumeContext = {}) {
   // In memory, because the restore waits for the whole disk.
   const root = mkdtempSync('/dev/shm/trireme-replicated-');
   onTestFinished(() => rmSync(root, { recursive: true }));
@@ -14,10 +14,10 @@ function createVolume() {
   writeFileSync(join(source, 'restored'), '');
   const data = createReplicatedData(() => ({ use: (_, work) => work(mount) }));
   const driver = { publish: async () => undefined, unpublish: async () => undefined } as unknown as BuiltInStorage;
-  const publish = withRestoreGuard(driver).publish as (request: object) => Promise<void>;
+  const publish = withRestoreGuard(driver, async () => 'it is coming').publish as (request: object) => Promise<void>;
   return {
-    ...{ mount, kept, data },
-    startPod: () => publish({ volumeId: 'db', targetPath: mount }),
+    ...{ mount, source, kept, data },
+    startPod: () => publish({ volumeId: 'db', targetPath: mount, volumeContext }),
     restore: (check: () => Promise<unknown>) => data.replace('db', source, kept, check),
   };
 }
@@ -30,6 +30,16 @@ describe.runIf(process.platform === 'linux')('the restore of a replicated volume
     expect([readdirSync(mount), readdirSync(kept)]).toEqual([['restored'], ['.former']]);
     expect(statSync(mount)).toMatchObject({ ino, mode: 0o40700 });
     await startPod();
+  });
+
+  it('keeps the pods of an undeleted claim from the empty volume, and fills no other', async () => {
+    const { mount, source, data, startPod } = createVolume({ 'trireme.dev/restore-from': '4f1c' });
+    await expect(data.fill('db', source)).rejects.toThrow('got files');
+    rmSync(join(mount, '.former'), { recursive: true });
+    await expect(startPod()).rejects.toThrow('it is coming');
+    await data.fill('db', source);
+    await startPod();
+    expect(readdirSync(mount)).toEqual(['restored']);
   });
 
   it('changes nothing if a pod has come first', async () => {

@@ -1,8 +1,9 @@
+import { restoreFromAnnotation } from '@trireme/rules/volumes';
 import { lstat, rm, statfs, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { mustRun, removeRecursively } from '@trireme/adapter-system';
+import { mustRun, namesIn, removeRecursively } from '@trireme/adapter-system';
 import { CodedError } from '@trireme/base';
-import type { BuiltInStorage } from '@trireme/ports';
+import type { BuiltInStorage, PublishRequest } from '@trireme/ports';
 import type { ReplicatedVolumes } from '@trireme/replication/host';
 
 /** The files of this node's replicated volumes. */
@@ -11,7 +12,12 @@ export interface ReplicatedData {
   read<T>(name: string, work: (directory: string) => Promise<T>): Promise<T>;
   /** Copies the volume's files to `kept`, and replaces them by those of `source`. Changes nothing if `requireUnused` throws. */
   replace(name: string, source: string, kept: string, requireUnused: () => Promise<unknown>): Promise<void>;
+  /** Gives the volume the files of `source`. Throws unless it is empty. */
+  fill(name: string, source: string): Promise<void>;
 }
+
+/** Begins to fill an empty volume, and says within seconds how far that is. Undefined if the volume is to stay empty. */
+export type VolumeFiller = (name: string) => Promise<string | undefined>;
 
 /** A mount point cannot be swapped in one step. This file marks the time between, on both copies and beyond a crash. */
 const markName = '.trireme-restoring';
@@ -52,29 +58,27 @@ export function createReplicatedData(current: () => Pick<ReplicatedVolumes, 'use
           await removeRecursively(kept);
           throw error;
         }
-        await run(
-          'find',
-          directory,
-          '-mindepth',
-          '1',
-          '-maxdepth',
-          '1',
-          '!',
-          '-name',
-          markName,
-          '-exec',
-          'rm',
-          '-rf',
-          '{}',
-          '+',
-        );
-        await removeRecursively(join(source, markName));
-        await run('cp', '-aT', source, directory);
-        await run('sync', '-f', directory);
-        await removeRecursively(mark);
-        await run('sync', '-f', directory);
+        const former = ['-mindepth', '1', '-maxdepth', '1', '!', '-name', markName];
+        await run('find', directory, ...former, '-exec', 'rm', '-rf', '{}', '+');
+        await copyAndUnmark(source, directory);
+      }),
+    fill: (name, source) =>
+      use(name, async (directory) => {
+        await requireSize(name, directory, source);
+        // The other node can have been faster, and its pods can have written since.
+        if (namesIn(directory).length > 0) throw new CodedError('in-use', `${name} got files during the download`);
+        await writeFile(join(directory, markName), '', { flag: 'wx', flush: true });
+        await copyAndUnmark(source, directory);
       }),
   };
+}
+
+async function copyAndUnmark(source: string, directory: string): Promise<void> {
+  await removeRecursively(join(source, markName));
+  await run('cp', '-aT', source, directory);
+  await run('sync', '-f', directory);
+  await removeRecursively(join(directory, markName));
+  await run('sync', '-f', directory);
 }
 
 async function requireSize(name: string, directory: string, source: string): Promise<void> {
@@ -88,15 +92,26 @@ async function requireSize(name: string, directory: string, source: string): Pro
     );
 }
 
-/** The same driver, which gives no pod a volume whose restore has not ended. */
-export function withRestoreGuard(storage: BuiltInStorage): BuiltInStorage {
+/** The same driver, which gives no pod a volume whose restore has not ended, or that waits for the data of an undeleted claim. */
+export function withRestoreGuard(storage: BuiltInStorage, fill: VolumeFiller): BuiltInStorage {
+  const requireData = async ({ volumeId, targetPath, volumeContext }: PublishRequest): Promise<void> => {
+    const isWaiting = (): boolean => restoreFromAnnotation in volumeContext && namesIn(targetPath).length === 0;
+    const why = isWaiting() ? await fill(volumeId) : undefined;
+    if (why !== undefined && isWaiting())
+      throw new CodedError(
+        'no-volume',
+        `${volumeId} waits for the data of its former claim: ${why}. To start without it, create the claim again without the annotation ${restoreFromAnnotation}`,
+      );
+    if (await isMarked(targetPath)) throw unfinished(volumeId);
+  };
   return {
     ...storage,
     async publish(request, ...rest) {
       await storage.publish(request, ...rest);
-      if (!(await isMarked(request.targetPath))) return;
-      await storage.unpublish(request, ...rest);
-      throw unfinished(request.volumeId);
+      await requireData(request).catch(async (error: unknown) => {
+        await storage.unpublish(request, ...rest);
+        throw error;
+      });
     },
   };
 }

@@ -12,8 +12,8 @@ import { addCopyMetrics } from './copy-metrics.ts';
 import type { CopyPorts } from './copy-ports.ts';
 import type { Instants } from './instant/instants.ts';
 import { type CopyKeeper, createCopyKeeper } from './keep-copies.ts';
-import { createMissingVolumes } from './missing-volumes.ts';
-import type { ReplicatedData } from './replicated-data.ts';
+import { createMissingVolumes, fillerOf } from './missing-volumes.ts';
+import type { ReplicatedData, VolumeFiller } from './replicated-data.ts';
 import { createVolumeCopies, type VolumeCopies, type VolumePlace } from './volume-copies.ts';
 import { createVolumeWork, type VolumeWork } from './volume-work.ts';
 
@@ -21,6 +21,7 @@ import { createVolumeWork, type VolumeWork } from './volume-work.ts';
 export interface VolumeBackups {
   /** For the kubelet. It fetches missing volumes from these backups. Undefined on a simulated node. */
   readonly keeper: VolumeKeeper | undefined;
+  readonly fill: VolumeFiller;
   readonly series: Pick<VolumeCopies, 'recordOf' | 'continueSeries'>;
   /** Saves each volume at the cluster's interval, until the signal aborts. */
   keep(): Promise<void>;
@@ -66,13 +67,20 @@ export function createVolumeBackups(
     mutex: new KeyedMutex(),
     countFailure: addCopyMetrics(metrics, work, copies),
   };
-  const keeper = deps.keeperOf?.(createMissingVolumes(shared));
+  const missing = createMissingVolumes(shared);
+  const keeper = deps.keeperOf?.(missing);
   metrics.reading('trireme_volume_stray', '1 for a directory with data that no PersistentVolume names.', 'gauge', () =>
     (keeper?.strays() ?? []).map((path) => [1, { path }] as const),
   );
   const copier = createCopyKeeper({ ...shared, requireIntact: async (name) => keeper?.requireIntact(name) }, signal);
   const parts = { ...shared, nodeName: place.nodeName, keeper, copier };
-  return { keeper, series: copies, keep: copier.keep, perform: (command) => perform(parts, command) };
+  return {
+    keeper,
+    series: copies,
+    fill: fillerOf(missing),
+    keep: copier.keep,
+    perform: (command) => perform(parts, command),
+  };
 }
 
 async function perform(parts: Parts, { claim, snapshotId, isLatest }: VolumeCommand): Promise<VolumeCommandAnswer> {

@@ -35,7 +35,7 @@ export interface VolumeCopies {
   snapshots(work: VolumeBackupWork, volume: BackedUpVolume): Promise<readonly ClaimCopy[]>;
   /**
    * The last whole copy of this volume, not of an earlier claim of the same name, unless the claim asks for that. Undefined if it has no
-   * copy at all. Throws if a person must choose.
+   * copy at all. Throws if a person must choose. For a replicated volume: the copy that it still waits for.
    */
   newest(work: VolumeBackupWork, volume: BackedUpVolume): Promise<ClaimCopy | undefined>;
   /** `confirm` runs after the upload. If it throws, the copy does not count. */
@@ -47,6 +47,8 @@ export interface VolumeCopies {
     id: string,
     beforeSwap?: (downloaded: string) => Promise<void>,
   ): Promise<string | undefined>;
+  /** For a replicated volume. Throws unless it is empty. */
+  fill(work: VolumeBackupWork, volume: BackedUpVolume, id: string): Promise<void>;
 }
 
 interface SaveOptions {
@@ -89,6 +91,29 @@ export function createVolumeCopies(
       clock.now(),
     );
   const snapshots: VolumeCopies['snapshots'] = async (work, volume) => copiesAmong(await list(work), work, volume);
+  const withDownload = async <T>(
+    work: VolumeBackupWork,
+    volume: BackedUpVolume,
+    id: string,
+    use: (restored: string) => Promise<T>,
+  ): Promise<T> => {
+    const record = recordAfterRestore(await snapshots(work, volume), volume, id);
+    const download = `${pathOf(volume)}.restoring`;
+    await disk.remove(download);
+    disk.makeDirectory(download);
+    try {
+      await restic(work).restoreDirectory(id, download);
+      const [restored, ...more] = disk.pathsIn(download);
+      if (!restored || more.length > 0)
+        throw new CodedError('no-volume', `restore ${id}: it is not the snapshot of a volume`);
+      await disk.settle(restored);
+      const result = await use(restored);
+      records.change(volume.name, record);
+      return result;
+    } finally {
+      await disk.remove(download);
+    }
+  };
   return {
     pathOf,
     hasData,
@@ -117,35 +142,32 @@ export function createVolumeCopies(
         if (savedAtMs < (record.savedAtMs ?? 0) - minuteMs) records.change(volume.name, { savedAtMs });
       }
     },
-    newest: async (work, volume) => copyToFetch(await snapshots(work, volume), volume, records.get(volume.name)),
+    newest: async (work, volume) =>
+      (volume.isReplicated ? awaitedCopy : copyToFetch)(
+        await snapshots(work, volume),
+        volume,
+        records.get(volume.name),
+      ),
     save(work, volume, { signal: ended = signal, confirm } = {}) {
       const save = (path: string) =>
         saveDirectory({ clock, disk, records, instants, restic }, work, volume, path, { signal: ended, confirm });
-      return volume.isReplicated ? replicated.read(volume.name, save) : save(pathOf(volume));
+      if (!volume.isReplicated) return save(pathOf(volume));
+      return replicated.read(volume.name, async (path) => {
+        if (volume.restoreFrom && disk.isEmpty(path) && awaitedCopy(await snapshots(work, volume), volume))
+          throw new CodedError('no-volume', `${volume.claim} gets the data of its former claim when a pod starts`);
+        return save(path);
+      });
     },
-    async restore(work, volume, id, beforeSwap) {
-      const record = recordAfterRestore(await snapshots(work, volume), volume, id);
-      const path = pathOf(volume);
-      const download = `${path}.restoring`;
-      await disk.remove(download);
-      disk.makeDirectory(download);
-      try {
-        await restic(work).restoreDirectory(id, download);
-        const [restored, ...more] = disk.pathsIn(download);
-        if (!restored || more.length > 0)
-          throw new CodedError('no-volume', `restore ${id}: it is not the snapshot of a volume`);
-        await disk.settle(restored);
+    fill: (work, volume, id) => withDownload(work, volume, id, (restored) => replicated.fill(volume.name, restored)),
+    restore: (work, volume, id, beforeSwap) =>
+      withDownload(work, volume, id, async (restored) => {
         if (!volume.isReplicated) await beforeSwap?.(restored);
-        const kept = hasData(volume) ? `${path}.before-restore-${timeInName(clock.now())}` : undefined;
+        const kept = hasData(volume) ? `${pathOf(volume)}.before-restore-${timeInName(clock.now())}` : undefined;
         if (volume.isReplicated && kept)
           await replicated.replace(volume.name, restored, kept, async () => beforeSwap?.(restored));
-        else disk.replace(path, restored, kept);
-        records.change(volume.name, record);
+        else disk.replace(pathOf(volume), restored, kept);
         return kept;
-      } finally {
-        await disk.remove(download);
-      }
-    },
+      }),
   };
 }
 
@@ -231,6 +253,14 @@ function copyToFetch(
     'which-copy',
     `no copy is known to be whole and the latest. Scale the workload to 0, and choose one: trireme backup restore-claim ${claim}`,
   );
+}
+
+/** The first data of an undeleted replicated claim. A volume with a copy of its own has had them, so its pods have emptied it. */
+function awaitedCopy(copies: readonly ClaimCopy[], { name, restoreFrom }: BackedUpVolume): ClaimCopy | undefined {
+  if (!restoreFrom || copies.some(({ volume }) => volume === name)) return undefined;
+  const copy = namedCopy(copies, restoreFrom);
+  if (!copy) throw new CodedError('no-snapshot', `the repository has no whole copy ${restoreFrom}`);
+  return copy.isEmpty ? undefined : copy;
 }
 
 /** If a fetch would take other data than was restored, the volume counts as not copied yet. */

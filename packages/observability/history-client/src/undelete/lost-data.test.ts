@@ -75,10 +75,10 @@ it('says what to run for a claim that was created again, unless it has its forme
   expect(plan({ present, volumeOf: retained('2') }).toRestore).toEqual([]);
 });
 
-it('promises no data for a replicated claim or volume whose copies are gone', () => {
+it('fills a replicated claim, and promises no data for a volume whose copies are gone', () => {
   const { steps, lost } = plan({}, { 'volume.kubernetes.io/storage-provisioner': replicatedDriver });
-  expect(steps[0]?.object.metadata.annotations).toEqual({});
-  expect(lost[0]?.reason).toMatch(/start without data.*restore-claim shop\/data --snapshot whole$/);
+  expect(steps[0]?.object.metadata.annotations).toEqual({ [restoreFrom]: 'whole' });
+  expect(lost).toEqual([]);
   expect(revive(volumeWith([]), () => undefined).lost).toContain('its copies were deleted');
   expect(revive(volumeWith([copyOn('a', 'Unpaired')]), () => undefined).notes?.join()).toContain('confirmed by a');
 });

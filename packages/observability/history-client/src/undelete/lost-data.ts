@@ -38,6 +38,7 @@ export function hadBuiltInVolume(object: ApiObject): boolean {
   return (
     kindOf(object) === 'PersistentVolumeClaim' &&
     Boolean((object as PersistentVolumeClaim).spec?.volumeName) &&
+    (object as PersistentVolumeClaim).spec.volumeMode !== 'Block' &&
     [localPathProvisioner, replicatedDriver].includes(provisionerOf(object))
   );
 }
@@ -48,11 +49,6 @@ export function planLostData(
   facts: CopyFacts | undefined,
 ): { readonly restoreFrom?: string; readonly text: string } {
   const { copy, text } = findCopy(former, facts);
-  // No node fills a replicated volume by itself.
-  if (provisionerOf(former) === replicatedDriver)
-    return {
-      text: `Its pods start without data. ${text}${copy ? `. Once the claim is bound, ${restoreText(former, copy)}` : ''}`,
-    };
   const volume = former.spec.volumeName;
   if (volume && facts?.problem !== undefined && !facts.isRefused && hadBuiltInVolume(former)) {
     if (facts.canFillVolumes === false)
