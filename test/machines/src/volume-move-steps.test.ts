@@ -1,8 +1,8 @@
-import { copyOn } from '@trireme/rules/testing';
 import { fromUtf8 } from '@trireme/base';
 import type { HttpRequest } from '@trireme/ports';
-import { bindingAnnotations, type Replicas, replicasOf, withReplicas, nodeOfVolume } from '@trireme/rules/volumes';
-import { persistentvolumes, persistentvolumeclaims, validatingadmissionpolicies } from '@trireme/schema/resources';
+import { copyOn } from '@trireme/rules/testing';
+import { bindingAnnotations, nodeOfVolume, type Replicas, replicasOf, withReplicas } from '@trireme/rules/volumes';
+import { persistentvolumeclaims, persistentvolumes, validatingadmissionpolicies } from '@trireme/schema/resources';
 import type { PersistentVolumeClaim } from '@trireme/schema/types/core/v1';
 import { endMove, listClaims, moveClaims } from '@trireme/volumes';
 import { expect, it } from 'vitest';

@@ -1,7 +1,7 @@
-import { claimOfVolume, isHeldByMove } from '@trireme/rules/volumes';
 import { clockOffset } from '@trireme/adapter-system';
 import type { HttpTransport } from '@trireme/ports';
 import { isNodeReady } from '@trireme/rules/nodes';
+import { claimOfVolume, isHeldByMove } from '@trireme/rules/volumes';
 import type { Node, PersistentVolume, PersistentVolumeClaim, Pod } from '@trireme/schema/types/core/v1';
 import { countPaths } from '@trireme/service-proxy';
 import { isForeignNode, versionOfKubelet, versionText } from '@trireme/upgrade-api';

@@ -1,7 +1,7 @@
-import { isHeldByMove } from './reserve-volume.ts';
 import type { Node, PersistentVolume } from '@trireme/schema/types/core/v1';
 import { nodeOfVolume } from './local-path.ts';
 import { claimOfVolume, replicaHealth } from './replica-health.ts';
+import { isHeldByMove } from './reserve-volume.ts';
 
 /** Data that would leave the cluster with its node. The texts have no final period. */
 export interface OnlyCopy {

@@ -1,6 +1,6 @@
-import { restoreFromAnnotation } from './local-path.ts';
 import { quantityValue, tryParseQuantity } from '@trireme/api-machinery';
 import { mebibyte, minuteMs, parseDurationMs } from '@trireme/base';
+import { restoreFromAnnotation } from './local-path.ts';
 
 export interface ReplicaSettings {
   /** How long an outdated copy may be away before another node gets a new one. */

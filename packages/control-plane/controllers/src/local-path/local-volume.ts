@@ -1,9 +1,9 @@
 import {
-  storageClassName,
   bindingAnnotations,
   enforceSizeAnnotation,
   localPathProvisioner,
   reserveVolume,
+  storageClassName,
   unusedVolumeId,
   volumeIdAnnotation,
 } from '@trireme/rules/volumes';

@@ -1,8 +1,7 @@
 import { withAnnotations } from '@trireme/api-machinery';
 import {
-  restoreFromAnnotation,
-  hexHash,
   bindingAnnotations,
+  hexHash,
   isReplicated,
   nextSerial,
   placementProblem,
@@ -15,6 +14,7 @@ import {
   replicasOf,
   replicatedDriver,
   reserveVolume,
+  restoreFromAnnotation,
   storageClassName,
   withReplicas,
 } from '@trireme/rules/volumes';

@@ -2,9 +2,9 @@ import type { ApiClient } from '@trireme/client';
 import { type BackedUpVolume, backupAnnotations, restoreOnNodeAnnotation } from '@trireme/membership';
 import { claimNamesOf, isPodTerminal } from '@trireme/rules/pods';
 import {
-  nodeOfVolume,
   backupNodeOf,
   isReplicated,
+  nodeOfVolume,
   replicasOf,
   restoreFromAnnotation,
   volumesDirectoryAnnotation,

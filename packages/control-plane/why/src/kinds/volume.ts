@@ -1,7 +1,7 @@
 import { claimNamesOf } from '@trireme/rules/pods';
 import {
-  isHeldByMove,
   claimOfVolume,
+  isHeldByMove,
   isReplicated,
   isUsableOn,
   nodeOfVolume,

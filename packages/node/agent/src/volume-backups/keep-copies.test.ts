@@ -1,4 +1,3 @@
-import { createMissingVolumes, fillerOf } from './missing-volumes.ts';
 import type { Snapshot } from '@trireme/adapter-restic';
 import { KeyedMutex } from '@trireme/async';
 import { CodedError, hourMs, minuteMs } from '@trireme/base';
@@ -8,6 +7,7 @@ import { createSeededRandom, createVirtualTime } from '@trireme/testkit';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import type { CopyPorts } from './copy-ports.ts';
 import { createCopyKeeper } from './keep-copies.ts';
+import { createMissingVolumes, fillerOf } from './missing-volumes.ts';
 import type { ReplicatedData } from './replicated-data.ts';
 import { createVolumeCopies } from './volume-copies.ts';
 

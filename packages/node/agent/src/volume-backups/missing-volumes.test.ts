@@ -32,6 +32,7 @@ function createNode() {
   };
   const copies: MissingVolumeDeps['copies'] = {
     startAgain: () => undefined,
+    fill: async () => undefined,
     newest: () => outside.newest(),
     async restore(_work, { name }, _id, beforeSwap) {
       await outside.download();

@@ -1,10 +1,10 @@
-import { restoreFromAnnotation } from '@trireme/rules/volumes';
 import { lstat, rm, statfs, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { mustRun, namesIn, removeRecursively } from '@trireme/adapter-system';
 import { CodedError } from '@trireme/base';
 import type { BuiltInStorage, PublishRequest } from '@trireme/ports';
 import type { ReplicatedVolumes } from '@trireme/replication/host';
+import { restoreFromAnnotation } from '@trireme/rules/volumes';
 
 /** The files of this node's replicated volumes. */
 export interface ReplicatedData {

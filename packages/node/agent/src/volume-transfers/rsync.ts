@@ -1,4 +1,3 @@
-import { signalAll } from '@trireme/adapter-node-os';
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
@@ -6,6 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import type { Duplex } from 'node:stream';
+import { signalAll } from '@trireme/adapter-node-os';
 import { byteStreamOf, commandEnvironment, mustRun, runCommand } from '@trireme/adapter-system';
 import { CodedError } from '@trireme/base';
 import type { ByteStream, Time } from '@trireme/ports';

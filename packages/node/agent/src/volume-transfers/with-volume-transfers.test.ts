@@ -1,5 +1,3 @@
-import { createVolumeCopies } from '../volume-backups/volume-copies.ts';
-import { createVirtualTime } from '@trireme/testkit';
 import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -7,7 +5,9 @@ import { duplexPair } from 'node:stream';
 import { byteStreamOf, mustRun } from '@trireme/adapter-system';
 import { emptyBytes, fromUtf8 } from '@trireme/base';
 import { hasPrograms } from '@trireme/programs';
+import { createVirtualTime } from '@trireme/testkit';
 import { describe, expect, it, onTestFinished } from 'vitest';
+import { createVolumeCopies } from '../volume-backups/volume-copies.ts';
 import { withVolumeTransfers } from './with-volume-transfers.ts';
 
 function createNode(mounts: readonly string[] = []) {

@@ -1,5 +1,5 @@
-import { withTimeout } from '@trireme/async';
 import { dnsSubdomainErrors } from '@trireme/api-machinery';
+import { withTimeout } from '@trireme/async';
 import { CodedError, emptyBytes, getOwn, hasCode, messageOf, utf8 } from '@trireme/base';
 import type { ByteStream, HttpHandler, HttpResponse, Time } from '@trireme/ports';
 import { type TransferPass, type TransferState, type TransferVerb, transferPath } from '@trireme/rules/volumes';

@@ -2,14 +2,14 @@ import { CodedError } from '@trireme/base';
 import { isNodeReady } from '@trireme/rules/nodes';
 import { claimNamesOf, isPodTerminal } from '@trireme/rules/pods';
 import {
-  isHeldByMove,
   backupNodeOf,
   bindingAnnotations,
+  directoryOn,
+  isHeldByMove,
   isReplicated,
   localPathProvisioner,
   replicatedDriver,
   volumeReportAnnotation,
-  directoryOn,
 } from '@trireme/rules/volumes';
 import type { Node, PersistentVolume, PersistentVolumeClaim, Pod } from '@trireme/schema/types/core/v1';
 

@@ -3,17 +3,17 @@ import { mebibyte, messageOf } from '@trireme/base';
 import type { ApiClient } from '@trireme/client';
 import { randomUuid } from '@trireme/ports';
 import {
+  isReplicated,
+  type MeasuredVolume,
   nextSerial,
+  replicaSizeBytes,
   replicasOf,
   withReplicas,
-  type MeasuredVolume,
-  isReplicated,
-  replicaSizeBytes,
 } from '@trireme/rules/volumes';
 import {
-  persistentvolumes,
   configmaps,
   persistentvolumeclaims,
+  persistentvolumes,
   pods,
   replicasets,
   resourcequotas,

@@ -1,14 +1,14 @@
 /** The objects that a move writes. */
 import { withAnnotations } from '@trireme/api-machinery';
 import {
-  replicatedDriver,
-  restoreFromAnnotation,
   betaClassAnnotation,
   bindingAnnotations,
+  directoryOn,
   enforceSizeAnnotation,
   localPathProvisioner,
+  replicatedDriver,
+  restoreFromAnnotation,
   volumeIdAnnotation,
-  directoryOn,
 } from '@trireme/rules/volumes';
 import type {
   ValidatingAdmissionPolicy,

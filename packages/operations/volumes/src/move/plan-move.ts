@@ -3,11 +3,11 @@ import { getOwn } from '@trireme/base';
 import { isNodeReady } from '@trireme/rules/nodes';
 import { claimNamesOf, isPodTerminal } from '@trireme/rules/pods';
 import {
-  movePrefix,
   hexHash,
   isReplicated,
   isUsableOn,
   localPathProvisioner,
+  movePrefix,
   nodeOfVolume,
   nodesWithGoodCopy,
   placementProblem,

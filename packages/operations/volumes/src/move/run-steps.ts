@@ -1,9 +1,9 @@
-import { nodes, persistentvolumes } from '@trireme/schema/resources';
-import { replicaHealth } from '@trireme/rules/volumes';
 import { isStatus } from '@trireme/api-machinery';
 import { hasCode, messageOf } from '@trireme/base';
 import { type ApiClient, requestJson } from '@trireme/client';
 import { type HttpTransport, type Random, sleep, type Time } from '@trireme/ports';
+import { replicaHealth } from '@trireme/rules/volumes';
+import { nodes, persistentvolumes } from '@trireme/schema/resources';
 import { listOf, refusal } from '../read-claims.ts';
 import { askNode, copyFiles } from './copy-files.ts';
 import type { Site } from './move-record.ts';
