@@ -9,7 +9,7 @@ import { nodes, persistentvolumes, pods } from '@trireme/schema/resources';
 import { type MoveDeps, readClaims } from '@trireme/volumes';
 import { onTestFinished } from 'vitest';
 
-const manifest = `apiVersion: apps/v1
+const statefulSet = `apiVersion: apps/v1
 kind: StatefulSet
 metadata: {name: db, namespace: default}
 spec:
@@ -28,8 +28,8 @@ export async function listOf<T extends ApiObject>(client: ApiClient, ref: Resour
   return (await client.resource(ref).listAll({ namespace })).items;
 }
 
-/** A StatefulSet in a real control plane. Fakes stand for the transfers and for DRBD. */
-export async function createMovingCluster() {
+/** A workload in a real control plane. Fakes stand for the transfers and for DRBD. */
+export async function createMovingCluster(manifest = statefulSet) {
   const cluster = await createCluster({ nodes: 2, time: 'virtual' });
   onTestFinished(() => cluster.stop());
   const { time, random } = cluster;

@@ -101,3 +101,33 @@ it('returns to the old volume after a failed copy, and from the gap between two 
     ]);
   }
 });
+
+it('moves both claims of a Deployment together', async () => {
+  const names = ['files', 'index'];
+  const claims = names.map(
+    (name) => `apiVersion: v1
+kind: PersistentVolumeClaim
+metadata: {name: ${name}}
+spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}
+---
+`,
+  );
+  const { agents, other, command, state, readyPod } = await createMovingCluster(`${claims.join('')}apiVersion: apps/v1
+kind: Deployment
+metadata: {name: web}
+spec:
+  replicas: 2
+  selector: {matchLabels: {app: web}}
+  template:
+    metadata: {labels: {app: web}}
+    spec:
+      containers: [{name: web, image: web}]
+      volumes: [${names.map((name) => `{name: ${name}, persistentVolumeClaim: {claimName: ${name}}}`)}]`);
+  await command((deps) => moveClaims(deps, { ...request, names, node: other }));
+  expect([(await readyPod()).spec.nodeName, ...(await state()).volumes.map(nodeOfVolume)]).toEqual([
+    other,
+    other,
+    other,
+  ]);
+  expect(agents.podsInLastPass).toBe(0);
+});
