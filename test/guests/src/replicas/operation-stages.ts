@@ -1,6 +1,7 @@
 import { equal, match } from 'node:assert/strict';
 import { dirname, join } from 'node:path';
 import { waitLimit } from '@trireme/programs';
+import { offerProgram } from '../fill-nas.ts';
 import { faultStage } from './fault-stages.ts';
 import { type Stages, startSleeper, untilPaired } from './scene.ts';
 
@@ -32,8 +33,12 @@ export const operationStages: Stages = {
   'upgrade without a restart of the database': faultStage(async ({ server, nas }) => {
     const container = () => server.kubectl('get pod db-0 -o jsonpath={..containerID}');
     const before = await container();
+    // The server has no systemd to restart it.
+    await server.stop();
+    offerProgram(nas, 'trireme-new');
+    await server.start();
     await server.type('upgrade --allow-downtime --timeout 10m --to', join(nas, 'trireme-new'));
-    match(await server.type('status'), /\+new/);
+    match(await server.kubectl('get nodes -o jsonpath={..kubeletVersion}'), /^(\S+-new ?){3}$/);
     equal(await container(), before);
   }),
   async "uninstall on the pod's machine"(scene) {

@@ -19,7 +19,7 @@ export interface OutsideServer {
 }
 
 export function createOutsideServer({ nas, scratch, logs }: Rig): OutsideServer {
-  const program = join(nas, 'trireme-first/trireme');
+  const program = join(nas, 'download/trireme');
   const dataDirectory = join(scratch, 'server');
   const env = {
     TRIREME_EGRESS: 'off',

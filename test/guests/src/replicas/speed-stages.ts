@@ -4,8 +4,8 @@ import { eventually } from '@trireme/programs';
 import type { Guest } from '../guest.ts';
 import { type Scene, type Stages, startSleeper, untilPaired } from './scene.ts';
 
-const rounds = 9;
-const [commits, mebibytes] = [100, 32];
+const rounds = 31;
+const [commits, mebibytes] = [50, 16];
 
 /** They print figures, and pass whatever these are. */
 export const speedStages: Stages = {
@@ -42,9 +42,10 @@ export const speedStages: Stages = {
       ),
     ].join('; ');
   },
-  async 'write to loop devices with 100 MiB of free memory on both nodes'(scene) {
+  async 'write to loop devices with 200 MiB of free memory on both nodes'(scene) {
     const { m1, m2 } = scene;
-    const fill = `mount --mkdir -t tmpfs -o size=2G none /mnt/ballast; fallocate -l $(awk '/MemAvailable/ { print $2 - 102400 }' /proc/meminfo)K /mnt/ballast/file`;
+    // Near 100 MiB, the kubelet evicts the pod.
+    const fill = `mount --mkdir -t tmpfs -o size=2G none /mnt/ballast; fallocate -l $(awk '/MemAvailable/ { print $2 - 204800 }' /proc/meminfo)K /mnt/ballast/file`;
     const directory = await directoryOfOurs(scene);
     for (const guest of [m1, m2]) await guest.type('sudo sh -e', fill);
     const startMs = performance.now();
@@ -109,7 +110,7 @@ mkfs.ext4 -q /dev/drbd1; mount --mkdir /dev/drbd1 /mnt/by-hand`,
   );
 }
 
-/** Runs the line in the three directories in turn, and compares the medians. */
+/** Runs the line in the three directories in turn, and takes the median of the rounds' ratios. */
 async function compare(
   guest: Guest,
   directories: readonly string[],
@@ -119,11 +120,11 @@ async function compare(
 ): Promise<string> {
   const script = `for i in $(seq ${rounds}); do for d in ${directories.join(' ')}; do cd $d; t=$(date +%s%N); ${line}; echo $(($(date +%s%N) - t)); done; done`;
   const nanoseconds = (await guest.type('sudo sh -e', script)).trim().split('\n').map(Number);
-  const [ours = 0, byHand = 0, standard = 0] = directories.map(
-    (_, i) => (amount * 1e9) / median(nanoseconds.filter((_, at) => at % directories.length === i)),
+  const [ours = [], byHand = [], standard = []] = directories.map(
+    (_, i) => nanoseconds.filter((_, at) => at % directories.length === i).map((time) => (amount * 1e9) / time),
   );
-  const beside = (name: string, rate: number): string => `${(ours / rate).toFixed(2)} of ${name} (${rate.toFixed(0)})`;
-  return `${ours.toFixed(0)} ${unit}: ${beside('DRBD by hand', byHand)}, ${beside('standard', standard)}`;
+  const beside = (name: string, rates: readonly number[]): string => `${median(rates.map((rate, i) => (ours[i] ?? 0) / rate)).toFixed(2)} of ${name} (${median(rates).toFixed(0)})`;
+  return `${median(ours).toFixed(0)} ${unit}: ${beside('DRBD by hand', byHand)}, ${beside('standard', standard)}`;
 }
 
 const median = (values: readonly number[]): number => values.toSorted((a, b) => a - b)[values.length >> 1] ?? 0;
