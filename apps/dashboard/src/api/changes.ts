@@ -7,9 +7,10 @@ export async function readChanges(
   query: ChangeQuery,
   most: number,
   signal?: AbortSignal,
-): Promise<{ readonly items: readonly Change[]; readonly hasMore: boolean }> {
+): Promise<{ readonly items: readonly Change[]; readonly hasMore: boolean; readonly warning: string | undefined }> {
   const items: Change[] = [];
   let token: string | undefined;
+  let warning: string | undefined;
   do {
     const page: ChangeList = await read(
       changesPath({ ...query, limit: Math.min(1000, most - items.length), continue: token }),
@@ -17,8 +18,9 @@ export async function readChanges(
     );
     items.push(...page.items);
     token = page.continue;
+    warning ??= page.warning;
   } while (token && items.length < most);
-  return { items, hasMore: token !== undefined };
+  return { items, hasMore: token !== undefined, warning };
 }
 
 /** The same change with the object before and after it. */

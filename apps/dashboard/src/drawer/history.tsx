@@ -10,7 +10,7 @@ import type { Kind } from '../model/kinds.ts';
 import { isoTime, type Target } from '../model/route.ts';
 import { ChangeIcon, Summary } from '../parts/change.tsx';
 import { Difference } from '../parts/difference.tsx';
-import { Empty, Failure, Loading } from '../parts/empty.tsx';
+import { Empty, Failure, Loading, Warning } from '../parts/empty.tsx';
 import { Icon } from '../parts/icon.tsx';
 import { Age } from '../parts/text.tsx';
 import { freshness, hasHistory, serverNowMs } from '../state/cluster.ts';
@@ -155,6 +155,7 @@ export function History(props: Props & { readonly version: string | undefined })
           Include changes of status
         </label>
       </div>
+      <Warning text={value?.warning} />
       {error ? (
         <Failure error={error} />
       ) : !changes ? (

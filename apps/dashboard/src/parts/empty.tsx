@@ -40,6 +40,11 @@ export function Failure({ error }: { readonly error: RequestError }) {
   );
 }
 
+/** The server's warning about an answer, if there is one. */
+export function Warning({ text }: { readonly text: string | undefined }) {
+  return text ? <p class="banner waiting">Warning: {text}.</p> : null;
+}
+
 export const Loading = () => (
   <div class="loading" role="status" aria-label="Loading">
     <span />

@@ -90,7 +90,7 @@ export function createLiveList(kind: Kind, { namespace, ...selectors }: ListQuer
     };
     const changes = await read<ChangeList>(changesPath(query), { signal });
     const changed = new Map(changes.items.map((change) => [`${change.namespace}/${change.name}`, change]));
-    if (changes.continue || changed.size > mostSingleReads) return false;
+    if (changes.continue || changes.warning || changed.size > mostSingleReads) return false;
     const tables = await Promise.all(
       [...changed.values()].map((change) =>
         read<Table>(withQuery(resourcePath(kind, change.namespace, change.name), { includeObject }), {

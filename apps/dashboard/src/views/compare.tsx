@@ -7,7 +7,7 @@ import { countText, hourMs, momentText } from '../model/format.ts';
 import { isoTime } from '../model/route.ts';
 import { ChangeIcon } from '../parts/change.tsx';
 import { Difference } from '../parts/difference.tsx';
-import { Empty, Failure, Loading } from '../parts/empty.tsx';
+import { Empty, Failure, Loading, Warning } from '../parts/empty.tsx';
 import { Icon } from '../parts/icon.tsx';
 import { Name } from '../parts/text.tsx';
 import { freshness, serverNowMs } from '../state/cluster.ts';
@@ -92,6 +92,7 @@ export function Compare() {
           <span class="clip">Controllers too</span>
         </label>
       </div>
+      <Warning text={value?.warning} />
       {value?.hasMore && (
         <p class="banner waiting">
           Only the last {mostChanges} changes are compared. Choose a namespace, or closer moments.

@@ -8,7 +8,7 @@ import { type Lane, lanesOf, thinOut } from '../model/lanes.ts';
 import { isoTime } from '../model/route.ts';
 import { percentOf, shareOfRange, type TimeRange } from '../model/time-scale.ts';
 import { Difference } from '../parts/difference.tsx';
-import { Empty, Failure, Loading } from '../parts/empty.tsx';
+import { Empty, Failure, Loading, Warning } from '../parts/empty.tsx';
 import { Icon } from '../parts/icon.tsx';
 import { KindIcon } from '../parts/kind-icon.tsx';
 import { Modal } from '../parts/modal.tsx';
@@ -138,6 +138,7 @@ export function Timeline() {
           </span>
         ))}
       </div>
+      <Warning text={value?.warning} />
       {(value?.hasMore || (lanes?.length ?? 0) > mostLanes) && (
         <p class="banner waiting">Only the newest part is shown. Choose a namespace, or a shorter time bar.</p>
       )}

@@ -1,4 +1,4 @@
-import type { JsonObject } from '@trireme/base';
+import { type JsonObject, utf8 } from '@trireme/base';
 import { blame, createCluster, exitAfter, type SimulatedCluster } from '@trireme/cluster/node';
 import { historyPath } from '@trireme/history-client/wire';
 import type { HttpTransport } from '@trireme/ports';
@@ -196,4 +196,16 @@ it('blames no write for a healthy object, and names the last writers without a h
     verdict: 'unknown',
     lastWrites: [{ object: { kind: 'Service' }, manager: 'cluster-from-code' }],
   });
+});
+
+it('passes on the warning that the history lacks the namespace', async () => {
+  await applyIn(cluster, 'default', [service()]);
+  const transport: HttpTransport = {
+    request: async (request) =>
+      /changes\?.*namespace=default/.test(request.path)
+        ? { status: 200, headers: {}, body: utf8('{"items":[],"warning":"it was full"}') }
+        : await cluster.transport.request(request),
+  };
+  const { notes } = await blame({ ...cluster, transport }, { kind: 'svc', name: 'web', namespace: 'default' });
+  expect(notes).toContain('Warning: it was full.');
 });

@@ -64,11 +64,29 @@ export async function findBlame(deps: BlameDeps, subject: BlameSubject): Promise
     search,
     all.map(({ change }) => change),
   );
+  const lacking = await lackingNotes(transport, namespaces);
   if (onset === 'earlier')
-    return { ...empty, verdict: 'unknown', notes: ['The trouble is older than the writes in the history.'] };
+    return {
+      ...empty,
+      verdict: 'unknown',
+      notes: ['The trouble is older than the writes in the history.', ...lacking],
+    };
   const suspects = all.filter(({ change }) => !onset || change.revision <= onset.revision);
   const since = onset && { revision: onset.revision, time: onset.time };
-  return { ...empty, since, ...(await judge(deps, explanation, suspects, onset)) };
+  const judged = await judge(deps, explanation, suspects, onset);
+  return { ...empty, since, ...judged, notes: [...judged.notes, ...lacking] };
+}
+
+/** Asks for each namespace, because the warning for all namespaces does not say which one a full history has left out. */
+async function lackingNotes(
+  transport: HttpTransport,
+  namespaces: Iterable<string | undefined>,
+): Promise<readonly string[]> {
+  const notes: string[] = [];
+  for (const namespace of namespaces)
+    if (namespace)
+      await readChanges(transport, { namespace, limit: 1 }, (text) => notes.push(`Warning: ${text}.`)).next();
+  return notes;
 }
 
 async function hasHistory(transport: HttpTransport): Promise<boolean> {
