@@ -163,7 +163,8 @@ function nodeAddresses(
   if (cloud && present.length > 0) return present;
   return [
     ...facts.internalIps.map((address) => ({ type: 'InternalIP', address })),
-    ...(facts.externalIps ?? []).map((address) => ({ type: 'ExternalIP', address })),
+    // The API refuses a node that has an address twice.
+    ...[...new Set(facts.externalIps)].map((address) => ({ type: 'ExternalIP', address })),
     { type: 'Hostname', address: nodeName },
   ];
 }
