@@ -20,7 +20,13 @@ export { managersFromScale, managersOfScale } from './apply/scale-managers.ts';
 export { createShapes, type Shape, untypedShape } from './apply/shape.ts';
 export { trackUpdate } from './apply/track-update.ts';
 export { type FieldTracking, resetFields } from './apply/tracking.ts';
-export { aggregateFieldErrors, type FieldError, fieldErrorMessage, fieldErrors } from './errors/field-error.ts';
+export {
+  aggregateFieldErrors,
+  type FieldError,
+  fieldErrorMessage,
+  fieldErrors,
+  firstFindings,
+} from './errors/field-error.ts';
 export { type FieldPath, fieldPath } from './errors/field-path.ts';
 export { goFloat, goLabelSelector, goPrint } from './errors/go-print.ts';
 export { goQuote } from './errors/go-quote.ts';
@@ -46,6 +52,7 @@ export {
   dnsLabelErrors,
   dnsSubdomainErrors,
   labelValueErrors,
+  objectNameErrors,
   pathSegmentErrors,
   portNameErrors,
   portNumberErrors,

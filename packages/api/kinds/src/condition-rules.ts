@@ -1,4 +1,5 @@
 import { type FieldPath, fieldErrors, qualifiedNameErrors } from '@trireme/api-machinery';
+import { isRepeatedAt } from '@trireme/base';
 import type { Condition } from '@trireme/schema/types/meta/v1';
 import { type Findings, mustBeOneOfIfSet, mustFit } from './field-rules.ts';
 
@@ -21,7 +22,7 @@ export function* validateConditions(conditions: readonly Condition[], path: Fiel
   const types = conditions.map(({ type }) => type);
   for (const [i, condition] of conditions.entries()) {
     const field = path.index(i);
-    if (types.indexOf(condition.type) < i) yield fieldErrors.duplicate(field.child('type'), condition.type);
+    if (isRepeatedAt(types, i)) yield fieldErrors.duplicate(field.child('type'), condition.type);
     yield* mustFit(qualifiedNameErrors, field.child('type'), condition.type);
     yield* mustBeOneOfIfSet(field.child('status'), condition.status, ['False', 'True', 'Unknown']);
     if ((condition.observedGeneration ?? 0) < 0) {

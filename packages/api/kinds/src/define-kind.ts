@@ -1,4 +1,4 @@
-import { equalAsType, type FieldError, validateImmutable } from '@trireme/api-machinery';
+import { equalAsType, type FieldError, firstFindings, validateImmutable } from '@trireme/api-machinery';
 import { invariant } from '@trireme/base';
 import { type ApiObject, builtinTypes, type ResourceRef } from '@trireme/schema';
 import { createdAtColumn, nameColumn } from './cells.ts';
@@ -74,11 +74,15 @@ export function defineKind<T extends ApiObject>(definition: KindDefinition<T>): 
       ...(own.validateUpdate?.(object, old) ?? []),
     ],
     validateStatusUpdate: (object, old) => [...(own.validateStatusUpdate?.(object, old) ?? [])],
-    warnings: (object, old) => [
-      ...(own.warnings?.(object, old) ?? []),
-      ...idleFieldWarnings(typeId, object, old),
-      ...(doesNotYet === undefined || old ? [] : [notYetWarning(ref.kind, doesNotYet)]),
-    ],
+    warnings: (object, old) =>
+      firstFindings(
+        [
+          ...(own.warnings?.(object, old) ?? []),
+          ...idleFieldWarnings(typeId, object, old),
+          ...(doesNotYet === undefined || old ? [] : [notYetWarning(ref.kind, doesNotYet)]),
+        ],
+        String,
+      ),
     changesGeneration:
       own.changesGeneration ?? ((object, old) => !equalAsType(builtinTypes, typeId, specified(object), specified(old))),
     defaults(object) {
@@ -91,8 +95,8 @@ export function defineKind<T extends ApiObject>(definition: KindDefinition<T>): 
 /** An update repeats no warning that the stored object has had. */
 function idleFieldWarnings(typeId: string, object: ApiObject, old: ApiObject | undefined): readonly string[] {
   const warnings = warningsOfIdleFields(typeId, object);
-  const known = old && warnings.length > 0 ? warningsOfIdleFields(typeId, old) : [];
-  return warnings.filter((warning) => !known.includes(warning));
+  const known = new Set(old && warnings.length > 0 ? warningsOfIdleFields(typeId, old) : []);
+  return warnings.filter((warning) => !known.has(warning));
 }
 
 /** The fields that a user specifies: all but metadata and status. */

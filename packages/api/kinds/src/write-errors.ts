@@ -1,5 +1,6 @@
 import type { FieldError } from '@trireme/api-machinery';
 import { fieldErrorMessage } from '@trireme/api-machinery';
+import { countSteps } from '@trireme/base';
 import type { ApiObject } from '@trireme/schema';
 import type { Kind } from './kind.ts';
 
@@ -33,10 +34,13 @@ export function ratcheted<T>(errorsOf: (object: T) => readonly FieldError[], obj
   const errors = errorsOf(object);
   if (errors.length === 0) return errors;
   const known = new Set(errorsOf(old).map(faultOf));
+  if (known.size === 0) return errors;
   return errors.map((error) => (known.has(faultOf(error)) ? { ...error, isRatcheted: true } : error));
 }
 
 /** Without indexes, because a list can change its order. */
 function faultOf(error: FieldError): string {
-  return fieldErrorMessage({ ...error, field: error.field.replaceAll(/\[\d+\]/g, '[]') });
+  const fault = fieldErrorMessage({ ...error, field: error.field.replaceAll(/\[\d+\]/g, '[]') });
+  countSteps(fault.length / 20);
+  return fault;
 }

@@ -82,7 +82,7 @@ export { parseDurationMs, parseDurationNanos } from './parse-duration.ts';
 export { type Pausable, runAtOnce, runWithPauses } from './pausable.ts';
 export { type PemBlock, pemBlocks, pemText } from './pem.ts';
 export { raceWith } from './race-with.ts';
-export { remember } from './remember.ts';
+export { isRepeatedAt, remember } from './remember.ts';
 export { changeShared, isShared, rememberShared, sharedTextOf, sharedValueOf, shareValue } from './shared-values.ts';
 export { createSortedKeys, type SortedKeys, type TextRange } from './sorted-keys.ts';
 export { countSteps, withinSteps } from './steps.ts';

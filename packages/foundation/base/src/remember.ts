@@ -11,3 +11,13 @@ export function remember<Argument extends object, Result extends object>(
     return result;
   };
 }
+
+const firstIndexes = remember(
+  (items: readonly unknown[]) => new Map(items.map((item, i) => [item, i] as const).reverse()),
+);
+
+/** True if an earlier item equals the item at `index`. Asking for all items takes linear time. The list must not change. */
+export function isRepeatedAt(items: readonly unknown[], index: number): boolean {
+  const item = items[index];
+  return (items.length < 32 ? items.indexOf(item) : firstIndexes(items).get(item)) !== index;
+}

@@ -76,6 +76,19 @@ export function fieldErrorMessage(error: FieldError): string {
   return `${error.field}: ${fieldErrorBody(error)}`;
 }
 
+const maxFindings = 1000;
+const maxFindingsLength = 256 * 1024;
+
+/** The errors or warnings that an answer has room for. A small request can cause many, and each can quote the same long value. */
+export function firstFindings<T>(findings: readonly T[], textOf: (finding: T) => string): readonly T[] {
+  let length = 0;
+  for (const [i, finding] of findings.entries()) {
+    if (i === maxFindings || length > maxFindingsLength) return findings.slice(0, i);
+    length += textOf(finding).length;
+  }
+  return findings;
+}
+
 /** One text for all errors, without duplicates: a single message, several in brackets, or '' if there are none. */
 export function aggregateFieldErrors(errors: readonly FieldError[]): string {
   const messages = [...new Set(errors.map(fieldErrorMessage))];

@@ -1,6 +1,12 @@
 import type { GroupVersionKind, ResourceRef } from '@trireme/schema';
 import type { Status, StatusCause, StatusDetails } from '@trireme/schema/types/meta/v1';
-import { aggregateFieldErrors, type FieldError, fieldErrorBody } from './field-error.ts';
+import {
+  aggregateFieldErrors,
+  type FieldError,
+  fieldErrorBody,
+  fieldErrorMessage,
+  firstFindings,
+} from './field-error.ts';
 import { goQuote } from './go-quote.ts';
 import { StatusError, type StatusReason } from './status-error.ts';
 
@@ -38,7 +44,8 @@ function causesOf(errors: readonly FieldError[]): readonly StatusCause[] {
   return errors.map((error) => ({ reason: error.type, message: fieldErrorBody(error), field: error.field }));
 }
 
-function invalid(gk: GroupKind, name: string, errors: readonly FieldError[]): StatusError {
+function invalid(gk: GroupKind, name: string, all: readonly FieldError[]): StatusError {
+  const errors = firstFindings(all, fieldErrorMessage);
   const what = `${groupKindText(gk)} ${goQuote(name)} is invalid`;
   const message = errors.length === 0 ? what : `${what}: ${aggregateFieldErrors(errors)}`;
   return failure(422, 'Invalid', message, {

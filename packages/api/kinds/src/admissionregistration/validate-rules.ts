@@ -5,6 +5,7 @@ import {
   qualifiedNameErrors,
   validateLabelSelector,
 } from '@trireme/api-machinery';
+import { isRepeatedAt } from '@trireme/base';
 import type {
   MatchCondition,
   MatchResources,
@@ -76,7 +77,7 @@ function* validateNamedRule(rule: NamedRuleWithOperations, path: FieldPath): Fin
   for (const [i, name] of resourceNames.entries()) {
     const field = path.child('resourceNames').index(i);
     yield* mustFit(pathSegmentErrors, field, name);
-    if (resourceNames.indexOf(name) < i) yield fieldErrors.duplicate(field, name);
+    if (isRepeatedAt(resourceNames, i)) yield fieldErrors.duplicate(field, name);
   }
   yield* validateRule(rule, path);
 }
@@ -96,7 +97,7 @@ export function* validateMatchConditions(conditions: readonly MatchCondition[] =
   for (const [i, { name, expression }] of conditions.entries()) {
     if (expression.trim() === '') yield fieldErrors.required(path.index(i).child('expression'));
     yield* mustBeSetAndFit(qualifiedNameErrors, path.index(i).child('name'), name);
-    if (name && names.indexOf(name) < i) yield fieldErrors.duplicate(path.index(i).child('name'), name);
+    if (name && isRepeatedAt(names, i)) yield fieldErrors.duplicate(path.index(i).child('name'), name);
   }
 }
 

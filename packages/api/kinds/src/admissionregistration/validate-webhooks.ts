@@ -7,6 +7,7 @@ import {
   semanticEqual,
   validateLabelSelector,
 } from '@trireme/api-machinery';
+import { isRepeatedAt } from '@trireme/base';
 import type {
   MutatingWebhook,
   ValidatingWebhook,
@@ -56,7 +57,7 @@ function* validateReviewVersions(webhook: Webhook, isStrict: boolean, path: Fiel
   const { admissionReviewVersions: versions } = webhook;
   if (versions.length === 0) yield fieldErrors.required(path, `must specify one of ${reviewVersions.join(', ')}`);
   for (const [i, version] of versions.entries()) {
-    if (versions.indexOf(version) < i) yield fieldErrors.invalid(path.index(i), version, 'duplicate version');
+    if (isRepeatedAt(versions, i)) yield fieldErrors.invalid(path.index(i), version, 'duplicate version');
     else yield* mustFit(dns1035LabelErrors, path.index(i), version);
   }
   if (isStrict && !isReviewable(webhook)) {
@@ -92,7 +93,7 @@ export function* validateWebhooks(webhooks: Webhooks = [], old: Webhooks = []): 
     yield* validateClient(webhook.clientConfig, path.child('clientConfig'));
     if (!keepsConditions) yield* validateMatchConditions(webhook.matchConditions, path.child('matchConditions'));
     yield* validateReviewVersions(webhook, old.every(isReviewable), path.child('admissionReviewVersions'));
-    const isRepeated = webhook.name !== '' && names.indexOf(webhook.name) < i;
+    const isRepeated = webhook.name !== '' && isRepeatedAt(names, i);
     if (isRepeated && hasUniqueNames(old)) yield fieldErrors.duplicate(path.child('name'), webhook.name);
   }
 }

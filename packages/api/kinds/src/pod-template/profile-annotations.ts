@@ -29,6 +29,7 @@ const seccompProfileOf = (annotation: string): Profile | undefined =>
   profileOf(annotation === 'docker/default' ? 'runtime/default' : annotation);
 
 export function* validateProfileAnnotations(annotations: Annotations, spec: PodSpec, path: FieldPath): Findings {
+  let names: ReadonlySet<string> | undefined;
   for (const [key, value] of Object.entries(annotations)) {
     if (key === seccompOfPod || key.startsWith(seccompPrefix)) {
       const profile = seccompProfileOf(value);
@@ -37,8 +38,8 @@ export function* validateProfileAnnotations(annotations: Annotations, spec: PodS
     }
     if (!key.startsWith(appArmorPrefix)) continue;
     const wanted = key.slice(appArmorPrefix.length);
-    if (![...allContainers(spec, path)].some(([{ name }]) => name === wanted))
-      yield fieldErrors.invalid(path.key(key), wanted, 'container not found');
+    names ??= new Set([...allContainers(spec, path)].map(([{ name }]) => name));
+    if (!names.has(wanted)) yield fieldErrors.invalid(path.key(key), wanted, 'container not found');
     if (value !== '' && !profileOf(value))
       yield fieldErrors.invalid(path.key(key), value, `invalid AppArmor profile name: ${goQuote(value)}`);
   }

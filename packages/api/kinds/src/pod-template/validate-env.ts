@@ -5,6 +5,7 @@ import {
   dnsSubdomainErrors,
   type FieldPath,
   fieldErrors,
+  objectNameErrors,
   qualifiedNameErrors,
   relaxedEnvNameErrors,
 } from '@trireme/api-machinery';
@@ -70,7 +71,7 @@ export function* validateFieldRef(ref: ObjectFieldSelector, path: FieldPath, all
   }
   const unconverted = (reason: string): FieldError =>
     fieldErrors.invalid(path.child('fieldPath'), ref.fieldPath, `error converting fieldPath: ${reason}`);
-  const subscripted = /^(.+?)\['(.*)'\]$/.exec(ref.fieldPath);
+  const subscripted = /^([^[]+)\['(.*)'\]$/.exec(ref.fieldPath);
   const name = ref.fieldPath === 'spec.host' ? 'spec.nodeName' : ref.fieldPath;
   if (ref.apiVersion !== 'v1') yield unconverted(`unsupported pod version: ${ref.apiVersion}`);
   else if (subscripted) {
@@ -127,12 +128,13 @@ function* validateFileRef({ key, volumeName, path: file = '' }: FileKeySelector,
 
 /** Files with variables must be in an emptyDir of the pod. */
 export function* validateEnvFileVolumes(spec: PodSpec, path: FieldPath): Findings {
+  const volumes = new Map(spec.volumes?.map((volume) => [volume.name, volume]));
   for (const [{ env = [] }, item] of allContainers(spec, path)) {
     for (const [i, { valueFrom }] of env.entries()) {
       if (!valueFrom?.fileKeyRef) continue;
       const { volumeName = '' } = valueFrom.fileKeyRef;
       const field = item.child('env').index(i).child('valueFrom', 'fileKeyRef', 'volumeName');
-      const volume = spec.volumes?.find(({ name }) => name === volumeName);
+      const volume = volumes.get(volumeName);
       if (!volume) yield fieldErrors.notFound(field, volumeName);
       else if (!volume.emptyDir)
         yield fieldErrors.invalid(field, volumeName, 'referenced volume must be of type emptyDir');
@@ -166,12 +168,15 @@ export function* validateEnv(env: readonly EnvVar[], path: FieldPath): Findings 
   }
 }
 
+/** As upstream, the name may end with a dash. */
+const sourceNameErrors = (name: string): readonly string[] => objectNameErrors('dns-subdomain', name, true);
+
 export function* validateEnvFrom(sources: readonly EnvFromSource[], path: FieldPath): Findings {
   for (const [i, source] of sources.entries()) {
     yield* mustFitIfSet(relaxedEnvNameErrors, path.index(i).child('prefix'), source.prefix);
     const refs = (['configMapRef', 'secretRef'] as const).filter((name) => source[name] !== undefined);
     for (const name of refs) {
-      yield* mustBeSetAndFit(dnsSubdomainErrors, path.index(i).child(name, 'name'), source[name]?.name);
+      yield* mustBeSetAndFit(sourceNameErrors, path.index(i).child(name, 'name'), source[name]?.name);
     }
     if (refs.length === 0) yield fieldErrors.invalid(path, '', 'must specify one of: `configMapRef` or `secretRef`');
     else if (refs.length > 1) {

@@ -41,7 +41,8 @@ function* validateRecursiveReadOnly(mount: VolumeMount, path: FieldPath): Findin
 /** Each mount must name a volume of the pod. Mounts and devices must have different paths. */
 export function* validateMounts(container: Container, volumes: ReadonlyMap<string, Volume>, path: FieldPath): Findings {
   const places = new Set<string>();
-  const devices = container.volumeDevices ?? [];
+  const deviceNames = new Set(container.volumeDevices?.map(({ name }) => name));
+  const devicePaths = new Set(container.volumeDevices?.map(({ devicePath }) => devicePath));
   for (const [i, mount] of (container.volumeMounts ?? []).entries()) {
     const item = path.index(i);
     yield* mustBeSet(item.child('name'), mount.name);
@@ -51,10 +52,10 @@ export function* validateMounts(container: Container, volumes: ReadonlyMap<strin
       yield fieldErrors.invalid(item.child('mountPath'), mount.mountPath, 'must be unique');
     }
     places.add(mount.mountPath);
-    if (devices.some((device) => device.name === mount.name)) {
+    if (deviceNames.has(mount.name)) {
       yield fieldErrors.invalid(item.child('name'), mount.name, 'must not already exist in volumeDevices');
     }
-    if (devices.some((device) => device.devicePath === mount.mountPath)) {
+    if (devicePaths.has(mount.mountPath)) {
       const message = 'must not already exist as a path in volumeDevices';
       yield fieldErrors.invalid(item.child('mountPath'), mount.mountPath, message);
     }
@@ -71,7 +72,8 @@ export function* validateDevices(
 ): Findings {
   const names = new Set<string>();
   const places = new Set<string>();
-  const mounts = container.volumeMounts ?? [];
+  const mountNames = new Set(container.volumeMounts?.map(({ name }) => name));
+  const mountPaths = new Set(container.volumeMounts?.map(({ mountPath }) => mountPath));
   for (const [i, device] of (container.volumeDevices ?? []).entries()) {
     const [name, place] = [path.index(i).child('name'), path.index(i).child('devicePath')];
     yield* mustBeSet(name, device.name);
@@ -82,10 +84,10 @@ export function* validateDevices(
     if (device.devicePath.split('/').includes('..')) {
       yield fieldErrors.invalid(place, device.devicePath, "can not contain backsteps ('..')");
     } else places.add(device.devicePath);
-    if (mounts.some((mount) => mount.name === device.name)) {
+    if (mountNames.has(device.name)) {
       yield fieldErrors.invalid(name, device.name, 'must not already exist in volumeMounts');
     }
-    if (mounts.some((mount) => mount.mountPath === device.devicePath)) {
+    if (mountPaths.has(device.devicePath)) {
       yield fieldErrors.invalid(place, device.devicePath, 'must not already exist as a path in volumeMounts');
     }
     names.add(device.name);

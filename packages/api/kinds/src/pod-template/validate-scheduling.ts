@@ -72,6 +72,7 @@ export function* validateSpreadConstraints(
   constraints: readonly TopologySpreadConstraint[],
   path: FieldPath,
 ): Findings {
+  const lastIndexes = new Map(constraints.map((constraint, i) => [pairOf(constraint), i]));
   for (const [i, constraint] of constraints.entries()) {
     const item = path.index(i);
     if (!(constraint.maxSkew > 0)) {
@@ -85,7 +86,7 @@ export function* validateSpreadConstraints(
       ]);
     }
     const pair = pairOf(constraint);
-    if (constraints.slice(i + 1).some((later) => pairOf(later) === pair)) {
+    if (lastIndexes.get(pair) !== i) {
       yield fieldErrors.duplicate(item.child('{topologyKey, whenUnsatisfiable}'), pair);
     }
     yield* validateMinDomains(constraint, item.child('minDomains'));

@@ -1,5 +1,5 @@
 import { type FieldPath, fieldErrors, labelValueErrors, qualifiedNameErrors } from '@trireme/api-machinery';
-import { isJsonObject } from '@trireme/base';
+import { isJsonObject, isRepeatedAt } from '@trireme/base';
 import { compileSelector } from '@trireme/rules/devices';
 import { formatJson } from '@trireme/schema';
 import type {
@@ -100,10 +100,10 @@ export function* validateBinding(
   yield* validateItems(wanted, maxConditions, wantedPath, isName);
   yield* validateItems(failed, maxConditions, failedPath, isName);
   for (const [i, name] of wanted.entries()) {
-    if (wanted.indexOf(name) < i) yield fieldErrors.duplicate(wantedPath.index(i), name);
+    if (isRepeatedAt(wanted, i)) yield fieldErrors.duplicate(wantedPath.index(i), name);
   }
   for (const [i, name] of failed.entries()) {
-    if (failed.indexOf(name) < i) yield fieldErrors.duplicate(failedPath.index(i), name);
+    if (isRepeatedAt(failed, i)) yield fieldErrors.duplicate(failedPath.index(i), name);
     if (!wanted.includes(name)) continue;
     const message = 'bindingFailureConditions must not overlap with bindingConditions';
     yield fieldErrors.invalid(failedPath.index(i), name, message);

@@ -1,5 +1,5 @@
 import { type FieldError, type FieldPath, fieldErrors } from '@trireme/api-machinery';
-import { getOwn } from '@trireme/base';
+import { getOwn, isRepeatedAt } from '@trireme/base';
 import type { JSONSchemaProps } from '@trireme/schema/types/apiextensions/v1';
 import { schemaAt } from './subschemas.ts';
 
@@ -59,7 +59,7 @@ function* associativeErrors(schema: JSONSchemaProps, keys: readonly string[], at
       const detail = "must be a scalar type if parent array's x-kubernetes-list-type is map";
       yield fieldErrors.invalid(at.child('items', 'properties').key(key).child('type'), items.type, detail);
     }
-    if (keys.indexOf(key) < i) yield fieldErrors.invalid(path, keys, 'must not contain duplicate entries');
+    if (isRepeatedAt(keys, i)) yield fieldErrors.invalid(path, keys, 'must not contain duplicate entries');
   }
 }
 

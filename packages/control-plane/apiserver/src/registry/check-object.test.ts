@@ -54,3 +54,75 @@ it('checks a large definition elsewhere', async () => {
   expect((await test.ask('POST', definitions, definition(fields))).status).toBe(201);
   expect(checkedElsewhere).toEqual(['customresourcedefinitions']);
 });
+
+const times = <T>(length: number, item: (i: number) => T): T[] => Array.from({ length }, (_, i) => item(i));
+const templates = '/api/v1/namespaces/default/podtemplates';
+const template = (container: object, spec: object = {}) => ({
+  metadata: { name: 'a' },
+  template: { spec: { containers: [{ name: 'a', image: 'a', ...container }], ...spec } },
+});
+const withFiles = (paths: readonly string[], name = 'a') =>
+  template(
+    {},
+    {
+      volumes: [
+        {
+          name: 'a',
+          projected: { sources: [{ configMap: { name, items: paths.map((path) => ({ key: 'a', path })) } }] },
+        },
+      ],
+    },
+  );
+
+// With work that grows with the square of the size, each row takes minutes or ends with 500.
+const rows = [
+  [
+    'files with one path',
+    201,
+    true,
+    template(
+      {},
+      { volumes: [{ name: 'a', secret: { secretName: 'a', items: times(3000, () => ({ key: 'a', path: 'a' })) } }] },
+    ),
+  ],
+  ['equal ports', 201, true, template({ ports: times(3000, () => ({ containerPort: 80 })) })],
+  ['slashes', 201, false, withFiles([`a${'/'.repeat(500_000)}a`])],
+  [
+    'subscripts',
+    422,
+    false,
+    template({ env: [{ name: 'a', valueFrom: { fieldRef: { fieldPath: "['".repeat(250_000) } } }] }),
+  ],
+  [
+    'errors that quote a long name',
+    422,
+    false,
+    withFiles(
+      times(900, () => 'a'),
+      'a'.repeat(600_000),
+    ),
+  ],
+  [
+    'warnings that quote a long name',
+    201,
+    false,
+    withFiles(['a', ...times(900, (i) => `a/${i}`)], 'a'.repeat(600_000)),
+  ],
+] as const;
+
+it('answers long lists and texts, and checks the lists elsewhere', async () => {
+  for (const [name, status, isElsewhere, body] of rows) {
+    expect((await test.ask('POST', `${templates}?dryRun=All`, body)).status, name).toBe(status);
+    expect(checkedElsewhere.splice(0), name).toEqual(isElsewhere ? ['podtemplates'] : []);
+  }
+});
+
+it('refuses a new fault behind more stored faults than an answer has room for', () => {
+  const [old, object = ''] = [{}, { hostname: '-' }].map((spec) =>
+    JSON.stringify(template({ env: times(1100, () => ({})) }, spec)),
+  );
+  const ref = { group: '', version: 'v1', resource: 'podtemplates' };
+  const errors = answerCheck({ ref, definition: undefined, object, old, subresource: '' });
+  expect(errors).toHaveLength(1000);
+  expect(errors.filter(({ isRatcheted }) => !isRatcheted)).toMatchObject([{ field: 'template.spec.hostname' }]);
+});

@@ -17,7 +17,7 @@ export type Resolved =
 /** What the cluster's DNS would answer the pod, by the objects and the pod's search path. */
 export function* resolveName(from: Pod, host: string): Reading<Resolved> {
   const failure = (cause: Finding): Resolved => ({ type: 'failure', causes: [cause] });
-  const [, short] = /^(.+)\.svc(?:\..*)?$/.exec(host) ?? [];
+  const [, short] = /^(.+)\.svc(?:\.|$)/.exec(host) ?? [];
   const labels = (short ?? host).split('.');
   if (short ? labels.length < 2 : host.endsWith('.cluster.local') && !host.includes('.pod.')) {
     return failure(

@@ -12,7 +12,7 @@ type Binding = RoleBinding | ClusterRoleBinding;
 
 /** A finding if a line has the API's refusal of a service account, and no role grants the request today. */
 export function* deniedAccess(lines: readonly string[], inquiry: Inquiry): Reading<readonly Finding[]> {
-  const match = lines.map((line) => refusal.exec(line.replace(/\\+"/g, '"'))).findLast(Boolean);
+  const match = lines.map((line) => refusal.exec(line.replace(/(?<!\\)\\+"/g, '"'))).findLast(Boolean);
   if (!match) return [];
   const [, home = '', name = '', verb = '', resource = '', group = '', namespace] = match;
   const has = (values: readonly string[] | undefined, wanted: string) =>

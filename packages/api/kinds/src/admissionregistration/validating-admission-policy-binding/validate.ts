@@ -1,4 +1,5 @@
 import { fieldErrors, fieldPath } from '@trireme/api-machinery';
+import { isRepeatedAt } from '@trireme/base';
 import type { ValidatingAdmissionPolicyBinding } from '@trireme/schema/types/admissionregistration/v1';
 import { type Findings, mustBeOneOfIfSet } from '../../field-rules.ts';
 import { validateBinding } from '../validate-binding.ts';
@@ -9,7 +10,7 @@ export function* validateValidatingBinding({ spec }: ValidatingAdmissionPolicyBi
   const { validationActions: actions } = spec;
   for (const [i, action] of actions.entries()) {
     yield* mustBeOneOfIfSet(path.index(i), action, ['Audit', 'Deny', 'Warn']);
-    if (actions.indexOf(action) < i) yield fieldErrors.duplicate(path.index(i), action);
+    if (isRepeatedAt(actions, i)) yield fieldErrors.duplicate(path.index(i), action);
   }
   if (actions.includes('Deny') && actions.includes('Warn')) {
     const message =

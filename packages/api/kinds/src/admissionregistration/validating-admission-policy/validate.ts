@@ -1,4 +1,5 @@
 import { type FieldPath, fieldErrors, fieldPath, qualifiedNameErrors } from '@trireme/api-machinery';
+import { isRepeatedAt } from '@trireme/base';
 import type {
   AuditAnnotation,
   ValidatingAdmissionPolicy,
@@ -9,6 +10,8 @@ import { validateConditions } from '../../condition-rules.ts';
 import { type Findings, mustBeOneOfIfSet, mustFit } from '../../field-rules.ts';
 import { validatePolicy } from '../validate-policy.ts';
 
+/** Go's JSONPath allows words without a dot before them. */
+const bareWord = /(^|\s)\w[^\s.,[\]$@{}]*/g;
 const maxAnnotations = 20;
 const maxAnnotationBytes = 5 * 1024;
 
@@ -60,8 +63,7 @@ export function* validateValidatingPolicy(
   const keys = auditAnnotations.map(({ key }) => key);
   for (const [i, annotation] of auditAnnotations.entries()) {
     yield* validateAnnotation(annotation, metadata.name ?? '', annotationsPath.index(i));
-    if (keys.indexOf(annotation.key) < i)
-      yield fieldErrors.duplicate(annotationsPath.index(i).child('key'), annotation.key);
+    if (isRepeatedAt(keys, i)) yield fieldErrors.duplicate(annotationsPath.index(i).child('key'), annotation.key);
   }
 }
 
@@ -72,7 +74,8 @@ export function* validatePolicyStatus({ status = {} }: ValidatingAdmissionPolicy
     if (warning === '') yield fieldErrors.required(warningsPath.index(i).child('warning'));
     const [field, text] = [warningsPath.index(i).child('fieldRef'), fieldRef.trim()];
     if (text === '') yield fieldErrors.required(field);
-    else if (!parseJsonPath(text.replace(/^\w/, '.$&'))) yield fieldErrors.invalid(field, text, 'invalid JSONPath');
+    else if (!parseJsonPath(text.replaceAll(bareWord, '.word')))
+      yield fieldErrors.invalid(field, text, 'invalid JSONPath');
   }
   yield* validateConditions(status.conditions ?? [], path.child('conditions'));
 }

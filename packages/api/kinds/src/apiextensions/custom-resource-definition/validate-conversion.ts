@@ -1,4 +1,5 @@
 import { dns1035LabelErrors, type FieldPath, fieldErrors } from '@trireme/api-machinery';
+import { isRepeatedAt } from '@trireme/base';
 import type { CustomResourceConversion, WebhookConversion } from '@trireme/schema/types/apiextensions/v1';
 import { type Findings, mustBeOneOf } from '../../field-rules.ts';
 import { bundleErrors, serviceErrors, urlErrors } from '../../webhook-rules.ts';
@@ -59,7 +60,7 @@ function* validateReviewVersions(versions: readonly string[], at: FieldPath): Fi
     return;
   }
   for (const [i, version] of versions.entries()) {
-    if (versions.indexOf(version) < i) yield fieldErrors.invalid(at.index(i), version, 'duplicate version');
+    if (isRepeatedAt(versions, i)) yield fieldErrors.invalid(at.index(i), version, 'duplicate version');
     else for (const message of dns1035LabelErrors(version)) yield fieldErrors.invalid(at.index(i), version, message);
   }
   if (!versions.some((version) => reviewVersions.includes(version))) {

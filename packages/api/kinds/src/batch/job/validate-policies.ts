@@ -1,4 +1,5 @@
 import { type FieldPath, fieldErrors, goQuote, qualifiedNameErrors } from '@trireme/api-machinery';
+import { isRepeatedAt } from '@trireme/base';
 import type {
   JobSpec,
   PodFailurePolicyOnExitCodesRequirement,
@@ -37,7 +38,7 @@ function* validateExitCodes(
     if (operator === 'In' && value === 0) {
       yield fieldErrors.invalid(valuesPath.index(i), value, 'must not be 0 for the In operator');
     }
-    if (values.indexOf(value) < i) yield fieldErrors.duplicate(valuesPath.index(i), value);
+    if (isRepeatedAt(values, i)) yield fieldErrors.duplicate(valuesPath.index(i), value);
   }
   if (values.some((value, i) => (values[i - 1] ?? value) > value)) {
     yield fieldErrors.invalid(valuesPath, values, 'must be ordered');

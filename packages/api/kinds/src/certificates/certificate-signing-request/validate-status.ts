@@ -56,8 +56,8 @@ function certificateProblem(base64: string): string | undefined {
 
 /** An update of /status keeps the stored decision, so a signer may send it back without the fields that it does not know. */
 export function keepDecision(request: Request, old: Request): Request {
-  const stored = (condition: Condition): Condition =>
-    (decisions.includes(condition.type) && conditionsOf(old, condition.type)[0]) || condition;
+  const decided = new Map(decisions.map((type) => [type, conditionsOf(old, type)[0]]));
+  const stored = (condition: Condition): Condition => decided.get(condition.type) ?? condition;
   return over(request, 'status', (status) => over(status, 'conditions', each(stored)));
 }
 

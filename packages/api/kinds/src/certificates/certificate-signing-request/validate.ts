@@ -1,4 +1,5 @@
 import { fieldErrors, fieldPath } from '@trireme/api-machinery';
+import { isRepeatedAt } from '@trireme/base';
 import type { CertificateSigningRequest } from '@trireme/schema/types/certificates/v1';
 import { type Findings, mustBeOneOfIfSet } from '../../field-rules.ts';
 import { encodedPemBlocks } from '../pem.ts';
@@ -43,7 +44,7 @@ export function* validateSigningRequest({ spec }: CertificateSigningRequest): Fi
   if (usages.length === 0) yield fieldErrors.required(usagesPath);
   for (const [i, usage] of usages.entries()) yield* mustBeOneOfIfSet(usagesPath.index(i), usage, keyUsages);
   for (const [i, usage] of usages.entries()) {
-    if (usages.indexOf(usage) < i) yield fieldErrors.duplicate(usagesPath.index(i), usage);
+    if (isRepeatedAt(usages, i)) yield fieldErrors.duplicate(usagesPath.index(i), usage);
   }
   const signerPath = path.child('signerName');
   if (spec.signerName === 'kubernetes.io/legacy-unknown') {

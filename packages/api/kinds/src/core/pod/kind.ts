@@ -73,11 +73,8 @@ function validatePod(pod: Pod): readonly FieldError[] {
 /** A status update keeps the stored QoS class and observed generations if it has none: older clients do not know these fields. */
 function prepareForStatusUpdate(pod: Pod, { status: old = {} }: Pod): Pod {
   const { status = {} } = pod;
-  const unmatched = [...(old.conditions ?? [])];
-  const conditions = status.conditions?.map((condition) => {
-    const at = unmatched.findIndex(({ type }) => type === condition.type);
-    return withGenerationOf(at < 0 ? undefined : unmatched.splice(at, 1)[0], condition);
-  });
+  const unmatched = Map.groupBy((old.conditions ?? []).toReversed(), ({ type }) => type);
+  const conditions = status.conditions?.map((each) => withGenerationOf(unmatched.get(each.type)?.pop(), each));
   const qosClass = status.qosClass ?? old.qosClass;
   return { ...pod, status: { ...withGenerationOf(old, status), ...(conditions && { conditions }), qosClass } };
 }

@@ -41,18 +41,14 @@ function deadlineFinding(seconds: number | undefined, old: number | undefined, p
   return fieldErrors.invalid(path, seconds, 'must be less than or equal to previous value');
 }
 
-function sameToleration(a: Toleration, b: Toleration): boolean {
-  return semanticEqual({ ...a, tolerationSeconds: undefined }, { ...b, tolerationSeconds: undefined });
+function tolerationKey({ key = '', operator, value = '', effect }: Toleration): string {
+  return JSON.stringify([key, operator ?? '', value, effect ?? '']);
 }
 
 function* validateTolerationsKept(spec: PodSpec, old: PodSpec, path: FieldPath): Findings {
-  const now = spec.tolerations ?? [];
-  for (const toleration of old.tolerations ?? []) {
-    if (now.some((kept) => sameToleration(kept, toleration))) continue;
-    const message = 'existing toleration can not be modified except its tolerationSeconds';
-    yield fieldErrors.forbidden(path, message);
-    return;
-  }
+  const kept = new Set(spec.tolerations?.map(tolerationKey));
+  if (old.tolerations?.some((toleration) => !kept.has(tolerationKey(toleration))))
+    yield fieldErrors.forbidden(path, 'existing toleration can not be modified except its tolerationSeconds');
 }
 
 function* validateGatesOnlyRemoved(spec: PodSpec, old: PodSpec, path: FieldPath): Findings {

@@ -1,5 +1,5 @@
 import { type FieldPath, fieldErrors } from '@trireme/api-machinery';
-import { isIpv4 } from '@trireme/base';
+import { isIpv4, isRepeatedAt } from '@trireme/base';
 import type { ServiceSpec } from '@trireme/schema/types/core/v1';
 import { type Findings, mustBeOneOfIfSet, mustFit } from '../../field-rules.ts';
 import { ipErrors, strictIpErrors } from '../../ip-rules.ts';
@@ -67,7 +67,7 @@ export function* validateAddresses(spec: ServiceSpec, path: FieldPath): Findings
   const families = spec.ipFamilies ?? [];
   for (const [i, family] of families.entries()) {
     yield* mustBeOneOfIfSet(path.child('ipFamilies').index(i), family, ['IPv4', 'IPv6']);
-    if (families.indexOf(family) < i) yield fieldErrors.duplicate(path.child('ipFamilies').index(i), family);
+    if (isRepeatedAt(families, i)) yield fieldErrors.duplicate(path.child('ipFamilies').index(i), family);
   }
   yield* mustBeOneOfIfSet(path.child('ipFamilyPolicy'), spec.ipFamilyPolicy, [
     'PreferDualStack',

@@ -1,4 +1,5 @@
 import { dnsLabelErrors, fieldErrors, fieldPath, validateLabels } from '@trireme/api-machinery';
+import { isRepeatedAt } from '@trireme/base';
 import { runtimeclasses } from '@trireme/schema/resources';
 import type { RuntimeClass } from '@trireme/schema/types/node/v1';
 import { ageColumn, nameColumn } from '../../cells.ts';
@@ -18,8 +19,8 @@ function* validate({ handler, overhead, scheduling }: RuntimeClass): Findings {
   const { tolerations = [] } = scheduling;
   yield* validateTolerations(tolerations, path.child('tolerations'));
   const keys = tolerations.map(({ key, operator, value, effect }) => [key, operator, value, effect].join(' '));
-  for (const [i, key] of keys.entries())
-    if (keys.indexOf(key) < i) yield fieldErrors.duplicate(path.child('tolerations').index(i), tolerations[i]);
+  for (const i of keys.keys())
+    if (isRepeatedAt(keys, i)) yield fieldErrors.duplicate(path.child('tolerations').index(i), tolerations[i]);
 }
 
 export const runtimeClassKind = defineKind({

@@ -1,4 +1,5 @@
 import { dnsLabelErrors, type FieldPath, fieldPath, tryParseQuantity } from '@trireme/api-machinery';
+import { isRepeatedAt } from '@trireme/base';
 import type { ApiObject } from '@trireme/schema';
 import type { Container, EnvVar, PodSpec, PodTemplateSpec } from '@trireme/schema/types/core/v1';
 import { ipWarnings } from '../../ip-rules.ts';
@@ -10,7 +11,7 @@ import { volumeWarnings } from './volume-warnings.ts';
 /** Warns of duplicates in a list that clients merge by this value. */
 function* repeated(values: readonly (string | undefined)[], what: string, path: FieldPath): Iterable<string> {
   for (const [i, value] of values.entries()) {
-    if (values.indexOf(value) < i) yield `${path.index(i).child(what)}: duplicate ${what} "${value ?? ''}"`;
+    if (isRepeatedAt(values, i)) yield `${path.index(i).child(what)}: duplicate ${what} "${value ?? ''}"`;
   }
 }
 

@@ -24,12 +24,18 @@ function hostIpAlone({ name = '', hostPort = 0, containerPort, protocol, hostIP 
   return `hostIP set without hostPort: {Name:${name} HostPort:0 ContainerPort:${containerPort} Protocol:${protocol} HostIP:${hostIP}}`;
 }
 
+/** A port is compared with this many of its number, because comparing all pairs takes quadratic time. */
+const maxCompared = 8;
+
 function* repeatedPorts(ports: readonly PlacedPort[]): Iterable<string> {
-  for (const [i, { port, path }] of ports.entries()) {
+  const byNumber = new Map<string, readonly PlacedPort[]>();
+  for (const { port, path } of ports) {
     const alone = hostIpAlone(port);
     if (alone) yield `${path}: ${alone}`;
-    for (const other of ports.slice(0, i)) {
-      if (other.port.containerPort !== port.containerPort || other.port.protocol !== port.protocol) continue;
+    const key = `${port.containerPort}/${port.protocol}`;
+    const others = byNumber.get(key) ?? [];
+    if (others.length < maxCompared) byNumber.set(key, [...others, { port, path }]);
+    for (const other of others) {
       const relation = relationOf(port, other.port);
       if (relation) yield `${path}: ${relation} port definition with ${other.path}`;
     }

@@ -1,4 +1,5 @@
 import type { FieldPath } from '@trireme/api-machinery';
+import { compareText } from '@trireme/base';
 import type { Volume, VolumeProjection } from '@trireme/schema/types/core/v1';
 import { claimSpecWarnings } from '../../core/persistent-volume-claim/warnings.ts';
 
@@ -21,8 +22,9 @@ interface File {
   readonly source: string;
 }
 
+/** Without its lookbehind, the pattern would take quadratic time for many slashes within a path. */
 function filesOf(items: readonly { readonly path: string }[] | undefined, source = ''): readonly File[] {
-  return (items ?? []).map(({ path }) => ({ path: path.replace(/\/+$/, ''), source }));
+  return (items ?? []).map(({ path }) => ({ path: path.replace(/(?<!\/)\/+$/, ''), source }));
 }
 
 function projectedFiles(projection: VolumeProjection): readonly File[] {
@@ -38,14 +40,18 @@ function shown({ path, source }: File): string {
   return source === '' ? `"${path}"` : `"${path}" (${source})`;
 }
 
-/** Warns of files with the same path, and of a file whose path is the directory of another file. */
+/** Warns of files with the same path, and of a file whose path is the directory of another file: once for each file. */
 function* overlaps(files: readonly File[], volume: string): Iterable<string> {
-  for (const [i, file] of files.entries()) {
-    for (const other of files.slice(0, i)) {
-      const [a, b] = [`${file.path}/`, `${other.path}/`];
-      if (file.path === '' || other.path === '' || !(a.startsWith(b) || b.startsWith(a))) continue;
-      yield `volume ${volume}: overlapping paths: ${shown(file)} with ${shown(other)}`;
-    }
+  // In this order, the files of a directory follow it directly.
+  const sorted = files
+    .flatMap((file, index) => (file.path === '' ? [] : { ...file, index, prefix: `${file.path}/` }))
+    .sort((a, b) => compareText(a.prefix, b.prefix));
+  let outer: (typeof sorted)[number] | undefined;
+  for (const file of sorted) {
+    if (outer && file.prefix.startsWith(outer.prefix)) {
+      const [earlier, later] = outer.index < file.index ? [outer, file] : [file, outer];
+      yield `volume ${volume}: overlapping paths: ${shown(later)} with ${shown(earlier)}`;
+    } else outer = file;
   }
 }
 

@@ -1,4 +1,5 @@
 import { type FieldPath, fieldErrors, fieldPath, validateImmutable } from '@trireme/api-machinery';
+import { isRepeatedAt } from '@trireme/base';
 import type { CSIDriver, TokenRequest } from '@trireme/schema/types/storage/v1';
 import { type Findings, mustBeOneOfIfSet } from '../../field-rules.ts';
 
@@ -30,7 +31,7 @@ export function* validateDriver({ spec }: CSIDriver): Findings {
 function* validateTokens(requests: readonly TokenRequest[], path: FieldPath): Findings {
   const audiences = requests.map(({ audience }) => audience);
   for (const [i, { audience, expirationSeconds: seconds = minTokenSeconds }] of requests.entries()) {
-    if (audiences.indexOf(audience) < i) {
+    if (isRepeatedAt(audiences, i)) {
       yield fieldErrors.duplicate(path.index(i).child('audience'), audience);
       continue;
     }

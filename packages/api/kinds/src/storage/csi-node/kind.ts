@@ -6,7 +6,7 @@ import {
   qualifiedNameErrors,
   semanticEqual,
 } from '@trireme/api-machinery';
-import { utf8Length } from '@trireme/base';
+import { isRepeatedAt, utf8Length } from '@trireme/base';
 import { csinodes } from '@trireme/schema/resources';
 import type { CSINode, CSINodeDriver } from '@trireme/schema/types/storage/v1';
 import { ageColumn, nameColumn } from '../../cells.ts';
@@ -21,7 +21,7 @@ function* validate({ spec }: CSINode): Findings {
   const names = spec.drivers.map(({ name }) => name);
   for (const [i, driver] of spec.drivers.entries()) {
     yield* validateDriver(driver, path.index(i));
-    if (names.indexOf(driver.name) < i) yield fieldErrors.duplicate(path.index(i).child('name'), driver.name);
+    if (isRepeatedAt(names, i)) yield fieldErrors.duplicate(path.index(i).child('name'), driver.name);
   }
 }
 
@@ -34,7 +34,7 @@ function* validateDriver({ name, nodeID, allocatable, topologyKeys = [] }: CSINo
   yield* mustNotBeNegative(path.child('allocatable', 'count'), allocatable?.count);
   for (const [i, key] of topologyKeys.entries()) {
     if (!key) yield fieldErrors.required(path);
-    if (topologyKeys.indexOf(key) < i) yield fieldErrors.duplicate(path, key);
+    if (isRepeatedAt(topologyKeys, i)) yield fieldErrors.duplicate(path, key);
     yield* mustFit(qualifiedNameErrors, path, key);
   }
 }

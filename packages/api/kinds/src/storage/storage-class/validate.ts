@@ -1,5 +1,5 @@
 import { canonicalJson, type FieldPath, fieldErrors, fieldPath, qualifiedNameErrors } from '@trireme/api-machinery';
-import { setOwn } from '@trireme/base';
+import { isRepeatedAt, setOwn } from '@trireme/base';
 import type { TopologySelectorLabelRequirement, TopologySelectorTerm } from '@trireme/schema/types/core/v1';
 import type { StorageClass } from '@trireme/schema/types/storage/v1';
 import { type Findings, mustBeOneOfIfSet, mustFit } from '../../field-rules.ts';
@@ -38,7 +38,7 @@ function* validateTopologies(terms: readonly TopologySelectorTerm[], path: Field
 function* validateRequirement({ key, values = [] }: TopologySelectorLabelRequirement, path: FieldPath): Findings {
   if (values.length === 0) yield fieldErrors.required(path.child('values'));
   for (const [i, value] of values.entries()) {
-    if (values.indexOf(value) < i) yield fieldErrors.duplicate(path.child('values').index(i), value);
+    if (isRepeatedAt(values, i)) yield fieldErrors.duplicate(path.child('values').index(i), value);
   }
   yield* mustFit(qualifiedNameErrors, path.child('key'), key);
 }
