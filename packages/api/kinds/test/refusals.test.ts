@@ -22,9 +22,10 @@ import { eventsEventKind } from '../src/events/event/kind.ts';
 import type { Kind } from '../src/kind.ts';
 import { ingressKind } from '../src/networking/ingress/kind.ts';
 import { runtimeClassKind } from '../src/node/runtime-class/kind.ts';
-import { validateFieldRef } from '../src/pod-template/validate-env.ts';
+import { validateEnvFrom, validateFieldRef } from '../src/pod-template/validate-env.ts';
 import { resourceClaimKind } from '../src/resource/resource-claim/kind.ts';
 import { resourceClaimTemplateKind } from '../src/resource/resource-claim-template/kind.ts';
+import { validateRequestPolicy } from '../src/resource/resource-slice/validate-request-policy.ts';
 import { validateSelfSubjectAccessReview } from '../src/reviews/access-review.ts';
 import { validateBindingRequest } from '../src/reviews/pod-requests.ts';
 import type { Changes } from './findings.ts';
@@ -166,6 +167,29 @@ refuses(statefulSetKind, workload, [
   ['must not be greater than 100%', '', { 'spec/updateStrategy/rollingUpdate/maxUnavailable': '101%' }],
   ['spec.podManagementPolicy: Invalid', '', { 'spec/podManagementPolicy': 'Parallel' }],
 ]);
+
+it('an update may name any type for the claims of a StatefulSet', () => {
+  const claim = { metadata: { name: 'a' }, spec: {} };
+  const set = withChanges({ apiVersion: '', kind: '', metadata: { name: 'a' }, ...workload }, [
+    ['spec/volumeClaimTemplates', [claim]],
+  ]);
+  expect(changeFindings(statefulSetKind as Kind, set, '', [['spec/volumeClaimTemplates/0/kind', 'pvc']])).toEqual([]);
+});
+
+it.each([
+  ['1500m', 0],
+  ['1u', 0],
+  ['400m', 0],
+  ['3', 1],
+])('steps of %s from 2 to 4 cause %i errors', (step, count) => {
+  expect([...validateRequestPolicy({ default: '4', validRange: { min: '2', step } }, '9', fieldPath())]).toHaveLength(
+    count,
+  );
+});
+
+it('the name of a source of variables may end with a dash', () => {
+  expect([...validateEnvFrom([{ secretRef: { name: 'a-', optional: true } }], fieldPath())]).toEqual([]);
+});
 
 it('a variable may name the node by spec.host', () => {
   const ref = { apiVersion: 'v1', fieldPath: 'spec.host' };

@@ -11,9 +11,13 @@ function defaultStrategy(strategy: StatefulSetUpdateStrategy): StatefulSetUpdate
   return over(typed, 'rollingUpdate', (rolling) => fillAbsent(rolling, { partition: 0, maxUnavailable: 1 }));
 }
 
-/** A claim in a template also gets the type of the object that the controller creates from it. */
+const claimType = { apiVersion: 'v1', kind: 'PersistentVolumeClaim' } as const;
+
+/** A claim in a template also gets the type of the object that the controller creates from it, whatever type it names. */
 const defaultTemplate = (claim: PersistentVolumeClaim): PersistentVolumeClaim =>
-  defaultClaim(fill(claim, { apiVersion: 'v1', kind: 'PersistentVolumeClaim' }));
+  defaultClaim(
+    claim.apiVersion === claimType.apiVersion && claim.kind === claimType.kind ? claim : { ...claim, ...claimType },
+  );
 
 const defaultSpec = chain<StatefulSetSpec>(
   (spec) =>

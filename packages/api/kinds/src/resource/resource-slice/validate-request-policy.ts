@@ -16,6 +16,8 @@ import { validateSet } from '../list-rules.ts';
 const maxValues = 10;
 
 const amountOf = (text: string): Quantity => tryParseQuantity(text) ?? zeroQuantity;
+const nanosOf = (text: string): bigint => amountOf(text).nanos;
+const wholeOf = (text: string): bigint => (nanosOf(text) + 999_999_999n) / 1_000_000_000n;
 const isMore = (a: string, b: string): boolean => compareQuantities(amountOf(a), amountOf(b)) > 0;
 
 /** Checks which amounts of a shared device a claim can request. `capacity` is all that the device has. */
@@ -73,12 +75,7 @@ function* validateRange(
     if (isMore(max, capacity)) yield fieldErrors.invalid(field, max, tooLarge('max'));
     if (isMore(usual, max)) yield fieldErrors.invalid(path.child('default'), usual, `default is more than max: ${max}`);
   }
-  const tooFine = Object.entries({ default: usual, min, max, step }).filter(
-    ([, value = '0']) => amountOf(value).nanos % 1_000_000n !== 0n,
-  );
-  for (const [name, value] of tooFine)
-    yield fieldErrors.invalid(path.child(name), value, 'value cannot be represented as a milli value');
-  if (step === undefined || tooFine.length > 0) return;
+  if (step === undefined) return;
   if (!isMore(step, '0')) {
     yield fieldErrors.invalid(path.child('step'), step, 'must be greater than zero');
     return;
@@ -86,8 +83,8 @@ function* validateRange(
   const next = formatQuantity(addQuantities(amountOf(min), amountOf(step)));
   if (isMore(next, capacity)) yield fieldErrors.invalid(path.child('step'), step, tooLarge(`one step ${next}`));
   for (const value of max === undefined ? [usual] : [usual, max]) {
-    const distance = amountOf(value).nanos - amountOf(min).nanos;
-    if (distance % amountOf(step).nanos === 0n) continue;
+    // By default, Kubernetes rounds the amounts up to whole numbers first.
+    if ([nanosOf, wholeOf].some((read) => (read(value) - read(min)) % read(step) === 0n)) continue;
     const message = `value is not a multiple of a given step (${step}) from (${min})`;
     yield fieldErrors.invalid(path.child('step'), value, message);
   }
