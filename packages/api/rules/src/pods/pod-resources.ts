@@ -1,4 +1,14 @@
-import { addResources, getCondition, maxResources, type Resources, validResources } from '@trireme/api-machinery';
+import {
+  addQuantities,
+  addResources,
+  compareQuantities,
+  getCondition,
+  maxResources,
+  type Quantity,
+  type Resources,
+  validResources,
+  zeroQuantity,
+} from '@trireme/api-machinery';
 import type { Container, Pod, PodSpec, ResourceRequirements } from '@trireme/schema/types/core/v1';
 import { containerStatusesOf, isSidecar } from './containers.ts';
 
@@ -74,16 +84,26 @@ export function containerLimits(spec: PodSpec): Resources {
  * https://kubernetes.io/docs/concepts/workloads/pods/sidecar-containers/#resource-sharing-within-containers
  */
 function together(spec: PodSpec, side: 'requests' | 'limits'): Resources {
-  let main: Resources = new Map();
-  let sidecars: Resources = new Map();
-  let startPeak: Resources = new Map();
-  for (const { resources } of spec.containers) main = addResources(main, validResources(resources?.[side]));
+  const [main, sidecars, startPeak] = [
+    new Map<string, Quantity>(),
+    new Map<string, Quantity>(),
+    new Map<string, Quantity>(),
+  ];
+  // The maps change in place, because a copy for each container takes quadratic time if each names another resource.
+  for (const { resources } of spec.containers)
+    for (const [name, amount] of validResources(resources?.[side])) main.set(name, plus(main, name, amount));
   for (const container of spec.initContainers ?? []) {
-    const withEarlierSidecars = addResources(sidecars, validResources(container.resources?.[side]));
-    if (isSidecar(container)) sidecars = withEarlierSidecars;
-    startPeak = maxResources(startPeak, withEarlierSidecars);
+    for (const [name, amount] of validResources(container.resources?.[side])) {
+      const [sum, peak] = [plus(sidecars, name, amount), startPeak.get(name)];
+      if (isSidecar(container)) sidecars.set(name, sum);
+      if (!peak || compareQuantities(sum, peak) > 0) startPeak.set(name, sum);
+    }
   }
   return maxResources(addResources(main, sidecars), startPeak);
+}
+
+function plus(sums: Resources, name: string, amount: Quantity): Quantity {
+  return addQuantities(sums.get(name) ?? zeroQuantity, amount);
 }
 
 function withPodLevel(containers: Resources, list: ResourceRequirements['requests']): Resources {

@@ -23,9 +23,10 @@ export function defaultPodLevelResources(spec: PodSpec): PodSpec {
   }
   for (const [name, limit] of Object.entries(limits))
     if (isPodLevelResource(name)) setOwn(requests, name, getOwn(requests, name) ?? limit);
+  const containers = containersOf(spec);
   for (const [name, text] of Object.entries(requests)) {
     const [sum, request] = [sums.get(name), tryParseQuantity(text)];
-    const isBounded = containersOf(spec).every(({ resources }) => resources?.limits?.[name] !== undefined);
+    const isBounded = containers.every(({ resources }) => resources?.limits?.[name] !== undefined);
     if (!sum || !request || !isBounded || !isPodLevelResource(name)) continue;
     setOwn(limits, name, getOwn(limits, name) ?? (compareQuantities(request, sum) > 0 ? text : formatQuantity(sum)));
   }
