@@ -6,6 +6,7 @@ import {
   formatQuantity,
   type Quantity,
   quantityAsNumber,
+  quantityValue,
   tryParseQuantity,
   zeroQuantity,
 } from '@trireme/api-machinery';
@@ -16,8 +17,7 @@ import { validateSet } from '../list-rules.ts';
 const maxValues = 10;
 
 const amountOf = (text: string): Quantity => tryParseQuantity(text) ?? zeroQuantity;
-const nanosOf = (text: string): bigint => amountOf(text).nanos;
-const wholeOf = (text: string): bigint => (nanosOf(text) + 999_999_999n) / 1_000_000_000n;
+const wholeOf = (text: string): number => quantityValue(amountOf(text));
 const isMore = (a: string, b: string): boolean => compareQuantities(amountOf(a), amountOf(b)) > 0;
 
 /** Checks which amounts of a shared device a claim can request. `capacity` is all that the device has. */
@@ -83,8 +83,10 @@ function* validateRange(
   const next = formatQuantity(addQuantities(amountOf(min), amountOf(step)));
   if (isMore(next, capacity)) yield fieldErrors.invalid(path.child('step'), step, tooLarge(`one step ${next}`));
   for (const value of max === undefined ? [usual] : [usual, max]) {
+    const distance = amountOf(value).nanos - amountOf(min).nanos;
+    if (distance % amountOf(step).nanos === 0n) continue;
     // By default, Kubernetes rounds the amounts up to whole numbers first.
-    if ([nanosOf, wholeOf].some((read) => (read(value) - read(min)) % read(step) === 0n)) continue;
+    if ((wholeOf(value) - wholeOf(min)) % wholeOf(step) === 0) continue;
     const message = `value is not a multiple of a given step (${step}) from (${min})`;
     yield fieldErrors.invalid(path.child('step'), value, message);
   }
