@@ -86,6 +86,7 @@ const rows = [
     ),
   ],
   ['equal ports', 201, true, template({ ports: times(3000, () => ({ containerPort: 80 })) })],
+  ['empty containers', 413, false, template({}, { containers: times(60_000, () => ({})) })],
   ['slashes', 201, false, withFiles([`a${'/'.repeat(500_000)}a`])],
   [
     'subscripts',
@@ -115,6 +116,12 @@ it('answers long lists and texts, and checks the lists elsewhere', async () => {
     expect((await test.ask('POST', `${templates}?dryRun=All`, body)).status, name).toBe(status);
     expect(checkedElsewhere.splice(0), name).toEqual(isElsewhere ? ['podtemplates'] : []);
   }
+});
+
+it('refuses an update that adds too many items', async () => {
+  await test.ask('POST', templates, template({}));
+  const { status } = await test.ask('PUT', `${templates}/a`, template({ env: times(60_000, () => ({})) }));
+  expect(status).toBe(413);
 });
 
 it('refuses a new fault behind more stored faults than an answer has room for', () => {

@@ -17,6 +17,7 @@ import { createWriteSet } from '../store/guarded-writes.ts';
 import type { StoredObject } from '../store/stored-object.ts';
 import { admissionRequest } from './admission-request.ts';
 import { withOwners } from './field-tracker.ts';
+import { limitItems } from './limit-items.ts';
 import { toStored, writeTarget } from './stored-form.ts';
 import type { CreateRequest, RegistryDeps } from './write-request.ts';
 
@@ -25,6 +26,7 @@ const generateAttempts = 8;
 /** Creates an object. Generates its name if it has only `generateName`. */
 export async function createObject(deps: RegistryDeps, request: CreateRequest): Promise<StoredObject> {
   const { kind, object } = request;
+  limitItems(kind, object);
   const generates = !object.metadata.name && !!object.metadata.generateName;
   for (let attempt = 1; ; attempt++) {
     try {

@@ -16,6 +16,7 @@ import type { ApiObject } from '@trireme/schema';
 import { createWriteSet } from '../store/guarded-writes.ts';
 import type { Decision, Written } from '../store/object-store.ts';
 import type { StoredObject } from '../store/stored-object.ts';
+import { limitItems } from './limit-items.ts';
 import { admissionRequest } from './admission-request.ts';
 import { createObject } from './create-object.ts';
 import { withOldTimes, withOwners } from './field-tracker.ts';
@@ -73,6 +74,7 @@ async function decide(deps: RegistryDeps, request: UpdateRequest, stored: Stored
   if (pause) await pause();
   checkUid(request, old.metadata.uid);
   const changed = await request.change(old);
+  limitItems(kind, changed, old);
   const admitted = { ...admissionRequest('UPDATE', request, subresource, context), old };
   const outdated = versionError(request, changed, old);
   if (outdated) {
