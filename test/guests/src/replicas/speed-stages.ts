@@ -129,12 +129,12 @@ async function compare(
 
 const median = (values: readonly number[]): number => values.toSorted((a, b) => a - b)[values.length >> 1] ?? 0;
 
-/** The anonymous memory of an agent, 40 s after its restart. */
+/** The median anonymous memory of an agent, in the second minute after its restart. */
 async function agentMegabytes(guest: Guest): Promise<string> {
   await guest.type('sudo systemctl restart trireme-agent');
-  await sleep(40_000);
+  await sleep(60_000);
   const kibibytes = await guest.type(
-    "awk '/RssAnon/ { print $2 }' /proc/$(systemctl show -P MainPID trireme-agent)/status",
+    "p=$(systemctl show -P MainPID trireme-agent); for i in $(seq 11); do sleep 5; awk '/RssAnon/ { print $2 }' /proc/$p/status; done",
   );
-  return ((Number(kibibytes) * 1024) / 1e6).toFixed(1);
+  return ((median(kibibytes.trim().split('\n').map(Number)) * 1024) / 1e6).toFixed(1);
 }

@@ -7,11 +7,11 @@ const connecting =
   /^(Disconnecting|Unconnected|Timeout|BrokenPipe|NetworkFailure|ProtocolError|TearDown|WFConnection|WFReportParams)$/;
 const lasting: readonly DiskState[] = ['Diskless', 'Inconsistent', 'Outdated', 'Consistent', 'UpToDate'];
 
-/** Undefined if the kernel has no such device. */
+/** Undefined if the kernel has no such device. This runs each second, and only for UTF-8 does Node.js allocate no buffers. */
 export function readDevice(minor: number): DeviceState | undefined {
-  const state = existsSync('/proc/drbd') ? parseDevice(readFileSync('/proc/drbd', 'latin1'), minor) : undefined;
+  const state = existsSync('/proc/drbd') ? parseDevice(readFileSync('/proc/drbd', 'utf8'), minor) : undefined;
   try {
-    return state && { ...state, sizeBytes: Number(readFileSync(`/sys/block/drbd${minor}/size`, 'latin1')) * 512 };
+    return state && { ...state, sizeBytes: Number(readFileSync(`/sys/block/drbd${minor}/size`, 'utf8')) * 512 };
   } catch {
     // The device is being created or deleted.
     return state && { ...state, sizeBytes: 0 };
