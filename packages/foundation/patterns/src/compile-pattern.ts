@@ -13,6 +13,8 @@ export interface Pattern {
   groupsOf(text: string): readonly string[] | undefined;
   /** The matches from left to right, at most `limit`. */
   findAll(text: string, limit?: number): readonly string[];
+  /** Replaces each match. `$1`, `${name}` and `$$` mean the same as in Go. Undefined for over 64 matches, or 64 KiB of replacements. */
+  replaceAll(text: string, template: string): string | undefined;
 }
 
 export interface PatternProblem {
@@ -94,7 +96,37 @@ function patternOf(regex: RE2JS, ownGroups: number, usesAutomaton: boolean): Omi
       while (found.length < limit && matcher.find()) found.push(matcher.group() ?? '');
       return found;
     },
+    replaceAll: (text, template) => replaceAll(regex, ownGroups, text, template),
   };
+}
+
+/** The search for each match can read the whole text. */
+const maxReplacements = 64;
+const maxReplacedLength = 65_536;
+
+function replaceAll(regex: RE2JS, ownGroups: number, text: string, template: string): string | undefined {
+  const matcher = regex.matcher(text);
+  const named = new Map(Object.entries(regex.namedGroups()));
+  let left = maxReplacedLength;
+  const expand = (_: string, braced?: string, plain?: string): string => {
+    const name = braced ?? plain;
+    if (name === undefined) return '$';
+    const index = /^\d+$/.test(name) ? Number(name) && Number(name) + ownGroups : named.get(name);
+    const value = index === undefined || index > matcher.groupCount() || left < 0 ? '' : (matcher.group(index) ?? '');
+    left -= value.length;
+    return value;
+  };
+  let result = '';
+  let end = 0;
+  for (let count = 0; matcher.find(); count++) {
+    // Go skips an empty match directly after another match.
+    if (count > 0 && matcher.end() === end) continue;
+    left -= template.length;
+    result += text.slice(end, matcher.start()) + template.replaceAll(/\$(?:\$|\{(\w+)\}|(\w+))/g, expand);
+    end = matcher.end();
+    if (count >= maxReplacements || left < 0) return undefined;
+  }
+  return result + text.slice(end);
 }
 
 /** Drops the oldest entries when the sum of their weights passes the limit. */
