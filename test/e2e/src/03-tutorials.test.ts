@@ -475,6 +475,16 @@ describe.skipIf(process.env.E2E_SKIP).concurrent('tutorials', () => {
     await space.kubectl(`annotate ingress example ${prefix}/auth-type=basic ${prefix}/auth-secret=users`);
     await expect.poll(() => requestPage(to).catch(String)).toContain('401');
     expect(await requestPage({ ...to, auth: 'alice:secret' })).toBe('Hello from web\n');
+
+    await space.kubectl(
+      'create secret generic bob --type=kubernetes.io/basic-auth --from-literal=username=bob --from-literal=password=b',
+    );
+    const spec = { basicAuth: { secret: 'bob' } };
+    await space.apply({ apiVersion: 'traefik.io/v1alpha1', kind: 'Middleware', metadata: { name: 'login' }, spec });
+    const middleware = `traefik.ingress.kubernetes.io/router.middlewares=${space.namespace}-login@kubernetescrd`;
+    await space.kubectl(`annotate ingress example ${prefix}/auth-type- ${prefix}/auth-secret- ${middleware}`);
+    await eventually('the login of the Middleware', () => requestPage({ ...to, auth: 'bob:b' }));
+    await expect(requestPage(to)).rejects.toThrow('401');
     await space.kubectl('delete ingress example');
   });
 

@@ -1,12 +1,19 @@
-import type { AccessPolicy, BackendTls, HttpTimeouts, RequestVariables, ServicePort } from '@trireme/http-routing';
+import type {
+  AccessPolicy,
+  BackendTls,
+  HeaderChanges,
+  HttpTimeouts,
+  RequestVariables,
+  ServicePort,
+} from '@trireme/http-routing';
 import type { Fields } from '@trireme/http1';
 
 /** The data path answers the request itself. */
 export interface OwnAnswer {
   readonly type: 'answer';
   readonly status: number;
-  /** '' for the status 204. */
-  readonly text: string;
+  /** '' for the status 204. Bytes are sent unchanged, and `fields` has their type. */
+  readonly text: string | Buffer;
   readonly fields?: Fields;
 }
 
@@ -31,4 +38,8 @@ export interface Login {
   readonly variables: RequestVariables;
   /** The client's address is enough. The headers that a login would set are still removed. */
   readonly isWaived: boolean;
+  /** The path and the query after the filters that precede the login. */
+  readonly target?: string;
+  /** Applied to the headers for the endpoint after the login. */
+  readonly laterChanges?: readonly HeaderChanges[];
 }

@@ -24,6 +24,7 @@ import { compileListener, noRules, type PortRouting } from './port-routing.ts';
 import { listenOn, type PortServer, type PortServerContext } from './port-server.ts';
 import { createServerCertificates } from './server-certificates.ts';
 import { listenOnUdp } from './streams/udp-server.ts';
+import { behindProxies } from './trusted-proxies.ts';
 
 interface LoginsDeps extends Pick<ExchangeContext, 'backends' | 'observer' | 'rateLimiter'> {
   /** By `listenerName`. */
@@ -99,6 +100,7 @@ export function createHttpProxy(
     ),
   );
 
+  let placeOf = behindProxies([]);
   let hasEgress = false;
   let closedRanges: readonly string[] = [];
   const mayAsk: MayReach = (address, port) => mayReach(address, port) && isOutside(closedRanges, address);
@@ -131,7 +133,7 @@ export function createHttpProxy(
         port,
         isShared: thread !== undefined,
         usesTls: listener.certificates !== undefined,
-        onRequest: (client) => new Exchange(context, client),
+        onRequest: (client) => new Exchange(context, client, placeOf(client)),
         onRefusal: (place, status) => observer.onFinished(refusedRequest(place, status)),
       };
       const server = await listen(host, listener.nodePort ?? nodePort(port), serverContext);
@@ -150,7 +152,8 @@ export function createHttpProxy(
   };
 
   return {
-    async route({ listeners, clusterRanges = [] }) {
+    async route({ listeners, clusterRanges = [], trustedRanges = [] }) {
+      placeOf = behindProxies(trustedRanges);
       closedRanges = clusterRanges;
       const wanted = new Map(listeners.map((listener) => [listenerName(listener), listener]));
       // All close before any opens, because a port of the node can pass from one listener to another.

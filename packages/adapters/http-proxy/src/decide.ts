@@ -1,26 +1,19 @@
 import {
-  type CompiledRule,
   chooseDestination,
   climbsUp,
   cookieOf,
-  corsChanges,
   type Destination,
   type HeaderChanges,
-  type HttpFilter,
-  isPreflight,
   type RequestFacts,
-  type RequestVariables,
-  redirectLocation,
   type ServicePort,
   withQuery,
-  withVariables,
 } from '@trireme/http-routing';
-import { type Fields, fieldOf } from '@trireme/http1';
+import { fieldOf } from '@trireme/http1';
 import type { Forward, OwnAnswer } from './action.ts';
 import { markedDestination } from './affinity-cookie.ts';
-import { changeFields } from './change-fields.ts';
+import { answerChangesOf, applyFilters, type Filtered, type Matched, variablesOf } from './apply-filters.ts';
 import type { ClientPlace, ClientRequest } from './client/client-stream.ts';
-import { forwardedFields, withoutLookAlikes } from './forwarded-fields.ts';
+import { changeRequestFields, forwardedFields } from './forwarded-fields.ts';
 import type { HostRule, PortRouting } from './port-routing.ts';
 import { hostOf, parseRequestTarget } from './request-target.ts';
 
@@ -49,16 +42,12 @@ const ambiguousPath: OwnAnswer = { type: 'answer', status: 400, text: 'the path 
 
 export const bodyTooLarge: OwnAnswer = { type: 'answer', status: 413, text: 'the body of the request is too large' };
 
-/** A request with the rule that it has matched. */
-interface Matched {
-  readonly rule: HostRule;
-  readonly request: ClientRequest;
-  readonly place: ClientPlace;
-  readonly facts: RequestFacts;
-  readonly host: string;
-}
-
-export function decide(routing: PortRouting, request: ClientRequest, place: ClientPlace): Decision {
+export function decide(
+  routing: PortRouting,
+  request: ClientRequest,
+  place: ClientPlace,
+  backends: { hasEndpoints(backend: ServicePort): boolean },
+): Decision {
   const { path, query } = parseRequestTarget(request.target);
   const host = hostOf(request.authority);
   const { serverName } = place;
@@ -68,17 +57,19 @@ export function decide(routing: PortRouting, request: ClientRequest, place: Clie
   if (!rule) return noRule;
   const matched = { rule, request, place, facts, host };
   const { filters: ofRule = [] } = rule.rule;
-  const destination = destinationOf(matched) ?? { weight: 1, status: 500 };
+  const [main, canary] = rule.rule.destinations;
+  const isCanaryDown = rule.rule.canary && !(canary && 'backend' in canary && backends.hasEndpoints(canary.backend));
+  const destination = (isCanaryDown ? main : destinationOf(matched)) ?? { weight: 1, status: 500 };
   const filters = 'backend' in destination && destination.filters ? [...ofRule, ...destination.filters] : ofRule;
-  const early = filters.length > 0 ? answerOfFilters(filters, matched) : undefined;
+  const filtered = applyFilters(filters, matched);
   // Without TLS, the redirect leads the client to the handshake.
-  const needsCertificate = rule.access && !(early && place.scheme === 'http');
+  const needsCertificate = rule.access && !(filtered.type === 'answer' && place.scheme === 'http');
   const refusal = needsCertificate ? rule.access.checkCertificate(place, variablesOf(matched)) : undefined;
-  const action = refusal ?? early ?? actionFor(destination, filters, matched);
-  return { rule, answerChanges: answerChangesOf(filters, facts), action };
+  const action = refusal ?? (filtered.type === 'answer' ? filtered : actionFor(destination, filtered, matched));
+  return { rule, answerChanges: answerChangesOf(filters, matched), action };
 }
 
-function destinationOf({ rule: { rule, wantsCanary }, facts }: Matched): Destination | undefined {
+function destinationOf({ rule: { rule, wantsCanary }, facts }: Matched<HostRule>): Destination | undefined {
   const { destinations, affinity } = rule;
   const wish = wantsCanary?.(facts);
   if (wish !== undefined) return destinations[Number(wish)];
@@ -88,85 +79,24 @@ function destinationOf({ rule: { rule, wantsCanary }, facts }: Matched): Destina
   );
 }
 
-function answerOfFilters(filters: readonly HttpFilter[], matched: Matched): OwnAnswer | undefined {
-  const { rule, place, facts, host } = matched;
-  // Browsers follow no redirect of a preflight request.
-  if (filters.some(({ type }) => type === 'cors') && isPreflight(facts))
-    return { type: 'answer', status: 204, text: '' };
-  for (const filter of filters) {
-    if (filter.type === 'redirect')
-      return moved(
-        filter.status,
-        redirectLocation(filter, { ...place, path: facts.path, query: facts.query, host }, rule),
-      );
-    if (filter.type === 'redirect-to' && (filter.onlyPath ?? facts.path) === facts.path)
-      return moved(filter.status, withVariables(filter.url, variablesOf(matched)));
-  }
-  return undefined;
-}
-
-function moved(status: number, location: string): OwnAnswer {
-  return { type: 'answer', status, text: `moved to ${location}`, fields: [['location', location]] };
-}
-
-function actionFor(destination: Destination, filters: readonly HttpFilter[], matched: Matched): Decision['action'] {
+function actionFor(destination: Destination, filtered: Filtered, matched: Matched<HostRule>): Decision['action'] {
   const { rule, request, place, facts } = matched;
   const { timeouts, maxBodyBytes, affinity, isRefusal } = rule.rule;
-  const login = rule.access?.checkAddress(variablesOf(matched));
-  if (login?.type === 'answer') return login;
+  const check = rule.access?.checkAddress(variablesOf(matched));
+  if (check?.type === 'answer') return check;
   if (!('backend' in destination)) {
     const text = destination.status === 400 ? nearProtected : isRefusal ? unprotected : noDestination;
     return { type: 'answer', status: destination.status, text };
   }
   if (maxBodyBytes && Number(facts.header('content-length')) > maxBodyBytes) return bodyTooLarge;
   const forwarded = forwardedFields(request, place);
-  const { target, fields, mirrors } = changeRequest(
-    filters,
-    rule,
-    facts,
-    rule.access?.withCertificate(forwarded, place) ?? forwarded,
-  );
-  if (climbsUp(facts.path) || (filters.length > 0 && climbsUp(target.replace(/\?.*/, '')))) return ambiguousPath;
+  const { path, changes, atLogin, mirrors } = filtered;
+  const login = check && { ...check, ...atLogin };
+  const due = login || !atLogin ? changes : [...changes, ...atLogin.laterChanges];
+  const fields = due.reduce(changeRequestFields, rule.access?.withCertificate(forwarded, place) ?? forwarded);
+  if (climbsUp(facts.path) || (path !== facts.path && climbsUp(path.replace(/\?.*/, '')))) return ambiguousPath;
+  const target = withQuery(path, facts.query);
   const { backend, protocol, tls } = destination;
   const affinityCookie = affinity && cookieOf(facts, affinity.name);
   return { type: 'forward', backend, protocol, tls, target, fields, mirrors, timeouts, login, affinityCookie };
-}
-
-function variablesOf({
-  request: { method, authority },
-  place: { scheme, address },
-  facts,
-  host,
-}: Matched): RequestVariables {
-  return { method, scheme, authority, host, address, target: withQuery(facts.path, facts.query) };
-}
-
-function changeRequest(
-  filters: readonly HttpFilter[],
-  rule: CompiledRule,
-  facts: RequestFacts,
-  forwarded: Fields,
-): Pick<Forward, 'target' | 'fields' | 'mirrors'> {
-  let fields = forwarded;
-  let { path } = facts;
-  const mirrors: ServicePort[] = [];
-  for (const filter of filters) {
-    if (filter.type === 'request-headers') fields = changeFields(withoutLookAlikes(fields, filter), filter);
-    else if (filter.type === 'mirror') {
-      if (Math.random() < (filter.share ?? 1)) mirrors.push(filter.backend);
-    } else if (filter.type === 'rewrite') {
-      if (filter.path) path = rule.changePath(path, filter.path);
-      if (filter.host) fields = changeFields(fields, { set: [{ name: 'host', value: filter.host }] });
-    }
-  }
-  return { target: withQuery(path, facts.query), fields, mirrors };
-}
-
-function answerChangesOf(filters: readonly HttpFilter[], facts: RequestFacts): readonly HeaderChanges[] {
-  const changes: HeaderChanges[] = [];
-  for (const filter of filters) {
-    if (filter.type === 'response-headers') changes.push(filter);
-    else if (filter.type === 'cors') changes.push(corsChanges(filter, facts));
-  }
-  return changes;
 }

@@ -38,6 +38,7 @@ const clientLeft = 499;
 export class Exchange implements ClientListener, BackendListener {
   readonly #context: ExchangeContext;
   readonly #client: ClientStream;
+  readonly #place: ClientPlace;
   #decision: Decision | undefined;
   #stream: BackendStream | undefined;
   #endpoint: Endpoint | undefined;
@@ -60,17 +61,18 @@ export class Exchange implements ClientListener, BackendListener {
   /** Limits the time until the answer of the current attempt begins. */
   #attemptTimer: NodeJS.Timeout | undefined;
 
-  constructor(context: ExchangeContext, client: ClientStream) {
+  /** `place` differs from that of the connection behind a trusted proxy. */
+  constructor(context: ExchangeContext, client: ClientStream, place = client.place) {
+    this.#place = place;
     this.#context = context;
     this.#client = client;
   }
 
   /** With `given`, no rule is looked up. */
   start(given?: Forward): void {
-    const { request, place } = this.#client;
     this.#decision = given
       ? { rule: undefined, answerChanges: [], action: given }
-      : decide(this.#context.routing(), request, place);
+      : decide(this.#context.routing(), this.#client.request, this.#place, this.#context.backends);
     const { action } = this.#decision;
     if (action.type === 'answer') this.#giveUp(action);
     else this.#checkLimits(this.#decision, action);
@@ -78,7 +80,7 @@ export class Exchange implements ClientListener, BackendListener {
 
   #checkLimits(decision: Decision, forward: Forward): void {
     const matched = decision.rule;
-    const { address } = this.#client.place;
+    const { address } = this.#place;
     if (!matched?.rule.rateLimits || matched.isUnlimited?.(address)) {
       this.#admit(decision, forward);
       return;
@@ -94,7 +96,7 @@ export class Exchange implements ClientListener, BackendListener {
       if (isWithin) {
         this.#limitKey = key;
         this.#admit(decision, forward);
-      } else this.#answer(503, 'too many requests from this address');
+      } else this.#answer(matched.rule.rateLimits?.status ?? 503, 'too many requests from this address');
       if (this.#sentBytes > 0 && !this.#isWaiting) this.#client.resume();
     };
     this.#isWaiting = true;
@@ -110,7 +112,7 @@ export class Exchange implements ClientListener, BackendListener {
 
   async #logIn(decision: Decision, forward: Forward, login: Login): Promise<void> {
     this.#isWaiting = true;
-    const result = await this.#context.checkLogin(login, forward.fields, this.#client.place);
+    const result = await this.#context.checkLogin(login, forward.fields, this.#place);
     this.#isWaiting = false;
     if (this.#isOver) return;
     const action = 'refusal' in result ? result.refusal : { ...forward, fields: result.fields };
@@ -204,7 +206,7 @@ export class Exchange implements ClientListener, BackendListener {
     if (!affinity || action?.type !== 'forward' || !this.#endpoint) return;
     const value = markOf(servicePortKey(action.backend)) + this.#endpoint.mark;
     if (value !== action.affinityCookie)
-      this.#changeAnswer(setAffinityCookie(affinity, value, this.#client.place.scheme === 'https'));
+      this.#changeAnswer(setAffinityCookie(affinity, value, this.#place.scheme === 'https'));
   }
 
   #changeAnswer(changes: HeaderChanges): void {
@@ -292,13 +294,14 @@ export class Exchange implements ClientListener, BackendListener {
   }
 
   /** Answers without an endpoint. */
-  #answer(status: number, text: string, fields: Fields = []): void {
+  #answer(status: number, text: OwnAnswer['text'], fields: Fields = []): void {
     this.#release();
     if (text === '') this.#respond(status, fields, 'none');
     else {
-      const body = Buffer.from(`${text}\n`);
+      const isText = typeof text === 'string';
+      const body = isText ? Buffer.from(`${text}\n`) : text;
       const about: Fields = [
-        ['content-type', 'text/plain; charset=utf-8'],
+        ...(isText ? [['content-type', 'text/plain; charset=utf-8'] as const] : []),
         ['content-length', String(body.length)],
       ];
       this.#respond(status, [...fields, ...about], 'length');
@@ -327,7 +330,7 @@ export class Exchange implements ClientListener, BackendListener {
     if (this.#limitKey !== undefined) this.#context.rateLimiter.leave(this.#limitKey);
     for (const mirror of this.#mirrors) mirror.leave();
     this.#context.observer.onFinished({
-      place: this.#client.place,
+      place: this.#place,
       request: this.#client.request,
       decision: this.#decision,
       status: this.#status ?? clientLeft,

@@ -1,6 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import type { HeaderChanges } from '@trireme/http-routing';
 import { type Fields, fieldOf } from '@trireme/http1';
+import { changeFields } from './change-fields.ts';
 import type { ClientPlace, ClientRequest } from './client/client-stream.ts';
 
 /** Client headers that are dropped, because endpoints trust them to come from the proxy. The data path answers `expect` itself. */
@@ -11,9 +12,11 @@ const replaced: ReadonlySet<string> = new Set([
   'proxy',
   'x-forwarded-for',
   'x-forwarded-host',
+  'x-forwarded-method',
   'x-forwarded-port',
   'x-forwarded-proto',
   'x-forwarded-scheme',
+  'x-forwarded-uri',
   'x-original-forwarded-for',
   'x-real-ip',
   'x-request-id',
@@ -41,6 +44,10 @@ export function forwardedFields({ fields, authority }: ClientRequest, place: Cli
     if (!replaced.has(name) && !(name.includes('_') && isTrusted(withHyphens(name)))) result.push(field);
   }
   return result;
+}
+
+export function changeRequestFields(fields: Fields, changes: HeaderChanges): Fields {
+  return changeFields(withoutLookAlikes(fields, changes), changes);
 }
 
 /** Drops headers such as `X_User` if a filter sets or removes `X-User`. Otherwise a client could bypass the filter. */

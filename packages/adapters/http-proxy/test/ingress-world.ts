@@ -2,24 +2,31 @@ import { once } from 'node:events';
 import { type IncomingHttpHeaders, type IncomingMessage, request as requestHttp } from 'node:http';
 import { type RequestOptions, request as requestHttps } from 'node:https';
 import { text } from 'node:stream/consumers';
+import { gatewayRouting } from '@trireme/gateway-api';
 import { createGatewayView } from '@trireme/gateway-api/testing';
-import { ingressSource, withClusterRanges } from '@trireme/http-routing';
+import { ingressSource, mergeRoutings, withClusterRanges } from '@trireme/http-routing';
 import { createCa, issue } from '@trireme/pki';
 import { host, type TestProxy } from './world.ts';
 
 type Texts = Readonly<Record<string, string>>;
 
 let count = 0;
-/** `url` is 'host/path'. The names of annotations lack the prefix of ingress-nginx. */
+/** `url` is 'host/path'. Names of annotations without a slash get the prefix of ingress-nginx. */
 export function ingress(url: string, annotations: Texts = {}, service = 'web', pathType = 'Prefix'): object {
   const { hostname, pathname } = new URL(`http://${url}`);
   const path = { path: pathname, pathType, backend: { service: { name: service, port: { number: 80 } } } };
-  const prefixed = Object.entries(annotations).map(([name, value]) => [`nginx.ingress.kubernetes.io/${name}`, value]);
+  const prefixed = Object.entries(annotations).map(([name, value]) => [
+    name.includes('/') ? name : `nginx.ingress.kubernetes.io/${name}`,
+    value,
+  ]);
   return {
     apiVersion: 'networking.k8s.io/v1',
     kind: 'Ingress',
     metadata: { name: `i${count++}`, annotations: Object.fromEntries(prefixed) },
-    spec: { ingressClassName: 'trireme', rules: [{ host: hostname, http: { paths: [path] } }] },
+    spec: {
+      ingressClassName: annotations['kubernetes.io/ingress.class'] ?? 'trireme',
+      rules: [{ host: hostname, http: { paths: [path] } }],
+    },
   };
 }
 
@@ -32,7 +39,8 @@ export function secret(name: string, texts: Texts, namespace = 'default'): objec
 export async function serve(
   proxy: TestProxy,
   services: Readonly<Record<string, readonly number[]>>,
-  objects: readonly object[],
+  objects: readonly (object | string)[],
+  trustedRanges?: readonly string[],
 ): Promise<void> {
   const all = [
     {
@@ -49,8 +57,11 @@ export async function serve(
     })),
     ...objects,
   ];
-  const view = createGatewayView(...all.map((each) => JSON.stringify(each)));
-  const routing = withClusterRanges(ingressSource.route(view), view);
+  const view = createGatewayView(...all.map((each) => (typeof each === 'string' ? each : JSON.stringify(each))));
+  const routing = withClusterRanges(
+    { ...mergeRoutings([ingressSource.route(view), gatewayRouting.route(view)]), trustedRanges },
+    view,
+  );
   // A node sends the routing to its data path as JSON.
   await proxy.route(JSON.parse(JSON.stringify(routing)));
   proxy.setBackends(

@@ -1,10 +1,10 @@
-// Gives odd texts to each string of an Ingress and of an HTTPRoute. Whatever the data path then sends is one message, for the
+// Gives odd texts to each string of an Ingress, a Middleware and an HTTPRoute. Whatever the data path then sends is one message, for the
 // server that the object names.
 import { type JsonValue, messageOf } from '@trireme/base';
 import { gatewayRouting } from '@trireme/gateway-api';
 import { gatewayDefinitions } from '@trireme/gateway-api/definitions';
 import { createGatewayView } from '@trireme/gateway-api/testing';
-import { ingressSource } from '@trireme/http-routing';
+import { ingressSource, traefikDefinitions } from '@trireme/http-routing';
 import { checkRequestParts, type Fields, fieldOf, isToken } from '@trireme/http1';
 import { builtinKinds, kindsOf } from '@trireme/kinds';
 import { oddTexts, textPlaces, withTextAt } from '@trireme/testkit';
@@ -44,6 +44,10 @@ function route(backendRefs: readonly object[], ...filters: readonly object[]) {
   return { apiVersion: 'gateway.networking.k8s.io/v1', kind: 'HTTPRoute', metadata, spec };
 }
 
+const middleware = (spec: object) => ({ apiVersion: 'traefik.io/v1alpha1', kind: 'Middleware', metadata, spec });
+const withMiddleware = ingress({});
+withMiddleware.metadata.annotations['traefik.ingress.kubernetes.io/router.middlewares'] = 'default-web@kubernetescrd';
+
 const headers = { set: [{ name: 'X-A', value: 'a' }], add: [{ name: 'X-B', value: 'b' }], remove: ['X-C'] };
 const samples = {
   rewrites: ingress({ 'rewrite-target': '/to/$1', 'upstream-vhost': 'b.test', 'x-forwarded-prefix': '/a' }),
@@ -68,6 +72,16 @@ const samples = {
     'auth-request-redirect': '/back',
     'auth-response-headers': 'X-User',
   }),
+  'a snippet': ingress({ 'configuration-snippet': 'proxy_set_header X-A $1; add_header X-B $http_constructor;' }),
+  addPrefix: middleware({ addPrefix: { prefix: '/a' } }),
+  stripPrefix: middleware({ stripPrefix: { prefixes: ['/a'] } }),
+  replacePathRegex: middleware({ replacePathRegex: { regex: '/(.*)', replacement: '/to/$1' } }),
+  redirectRegex: middleware({ redirectRegex: { regex: '^http://a.test/(.*)', replacement: 'https://b.test/$1' } }),
+  headers: middleware({ headers: { customRequestHeaders: { Host: 'b.test', 'X-A': 'a' }, referrerPolicy: 'a' } }),
+  basicAuth: middleware({ basicAuth: { secret: 'users', realm: 'here' } }),
+  forwardAuth: middleware({
+    forwardAuth: { address: 'http://login.test/check', authSigninURL: 'https://login.test/' },
+  }),
   'the filters of a route': route(
     [{ name: 'web', port: 80 }],
     { type: 'RequestHeaderModifier', requestHeaderModifier: headers },
@@ -88,7 +102,10 @@ const samples = {
 };
 type Sample = (typeof samples)[keyof typeof samples];
 
-const kinds = [...builtinKinds, ...gatewayDefinitions.flatMap((definition) => kindsOf(definition).kinds)];
+const kinds = [
+  ...builtinKinds,
+  ...[...gatewayDefinitions, ...traefikDefinitions].flatMap((definition) => kindsOf(definition).kinds),
+];
 const ourClass = {
   apiVersion: 'networking.k8s.io/v1',
   kind: 'IngressClass',
@@ -122,16 +139,20 @@ async function check(given: Sample): Promise<number> {
   const object = kind?.defaults(given);
   if (!kind || !object || kind.validate(object).length > 0 || kind.validateCreate?.(object).length) return 0;
   const list: typeof others.list = (ref, namespace) =>
-    ref.kind === object.kind ? [object as never] : others.list(ref, namespace);
+    ref.kind === object.kind
+      ? [object as never]
+      : ref.kind === 'Ingress' && object.kind === 'Middleware'
+        ? [withMiddleware as never]
+        : others.list(ref, namespace);
   const view = { ...others, list };
-  const listener = (given.kind === 'Ingress' ? ingressSource : gatewayRouting)
+  const listener = (given.kind === 'HTTPRoute' ? gatewayRouting : ingressSource)
     .route(view)
     .listeners.find(({ port }) => port === 80);
   const routing = compileListener(listener ?? { port: 80, hosts: [] });
   let matched = 0;
   for (const [method, target] of requests) {
     const request = { method, target, authority: 'a.test', fields, body: 'none', upgrade: undefined } as const;
-    const { rule, action, answerChanges } = decide(routing, request, place);
+    const { rule, action, answerChanges } = decide(routing, request, place, { hasEndpoints: () => true });
     if (rule && !rule.rule.isRefusal) matched++;
     const cookie = rule?.rule.affinity ? [setAffinityCookie(rule.rule.affinity, 'mark', false)] : [];
     checkFields([...answerChanges, ...cookie].reduce(changeFields, action.fields ?? []));

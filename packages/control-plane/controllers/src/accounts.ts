@@ -37,6 +37,7 @@ const accounts: Readonly<Record<string, string | undefined>> = {
   'taint-eviction': 'node-controller',
   'tcp-route': 'gateway-controller',
   'tls-route': 'gateway-controller',
+  'traefik-definitions': 'gateway-controller',
   'udp-route': 'gateway-controller',
   'token-cleaner': 'legacy-service-account-token-cleaner',
   tokens: undefined,

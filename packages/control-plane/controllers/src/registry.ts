@@ -1,4 +1,5 @@
 import { splitRanges } from '@trireme/base';
+import { traefikDefinitions } from '@trireme/http-routing';
 import { createAttachDetachController } from './attach-detach/reconcile.ts';
 import { createCertificateCleaner, createPodCertificateCleaner } from './certificate-cleaner/reconcile.ts';
 import type { Cloud } from './cloud/cloud.ts';
@@ -23,6 +24,7 @@ import { createEphemeralVolumeController } from './ephemeral-volume/reconcile.ts
 import { createFailoverController } from './failover/reconcile.ts';
 import { createFlowSchemaController } from './flow-schema/reconcile.ts';
 import { createGarbageCollector } from './garbage-collector/reconcile.ts';
+import { createDefinitionsController } from './gateway/definitions.ts';
 import { createGatewayControllers } from './gateway/reconcile.ts';
 import { createHorizontalPodAutoscalerController } from './horizontal-pod-autoscaler/reconcile.ts';
 import { createIngressController } from './ingress/reconcile.ts';
@@ -65,7 +67,7 @@ export interface OwnControllersOptions {
   readonly podCidr?: string | undefined;
   /** Default: those of the cloud's load balancers, otherwise those of the nodes. */
   readonly loadBalancerAddresses?: LoadBalancerAddresses | undefined;
-  /** Whether the nodes serve Ingresses. Default 'on'. */
+  /** Whether the nodes serve Ingresses. Default 'on'. Only a given 'on' creates the kinds of Traefik, such as Middleware. */
   readonly ingress?: 'on' | 'off' | undefined;
   /** Whether the cluster has the Gateway API. Default 'off'. */
   readonly gatewayApi?: 'on' | 'off' | undefined;
@@ -145,6 +147,7 @@ export function createOwnControllers({
     createRollbackController(),
     createClusterDnsController(),
     createIngressController(ingress),
+    ...(ingress === 'on' ? [createDefinitionsController('traefik-definitions', traefikDefinitions)] : []),
     isBalancedByCloud ? createCloudServiceController() : createServiceLoadBalancerController(loadBalancerAddresses),
     ...(cloud?.describeMachine ? [createCloudNodeController()] : []),
     ...(cloud?.listRoutes && podCidr ? [createCloudRouteController(splitRanges(podCidr))] : []),

@@ -59,7 +59,7 @@ export interface ControlLoopsOptions extends RootCaOptions {
   readonly cloud?: Cloud | undefined;
   /** The addresses for Services of type LoadBalancer. Absent: those of the cloud, otherwise those of the nodes. */
   readonly loadBalancerAddresses?: LoadBalancerAddresses | undefined;
-  /** Whether the nodes serve Ingresses. Default 'on'. */
+  /** Whether the nodes serve Ingresses. Default 'on'. Only a given 'on' creates the kinds of Traefik, such as Middleware. */
   readonly ingress?: 'on' | 'off' | undefined;
   /** Whether the cluster has the Gateway API. Default 'off'. */
   readonly gatewayApi?: 'on' | 'off' | undefined;

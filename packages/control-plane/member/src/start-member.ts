@@ -23,7 +23,7 @@ import {
 import type { Metrics } from '@trireme/base/metrics';
 import { type ApiClient, createApiClient, createRequestMetrics } from '@trireme/client';
 import { gatewayWarnings } from '@trireme/gateway-api';
-import { balancerWarnings, ingressWarnings } from '@trireme/http-routing';
+import { balancerWarnings, ingressWarnings, traefikWarnings } from '@trireme/http-routing';
 import { builtinKinds } from '@trireme/kinds';
 import type { CertificateIssuer, ConnectRemoteServer, Kv, Logger, Random, Time, VerifySignature } from '@trireme/ports';
 import { builtinTypes, type Describe } from '@trireme/schema';
@@ -127,6 +127,7 @@ const warningSources = [
   { ref: ingresses, warnings: ingressWarnings },
   { ref: services, warnings: balancerWarnings },
   ...gatewayWarnings,
+  ...traefikWarnings,
 ];
 
 /** Explanations run the scheduler's plugins on the event loop that carries Raft. */

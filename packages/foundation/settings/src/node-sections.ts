@@ -118,6 +118,14 @@ export const network = {
       variable: 'TRIREME_HTTP_ACCESS_LOG',
       takers: ['agent', 'proxy'],
     }),
+    'trusted-proxies <cidrs>': row(
+      'ranges',
+      'proxies in front of Ingresses and Gateways, whose X-Forwarded-For and -Proto count',
+      {
+        variable: 'TRIREME_TRUSTED_PROXIES',
+        takers: ['agent', 'proxy'],
+      },
+    ),
     'http-threads <count>': row({ from: 1, to: 64 }, 'how many threads serve Ingresses and Gateways', {
       default: 1,
       variable: 'TRIREME_HTTP_THREADS',

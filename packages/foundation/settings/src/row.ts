@@ -26,7 +26,7 @@ type TextType =
   | (typeof pathTypes)[number]
   | ('text' | 'secret' | 'names' | 'durationText' | 'algorithms' | 'authorizers' | 'repository' | 'socket' | 'proxyUrl')
   | ('clusterName' | 'machineName' | 'domain' | 'host' | 'listenAddress' | 'ipAddresses' | 'virtualAddress')
-  | ('podRange' | 'nodePodRange' | 'serviceRange' | 'loadBalancer');
+  | ('podRange' | 'nodePodRange' | 'serviceRange' | 'loadBalancer' | 'ranges');
 type ListType = 'listenAddresses' | 'hosts' | 'members' | 'etcdUrls' | 'claims' | 'plugins' | 'sharedFlags';
 
 /** The value of each named type. The command line has a parser for each. */

@@ -18,6 +18,10 @@ export interface BasicAuth {
   readonly realm: string;
   /** Each hash has a format that `hashFormatOf` knows. */
   readonly users: readonly { readonly name: string; readonly hash: string }[];
+  /** The endpoint gets the header Authorization. */
+  readonly keepsHeader?: boolean | undefined;
+  /** In lower case. The endpoint gets the user's name in this header. Not together with `needsOnlyOne`. */
+  readonly userHeader?: string | undefined;
 }
 
 /** Asks another server about each request. The texts may have the variables of `withVariables`. */
@@ -33,6 +37,17 @@ export interface ForwardAuth {
   readonly requestRedirect: string;
   /** In lower case. The endpoint gets these headers from the server's answer, and never from the client. */
   readonly copiedHeaders: readonly string[];
+  /** Replace or complete the usual headers for the server. */
+  readonly extraHeaders?: readonly { readonly name: string; readonly value: string }[];
+  /** Traefik's protocol: X-Forwarded-* describe the request, and the client gets each answer but 2xx. `target` has no variables. */
+  readonly traefik?: {
+    /** In lower case. If given, the server gets only these headers of the client. */
+    readonly sentHeaders: readonly string[] | undefined;
+    /** The cookies of the server that an admitted client gets. */
+    readonly cookies: readonly string[];
+    /** Otherwise a redirect to a path leads to the server's own host. */
+    readonly keepsLocation: boolean;
+  };
 }
 
 export type AuthServer =
@@ -68,6 +83,8 @@ export interface RateLimits {
   readonly maxOpenRequests: number | undefined;
   /** CIDRs. */
   readonly exemptRanges: readonly string[];
+  /** For a request beyond a limit. Default 503. */
+  readonly status?: 429;
 }
 
 const hashFormats = [
@@ -76,6 +93,7 @@ const hashFormats = [
   ['md5-crypt', /^\$(apr1|1)\$[!-#%-~]{0,8}\$[./A-Za-z\d]{22}$/],
   ['sha-crypt', /^\$[56]\$(rounds=[1-9]\d{3,5}\$)?[!-#%-~]{0,16}\$([./A-Za-z\d]{43}){1,2}$/],
   ['sha1', /^\{SHA\}[+/A-Za-z\d]{27}=$/],
+  ['plain', /^\{PLAIN\}./],
 ] as const;
 
 /** The format of a password hash of htpasswd. Undefined if the data path cannot check it. */

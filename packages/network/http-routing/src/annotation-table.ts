@@ -65,7 +65,7 @@ interface Guard {
   readonly coversHost?: true;
 }
 
-const itemsOf = (list: string): readonly string[] => list.split(/[\s,]+/).filter((item) => item !== '');
+export const itemsOf = (list: string): readonly string[] => list.split(/[\s,]+/).filter((item) => item !== '');
 const isOff = (value = ''): boolean => ['false', 'off', 'none', 'no', '0', 'f'].includes(value);
 
 /** The first entry that matches a name decides. */
@@ -150,7 +150,8 @@ export function forcedRedirectKeys(annotations: Annotations): readonly string[] 
 
 /**
  * Classifies the annotations of ingress controllers, except those in `followed`. An unknown name counts as a guard, because it may
- * restrict access. Unknown names of ingress-nginx are ignored: `guards` covers all of its restrictions.
+ * restrict access. Unknown names of ingress-nginx are ignored: `guards` covers all of its restrictions. So are those under
+ * traefik.io, which Traefik does not read.
  */
 export function unmetAnnotations(
   annotations: Annotations = {},
@@ -173,7 +174,8 @@ function classify(key: string, annotations: Annotations): readonly UnmetAnnotati
     if (guard.isOpen?.(value, sibling)) return [];
     return [{ key, type: 'guard', asksFor: guard.asksFor, coversHost: guard.coversHost ?? false }];
   }
-  if (key.startsWith(nginxPrefix) || harmless.test(name)) return [{ key, type: 'ignored' }];
+  if (key.startsWith(nginxPrefix) || key.startsWith('traefik.io/') || harmless.test(name))
+    return [{ key, type: 'ignored' }];
   return [{ key, type: 'guard', asksFor: 'something unknown that may restrict access', coversHost: false }];
 }
 
@@ -184,6 +186,10 @@ export function guardsIn(annotations: Annotations | undefined): readonly string[
 
 export function guardText({ key, asksFor, cause }: Extract<UnmetAnnotation, { type: 'guard' }>): string {
   return `annotation "${key}" asks for ${asksFor}, ${cause ? `but ${cause}` : 'which Trireme cannot provide'}`;
+}
+
+export function ignoredText({ key, cause }: UnmetAnnotation): string {
+  return `annotation "${key}"${cause ? `: ${cause}` : ' has no effect'}`;
 }
 
 /** Annotations that give a cloud load balancer a private address, a firewall or TLS. */

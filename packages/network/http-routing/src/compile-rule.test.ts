@@ -51,8 +51,6 @@ it.each<[PathMatch, PathChange, string, string]>([
   [prefix('/foo'), { type: 'prefix', path: '/bar' }, '/foo/x', '/bar/x'],
   [prefix('/foo/'), { type: 'prefix', path: '/' }, '/foo/x', '/x'],
   [prefix('/foo'), { type: 'prefix', path: '/' }, '/foo', '/'],
-  [regex('/api(/|$)(.*)'), { type: 'groups', path: '/$2' }, '/api/users/1', '/users/1'],
-  [regex('/api(/|$)(.*)'), { type: 'groups', path: '/$2$3' }, '/api', '/'],
   [prefix('/'), { type: 'full', path: '@other.test' }, '/', '/@other.test'],
   [prefix('/foo'), { type: 'prefix', path: 'bar' }, '/foo/x', '/bar/x'],
   [prefix('/'), { type: 'full', path: '/a b%20\r\n\u010a' }, '/', '/a%20b%20%0D%0A%C4%8A'],

@@ -25,6 +25,8 @@ export interface CompiledRule {
   matches(request: RequestFacts): boolean;
   /** Applies the change to the path of a request that the rule matches. `withQuery` completes the result. */
   changePath(path: string, change: PathChange): string;
+  /** The groups of the rule's regular expression in such a path. */
+  groupsOf(path: string): readonly string[];
 }
 
 type Test = (text: string) => boolean;
@@ -40,11 +42,9 @@ export function compileRule(rule: HttpRule): CompiledRule {
       matchesPath(request.path) &&
       (method === undefined || method === request.method) &&
       values.every((matches) => matches(request)),
+    groupsOf: (text) => regex?.groupsOf(canonicalPath(text)) ?? [],
     changePath(text, { type, path: target }) {
-      const changed =
-        type === 'groups'
-          ? withGroups(escapePath(target), regex?.groupsOf(canonicalPath(text)) ?? [])
-          : changePath(text, { type, path: escapePath(target) }, rule.match);
+      const changed = changePath(text, { type, path: escapePath(target) }, rule.match);
       // Without the slash, the text would continue the host of a redirect, or name a host in the request line.
       return changed.startsWith('/') ? changed : `/${changed}`;
     },
@@ -84,6 +84,7 @@ function compilePath(match: PathMatch): Test {
   if (match.type === 'regex') return () => false;
   const path = canonicalRulePath(match.path);
   if (match.type === 'exact') return (text) => text === path;
+  if (match.type === 'start') return (text) => text.startsWith(path);
   const prefix = withoutSlash(path);
   return (text) =>
     text.startsWith(prefix) && (text.length === prefix.length || text.charCodeAt(prefix.length) === 0x2f);
@@ -148,7 +149,7 @@ export function compileSearch(source: string): Test {
 }
 
 /** The path of a filter may contain any character. An unescaped space or line end would break the request line or a header. */
-function escapePath(path: string): string {
+export function escapePath(path: string): string {
   return path.replaceAll(/[^!-~]+/g, (part) => encodeURIComponent(part.toWellFormed()));
 }
 
@@ -159,17 +160,6 @@ function changePath(path: string, change: PathChange, { path: match }: HttpMatch
   let rest = path;
   for (let skipped = 0; skipped < segments; skipped++) rest = rest.replace(/^\/+[^/]*/, '');
   return `${withoutSlash(change.path)}${rest}`;
-}
-
-/** The characters that a group must not bring into a path, and into a query, where they would add parameters. */
-const unsafeInPath = /[^\w\-.~!$&'()*+,;=:@/%]/g;
-const unsafeInQuery = /[^\w\-.~!$'()*,:@/%]/g;
-
-function withGroups(target: string, groups: readonly string[]): string {
-  return target.replaceAll(/\$([1-9])/g, (_, digit: string, at: number) => {
-    const text = groups[Number(digit) - 1] ?? '';
-    return text.replaceAll(target.lastIndexOf('?', at) < 0 ? unsafeInPath : unsafeInQuery, encodeURIComponent);
-  });
 }
 
 /** The value of the first cookie with this name. */

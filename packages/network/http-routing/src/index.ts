@@ -32,6 +32,7 @@ export {
   withQuery,
 } from './compile-rule.ts';
 export { corsChanges, isPreflight } from './cors.ts';
+export { editPath, editUrl } from './edit-path.ts';
 export { createHostTable, type HostTable } from './host-table.ts';
 export { type HttpBackend, type HttpEndpoint, needsTls } from './http-backend.ts';
 export type { HttpDataPath, PortState } from './http-data-path.ts';
@@ -39,8 +40,11 @@ export { pathsStartingLike } from './ingress/ingress-paths.ts';
 export { dependenciesOf, ingressProblems, ingressWarnings, neighboursOf } from './ingress/ingress-problems.ts';
 export { ingressSource } from './ingress/ingress-routing.ts';
 export { classNameOf, ingressController, isOurs, triremeIngressClass } from './ingress/our-class.ts';
-export type { IngressProblem } from './ingress/plan-ingresses.ts';
+export { type IngressProblem, ingressRemedies } from './ingress/problem.ts';
 export { aliasedService, servicePortOf } from './ingress/service-port-of.ts';
+export { traefikDefinitions, traefikResources } from './ingress/traefik/kinds.ts';
+export { traefikWarnings } from './ingress/traefik/traefik-warnings.ts';
+export { mergeRoutings } from './merge-routings.ts';
 export {
   httpPortName,
   httpService,

@@ -48,3 +48,15 @@ it('merges listeners of the same port, unless only one of them uses TLS', () => 
     [8080, 'b', undefined],
   ]);
 });
+
+it('leaves a certificate and a TLS stream of a Gateway in effect beside the Ingress of a challenge', () => {
+  const [any, host] = [{ type: 'any' }, { type: 'exact', name: 'a' }] as const;
+  const path = { type: 'exact', path: '/.well-known/acme-challenge/token' } as const;
+  const hosts = [{ host, rules: [{ ...rule.rule, match: { path } }] }];
+  const real = { host: any, pair: { certificate: 'c', key: 'k' } };
+  const listeners: readonly HttpListener[] = [
+    { port: 443, hosts, certificates: [{ host: any, pair: undefined }] },
+    { port: 443, hosts: [], certificates: [real], tlsStreams: [{ host, endsTls: false, destinations: [] }] },
+  ];
+  expect(mergeRoutings([{ listeners }]).listeners).toMatchObject([{ hosts: [], certificates: [real, {}] }]);
+});

@@ -1,5 +1,6 @@
 import type { AccessPolicy, RateLimits } from './access-policy.ts';
 import type { ServicePort } from './service-port.ts';
+import type { RuleVariables } from './variables.ts';
 
 /**
  * Decides how a node's HTTP data path answers requests. Plain data, so it can be sent to another thread. Ingresses and Gateways
@@ -11,6 +12,8 @@ export interface HttpRouting {
   readonly listeners: readonly HttpListener[];
   /** CIDRs of pods and Services. Network policies do not filter a node, so no server of type 'outside' may be there. */
   readonly clusterRanges?: readonly string[] | undefined;
+  /** CIDRs of proxies in front, whose headers tell the address and the scheme of a client. */
+  readonly trustedRanges?: readonly string[] | undefined;
 }
 
 export interface HttpListener {
@@ -76,8 +79,9 @@ export interface HttpRule {
   readonly rateLimits?: RateLimits | undefined;
   /** A larger body gets 413. */
   readonly maxBodyBytes?: number | undefined;
+  readonly variables?: RuleVariables | undefined;
   readonly affinity?: CookieAffinity | undefined;
-  /** Lets a request choose between the first destination and the second, the canary, whatever their weights. */
+  /** Lets a request choose between the first destination and the second, the canary, whatever their weights. A canary without endpoints gets no requests. */
   readonly canary?: CanaryChoice | undefined;
   /**
    * The rule stands for protection that the data path cannot provide. It also takes the requests whose path an endpoint might
@@ -135,6 +139,8 @@ export type PathMatch =
   | { readonly type: 'exact'; readonly path: string }
   /** By path elements: '/a' and '/a/' match '/a', '/a/' and '/a/b', but not '/ab'. */
   | { readonly type: 'prefix'; readonly path: string }
+  /** By characters: '/a' also matches '/ab'. */
+  | { readonly type: 'start'; readonly path: string }
   /** An RE2 expression for the whole path. */
   | { readonly type: 'regex'; readonly pattern: string };
 
@@ -169,9 +175,20 @@ export type HttpFilter =
       /** Absent: the default port of `scheme` if that is set, else the port of the listener. */
       readonly port?: number | undefined;
       readonly path?: PathChange | undefined;
+      /** Requests that have `scheme` pass. */
+      readonly onlyOtherScheme?: boolean;
+      /** Methods other than GET get 308 instead of 301, and 307 instead of 302. */
+      readonly keepsMethod?: boolean;
     }
-  /** `url` may have the variables of `withVariables`. With `onlyPath`, requests for other paths pass. */
-  | { readonly type: 'redirect-to'; readonly status: number; readonly url: string; readonly onlyPath?: string }
+  /** Redirects if the replacement changes the URL, as with `keepsMethod`. */
+  | ({ readonly type: 'redirect-regex'; readonly status: 301 | 302 } & Replacement)
+  /** `url` may have the variables of `withVariables`. `keepsQuery` joins queries as 'rewrite-to' does. */
+  | { readonly type: 'redirect-to'; readonly status: number; readonly url: string; readonly keepsQuery?: boolean }
+  /** `target` is in visible ASCII and may have variables. Its query goes before that of the request, and replaces it if `target` ends in '?'. */
+  | { readonly type: 'rewrite-to'; readonly target: string }
+  | { readonly type: 'edit-path'; readonly edit: PathEdit }
+  /** The logins of the rule see the request as it is here. Without this filter, they see the headers after all filters. */
+  | { readonly type: 'login' }
   /** Answers preflight requests, and adds its headers to the other answers. */
   | ({ readonly type: 'cors' } & CorsPolicy)
   | { readonly type: 'rewrite'; readonly host?: string | undefined; readonly path?: PathChange | undefined }
@@ -199,6 +216,8 @@ export interface HeaderChanges {
   readonly set?: readonly HeaderValue[] | undefined;
   readonly add?: readonly HeaderValue[] | undefined;
   readonly remove?: readonly string[] | undefined;
+  /** The values have the variables of `withVariables`. */
+  readonly hasVariables?: boolean;
 }
 
 export interface HeaderValue {
@@ -210,12 +229,20 @@ export interface HeaderValue {
 export type PathChange =
   | { readonly type: 'full'; readonly path: string }
   /** Replaces the part that the rule's match of type 'prefix' found. */
-  | { readonly type: 'prefix'; readonly path: string }
-  /**
-   * For a match of type 'regex': `$1` to `$9` stand for its groups. A query in `path` goes before that of the request, and
-   * replaces it if `path` ends in '?'.
-   */
-  | { readonly type: 'groups'; readonly path: string };
+  | { readonly type: 'prefix'; readonly path: string };
+
+/** A change that does not depend on the rule's match. The query stays. */
+export type PathEdit =
+  | { readonly type: 'add-prefix'; readonly prefix: string }
+  /** Removes the first prefix that the path has. */
+  | { readonly type: 'strip-prefix'; readonly prefixes: readonly string[]; readonly areRegex: boolean }
+  | ({ readonly type: 'replace' } & Replacement);
+
+/** Replaces each match of an RE2 expression. `$1` and `${name}` stand for its groups, as in Go. */
+export interface Replacement {
+  readonly pattern: string;
+  readonly replacement: string;
+}
 
 export interface HttpTimeouts {
   /** From the first byte of the request to the last byte of the answer. Absent or 0: no limit. */

@@ -34,10 +34,11 @@ it('a guard is reported to the client and by events, also to the Ingress that lo
       return items.find((each) => each.involvedObject.name === name && each.reason === reason);
     });
   const guard = { 'nginx.ingress.kubernetes.io/auth-type': 'basic' };
-  expect(await create(ingress('foreign', guard, 'nginx'))).toBeUndefined();
+  expect(await create(ingress('foreign', guard, 'kong'))).toMatch(/IngressClass .*kong.* does not exist/);
+  await eventOf('foreign', 'ClassNotServed');
   expect(await create(ingress('open', {}))).toBeUndefined();
   await eventOf('open', 'BackendNotFound');
-  expect(await create(ingress('guarded', guard))).toMatch(/auth-type.*asks for a login.*503/);
+  expect(await create(ingress('guarded', guard, 'traefik'))).toMatch(/auth-type.*asks for a login.*503/);
   expect(await eventOf('guarded', 'ProtectionUnavailable')).toMatchObject({ type: 'Warning' });
   await eventOf('open', 'PathConflict');
 });

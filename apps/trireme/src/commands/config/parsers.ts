@@ -15,6 +15,7 @@ import {
   memberAddress,
   nodePodRange,
   proxyUrl,
+  ranges,
   serviceRange,
   virtualAddress,
 } from '../options/addresses.ts';
@@ -40,7 +41,7 @@ export const parsers: Parsers = {
   ...{ directory, file: absoluteFile, input: nonEmpty, auditPolicy, cloudModule },
   output: (text) => (text === '-' ? text : resolve(nonEmpty(text))),
   ...{ clusterName, machineName, domain, host: hostName, listenAddress, ipAddresses, virtualAddress, proxyUrl },
-  ...{ podRange: clusterPodRange, nodePodRange, serviceRange, loadBalancer: loadBalancerAddresses },
+  ...{ podRange: clusterPodRange, nodePodRange, serviceRange, ranges, loadBalancer: loadBalancerAddresses },
   listenAddresses: repeated(listenAddress),
   hosts: repeated(hostName),
   members: repeated(memberAddress),

@@ -61,6 +61,13 @@ export function ipAddresses(text: string): string {
   throw new InvalidArgumentError('Give an IP address like 10.0.0.1, or one of each family: 10.0.0.1,fd00::1.');
 }
 
+/** CIDRs with commas between them. */
+export function ranges(text: string): string {
+  const all = text.split(',').map((each) => each.trim());
+  if (all.every(isCidr)) return all.join();
+  throw new InvalidArgumentError('Give ranges with commas between them, like 10.0.0.5/32,fd00::/64.');
+}
+
 /** An IP address, or 'off'. */
 export function virtualAddress(text: string): string {
   if (text === 'off' || isIP(text) !== 0) return text;

@@ -1,4 +1,5 @@
 import type { Socket } from 'node:net';
+import { createDeferred } from '@trireme/base';
 import type { ForwardAuth } from '@trireme/http-routing';
 import type { Fields } from '@trireme/http1';
 import type { Forward } from '../action.ts';
@@ -7,30 +8,38 @@ import { limits } from '../limits.ts';
 import { askOutside, type MayReach } from './ask-outside.ts';
 import type { AuthAnswer, AuthRequest } from './auth-request.ts';
 
-/** The client of a request that the data path sends through its own rules or backends. It takes only the head of the answer. */
+/** The client of a request that the data path sends through its own rules or backends. */
 class InnerClient implements ClientStream {
   readonly request: ClientRequest;
   readonly place: ClientPlace;
   readonly respond: (answer: Answer) => void;
   readonly #cancel: () => void;
+  readonly #body = createDeferred<Buffer | undefined>();
+  readonly #parts: Buffer[] = [];
   #bodyBytes = 0;
 
-  constructor(request: ClientRequest, place: ClientPlace, onAnswer: (answer: Answer) => void, cancel: () => void) {
+  constructor(request: ClientRequest, place: ClientPlace, onAnswer: (answer: AuthAnswer) => void, cancel: () => void) {
     this.#cancel = cancel;
     this.request = request;
     this.place = place;
-    this.respond = onAnswer;
+    this.respond = (answer) => onAnswer({ ...answer, body: this.#body.promise });
   }
 
-  write({ length }: Buffer): boolean {
-    this.#bodyBytes += length;
-    if (this.#bodyBytes > limits.authBodyBytes) this.#cancel();
+  write(part: Buffer): boolean {
+    this.#bodyBytes += part.length;
+    if (this.#bodyBytes > limits.authBodyBytes) this.breakOff();
+    else this.#parts.push(Buffer.from(part));
     return true;
   }
 
-  end(): void {}
+  end(): void {
+    this.#body.resolve(Buffer.concat(this.#parts));
+  }
 
-  breakOff(): void {}
+  breakOff(): void {
+    this.#body.resolve(undefined);
+    this.#cancel();
+  }
 
   pause(): void {}
 
@@ -81,12 +90,10 @@ export async function askAuthServer(
       scheme: usesTls ? 'https' : 'http',
       port: usesTls ? 443 : 80,
     } as const;
-    const cancel: () => void = serve(
-      new InnerClient(inner, innerPlace, resolve, () => queueMicrotask(() => cancel())),
-      forward,
-    );
+    const client = new InnerClient(inner, innerPlace, resolve, () => queueMicrotask(() => cancel()));
+    const cancel: () => void = serve(client, forward);
     signal.addEventListener('abort', () => {
-      cancel();
+      client.breakOff();
       reject(new Error('its server did not answer in time'));
     });
   });

@@ -50,16 +50,21 @@ export async function askOutside(
       (answer) => {
         // A short body is read, so that the connection can be used again.
         let bodyBytes = 0;
+        const parts: Buffer[] = [];
         answer.on('error', () => undefined);
-        answer.on('data', ({ length }: Buffer) => {
-          bodyBytes += length;
+        answer.on('data', (part: Buffer) => {
+          parts.push(part);
+          bodyBytes += part.length;
           if (bodyBytes > limits.authBodyBytes) answer.destroy();
         });
         if (!answer.complete) answer.setTimeout(limits.connectMs, () => answer.destroy());
         const received: Fields = Object.entries(answer.headersDistinct).flatMap(([field, values = []]) =>
           values.map((value) => [field, value] as const),
         );
-        resolve({ status: answer.statusCode ?? 502, fields: received });
+        const body = new Promise<Buffer | undefined>((done) =>
+          answer.on('close', () => done(answer.readableEnded ? Buffer.concat(parts) : undefined)),
+        );
+        resolve({ status: answer.statusCode ?? 502, fields: received, body });
       },
     )
       .on('error', reject)

@@ -1,6 +1,7 @@
 import { type ForwardAuth, type RequestVariables, withVariables } from '@trireme/http-routing';
 import { type Fields, fieldOf } from '@trireme/http1';
-import { withHyphens } from '../forwarded-fields.ts';
+import type { Login } from '../action.ts';
+import { changeRequestFields, withHyphens } from '../forwarded-fields.ts';
 
 /** A request without a body to the server of a forward authentication. */
 export interface AuthRequest {
@@ -16,22 +17,42 @@ export interface AuthRequest {
 export interface AuthAnswer {
   readonly status: number;
   readonly fields: Fields;
+  /** Resolves at the end of the answer, with undefined if the body is incomplete or too large. */
+  readonly body?: Promise<Buffer | undefined>;
 }
 
 /** Servers trust these headers to describe the original request, so those of the client are dropped. */
 const described =
   /^(host|content-length|x-(forwarded|original)-.*|x-auth-request-redirect|x-sent-from|x-real-ip|x-scheme)$/;
 
-/** `fields` are those for the endpoint. The server gets the headers that ingress-nginx sends. */
+/** `fields` are those for the endpoint. The server gets the headers that ingress-nginx or Traefik sends. */
 export function authRequest(
   auth: ForwardAuth,
-  original: RequestVariables,
+  { variables: original, target: filtered = original.target }: Login,
   fields: Fields,
   signal: AbortSignal,
 ): AuthRequest {
-  const { method, server, usesTls } = auth;
+  const { method, server, usesTls, traefik } = auth;
   const port = server.type === 'outside' && server.port !== (usesTls ? 443 : 80) ? `:${server.port}` : '';
-  const own: Fields = [
+  const own = traefik ? fieldsOfTraefik(original.method, filtered, fields) : fieldsOfNginx(auth, original);
+  // Credentials are the client's to send, even if the answer replaces them.
+  const copied = auth.copiedHeaders.filter((name) => name !== 'authorization' && name !== 'cookie').map(withHyphens);
+  const passed = fields.filter(([name]) => !described.test(withHyphens(name)) && !copied.includes(withHyphens(name)));
+  const sent = passed.filter(([name]) => traefik?.sentHeaders?.includes(name) ?? true);
+  const set = auth.extraHeaders?.map(({ name, value }) => ({ name, value: withVariables(value, original, 'header') }));
+  const target = traefik ? auth.target : withVariables(auth.target, original);
+  return {
+    method,
+    target,
+    authority: `${server.host ?? original.host}${port}`,
+    fields: changeRequestFields([...own, ...sent], { set }),
+    usesTls,
+    signal,
+  };
+}
+
+function fieldsOfNginx(auth: ForwardAuth, original: RequestVariables): Fields {
+  return [
     ['x-original-url', `${original.scheme}://${original.authority}${original.target}`],
     ['x-original-uri', original.target],
     ['x-original-method', original.method],
@@ -41,20 +62,14 @@ export function authRequest(
     ['x-forwarded-for', original.address],
     ['x-forwarded-host', original.authority],
     ['x-auth-request-redirect', withVariables(auth.requestRedirect, original)],
-    ...(/^P/.test(method) ? [['content-length', '0'] as const] : []),
+    ...(/^P/.test(auth.method) ? [['content-length', '0'] as const] : []),
   ];
-  // Credentials are the client's to send, even if the answer replaces them.
-  const copied = auth.copiedHeaders.filter((name) => name !== 'authorization' && name !== 'cookie').map(withHyphens);
-  const passed = fields.filter(([name]) => !described.test(withHyphens(name)) && !copied.includes(withHyphens(name)));
-  const target = withVariables(auth.target, original);
-  return {
-    method,
-    target,
-    authority: `${server.host ?? original.host}${port}`,
-    fields: [...own, ...passed],
-    usesTls,
-    signal,
-  };
+}
+
+function fieldsOfTraefik(method: string, target: string, fields: Fields): Fields {
+  // The data path or a filter has set these, never the client.
+  const own = fields.filter(([name]) => /^x-(forwarded-(for|host|port|proto)|real-ip)$/.test(name));
+  return [['x-forwarded-method', method], ['x-forwarded-uri', target], ...own];
 }
 
 /** The values of the headers that the endpoint gets from the answer. */

@@ -1,4 +1,5 @@
 import { createHmac, randomBytes } from 'node:crypto';
+import { fitsInHeader } from '@trireme/base';
 import type { BasicAuth } from '@trireme/http-routing';
 import { limits } from '../limits.ts';
 
@@ -27,9 +28,9 @@ export class BasicLogins {
 
   /** 'busy': too many checks wait already. */
   async verify({ users }: BasicAuth, authorization: string | undefined, address: string): Promise<boolean | 'busy'> {
-    const [, encoded = ''] = /^basic +([\w+/]+=*)$/i.exec(authorization ?? '') ?? [];
-    const [, name, password] = /^([^:]*):(.*)$/s.exec(Buffer.from(encoded, 'base64').toString('latin1')) ?? [];
-    if (name === undefined || password === undefined || password.length > limits.passwordBytes) return false;
+    const { name, password } = credentialsOf(authorization);
+    if (name === undefined || password === undefined || !fitsInHeader(name) || password.length > limits.passwordBytes)
+      return false;
     const userName = Buffer.from(name, 'latin1').toString();
     const hash = users.find((user) => user.name === userName)?.hash;
     if (hash === undefined) return false;
@@ -51,4 +52,11 @@ export class BasicLogins {
       if (!isCorrect) this.#known.delete(key);
     }
   }
+}
+
+/** Each character is a byte. */
+export function credentialsOf(authorization: string | undefined) {
+  const [, encoded = ''] = /^basic +([\w+/]+=*)$/i.exec(authorization ?? '') ?? [];
+  const [, name, password] = /^([^:]*):(.*)$/s.exec(Buffer.from(encoded, 'base64').toString('latin1')) ?? [];
+  return { name, password };
 }

@@ -1,12 +1,11 @@
 import { messageOf } from '@trireme/base';
 import { type BasicAuth, type ForwardAuth, type HeaderChanges, withVariables } from '@trireme/http-routing';
-import { type Fields, fieldOf } from '@trireme/http1';
+import { endToEnd, type Fields, fieldOf } from '@trireme/http1';
 import type { Login, OwnAnswer } from '../action.ts';
-import { changeFields } from '../change-fields.ts';
-import { withoutLookAlikes } from '../forwarded-fields.ts';
+import { changeRequestFields } from '../forwarded-fields.ts';
 import { limits } from '../limits.ts';
 import { type AuthAnswer, type AuthRequest, authRequest, copiedValues } from './auth-request.ts';
-import type { BasicLogins } from './basic-logins.ts';
+import { type BasicLogins, credentialsOf } from './basic-logins.ts';
 
 export interface LoginDeps {
   readonly basicLogins: BasicLogins;
@@ -20,44 +19,62 @@ export type LoginResult = { readonly answerChanges?: HeaderChanges } & (
   | { readonly fields: Fields }
 );
 
-const refusal = (status: number, text: string, fields: Fields = []): { readonly refusal: OwnAnswer } => ({
+const refusal = (status: number, text: OwnAnswer['text'], fields: Fields = []): { readonly refusal: OwnAnswer } => ({
   refusal: { type: 'answer', status, text, fields },
 });
 
 /** Decides about a request that needs a login. `fields` are those for the endpoint. Never rejects. */
 export async function checkLogin(deps: LoginDeps, login: Login, fields: Fields): Promise<LoginResult> {
   const { basicAuth, forwardAuth, needsOnlyOne } = login.access;
-  const withheld = { remove: [...(forwardAuth?.copiedHeaders ?? []), ...(basicAuth ? ['authorization'] : [])] };
-  const trusted = changeFields(withoutLookAlikes(fields, withheld), withheld);
-  if (login.isWaived) return { fields: trusted };
+  const { keepsHeader = !basicAuth, userHeader } = basicAuth ?? {};
+  const admit = (set: HeaderChanges['set'] = []): Fields => {
+    const remove = [...(forwardAuth?.copiedHeaders ?? []), ...(keepsHeader ? [] : ['authorization'])];
+    const user = userHeader
+      ? [{ name: userHeader, value: credentialsOf(fieldOf(fields, 'authorization')).name ?? '' }]
+      : [];
+    return [{ remove, set: [...user, ...set] }, ...(login.laterChanges ?? [])].reduce(changeRequestFields, fields);
+  };
+  if (login.isWaived) return { fields: admit() };
+  const late = new AbortController();
+  const limit = forwardAuth && setTimeout(() => late.abort(), limits.authServerMs);
   try {
     const refused = basicAuth && (await checkPassword(deps, basicAuth, login, fields));
     const isSettled = basicAuth && (refused ? !needsOnlyOne : needsOnlyOne);
-    if (isSettled || !forwardAuth) return refused ?? { fields: trusted };
-    const answer = await askInTime(deps, forwardAuth, login, fields);
-    const add = answer.fields.filter(([name]) => name === 'set-cookie').map(([name, value]) => ({ name, value }));
+    if (isSettled || !forwardAuth) return refused ?? { fields: admit() };
+    const request = authRequest(forwardAuth, login, fields, late.signal);
+    const answer = await deps.ask(forwardAuth, request);
+    const add = cookiesOf(answer, forwardAuth);
     if (answer.status >= 200 && answer.status < 300)
-      return { fields: changeFields(trusted, { set: copiedValues(forwardAuth, answer) }), answerChanges: { add } };
+      return { fields: admit(copiedValues(forwardAuth, answer)), answerChanges: { add } };
+    if (forwardAuth.traefik && !(answer.status === 401 && forwardAuth.signInUrl))
+      return await passOn(answer, request, forwardAuth);
     const own = refusalFor(answer, forwardAuth, login);
     return { ...(refused && own.refusal.status !== 302 ? refused : own), answerChanges: { add } };
   } catch (error) {
     return refusal(500, `the login could not be checked: ${messageOf(error)}`);
-  }
-}
-
-async function askInTime(
-  { ask }: LoginDeps,
-  auth: ForwardAuth,
-  { variables }: Login,
-  fields: Fields,
-): Promise<AuthAnswer> {
-  const late = new AbortController();
-  const limit = setTimeout(() => late.abort(), limits.authServerMs);
-  try {
-    return await ask(auth, authRequest(auth, variables, fields, late.signal));
   } finally {
     clearTimeout(limit);
   }
+}
+
+function cookiesOf({ fields }: AuthAnswer, { traefik }: ForwardAuth) {
+  return fields
+    .filter(([name, value]) => name === 'set-cookie' && (traefik?.cookies.includes(value.replace(/=.*/, '')) ?? true))
+    .map(([name, value]) => ({ name, value }));
+}
+
+/** Gives the client the server's own answer, such as a redirect or a page for the login. */
+async function passOn(
+  { status, fields, body }: AuthAnswer,
+  { usesTls, authority }: AuthRequest,
+  { traefik }: ForwardAuth,
+) {
+  const origin = traefik?.keepsLocation ? '' : `${usesTls ? 'https' : 'http'}://${authority}`;
+  const bytes = await body;
+  const passed = endToEnd(fields, fieldOf(fields, 'connection'))
+    .filter(([name]) => (bytes ? name !== 'content-length' : !name.startsWith('content-')))
+    .map(([name, value]) => [name, name === 'location' && /^\/(?!\/)/.test(value) ? origin + value : value] as const);
+  return refusal(status, bytes ?? 'a login is required', passed);
 }
 
 async function checkPassword({ basicLogins }: LoginDeps, auth: BasicAuth, { variables }: Login, fields: Fields) {

@@ -9,6 +9,8 @@ export function matchesPassword({ password, hash }: PasswordQuestion): boolean {
   const format = hashFormatOf(hash);
   if (format === undefined) return false;
   if (format === 'bcrypt') return compareSync(bytes.toString(), hash);
+  if (format === 'plain')
+    return timingSafeEqual(digest('sha256', Buffer.from(hash.slice('{PLAIN}'.length))), digest('sha256', bytes));
   if (format === 'sha1') return isEqual(hash, `{SHA}${digest('sha1', bytes).toString('base64')}`);
   const [, id = '', rounds = '5000', salt = '', sum = ''] = /^\$(\w+)\$(?:rounds=(\d+)\$)?(.*)\$(.*)$/.exec(hash) ?? [];
   if (format === 'md5-crypt') return isEqual(sum, md5Crypt(bytes, Buffer.from(salt), `$${id}$`));

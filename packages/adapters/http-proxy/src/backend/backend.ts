@@ -19,6 +19,10 @@ export class Backend {
     return this.#protocol;
   }
 
+  get hasEndpoints(): boolean {
+    return this.#list.length > 0;
+  }
+
   /** Requests in progress at removed endpoints continue. */
   set({ endpoints, protocol, isRestricted = false }: HttpBackend): void {
     const next = new Map<string, Endpoint>();

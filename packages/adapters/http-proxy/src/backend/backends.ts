@@ -31,6 +31,10 @@ export class Backends {
     return backend;
   }
 
+  hasEndpoints(port: ServicePort): boolean {
+    return this.at(port).hasEndpoints;
+  }
+
   /** Forgets the backends that the last routing had and this one lacks. Others may be set for a routing that is on its way. */
   keepRouted(routing: HttpRouting): void {
     const routed = routedPorts(routing);

@@ -22,7 +22,10 @@ export function isListenerSecret(feed: ObjectFeed, { user, verb, resource }: Att
   const { name, namespace, subresource } = resource;
   if (!reads.has(verb) || name === '' || namespace === '' || subresource !== '') return false;
   const kind = getOwn(kinds, resource.resource) ?? '';
-  return (kind === 'Secret' && isOfIngress(feed, { namespace, name })) || isOfGateway(feed, kind, { namespace, name });
+  const named = { namespace, name };
+  return (
+    (kind === 'Secret' && (isOfIngress(feed, named) || isOfTraefik(feed, named))) || isOfGateway(feed, kind, named)
+  );
 }
 
 const secretAnnotations = ['auth-secret', 'auth-tls-secret', 'proxy-ssl-secret'].map(
@@ -40,6 +43,27 @@ function isOfIngress(feed: ObjectFeed, { namespace, name }: SecretName): boolean
       annotated.includes(`${namespace}/${name}`)
     );
   });
+}
+
+interface TraefikObject extends ApiObject {
+  readonly spec?: {
+    readonly basicAuth?: { readonly secret?: unknown };
+    readonly defaultCertificate?: { readonly secretName?: unknown };
+  };
+}
+
+function isOfTraefik(feed: ObjectFeed, { namespace, name }: SecretName): boolean {
+  const specsOf = (resource: string) => {
+    const ref = { group: 'traefik.io', resource };
+    return feed
+      .cache(ref)
+      .list(`${resourcePrefix(ref)}${namespace}/`)
+      .map(({ object }) => (object as TraefikObject).spec);
+  };
+  return (
+    specsOf('middlewares').some((spec) => spec?.basicAuth?.secret === name) ||
+    specsOf('tlsstores').some((spec) => spec?.defaultCertificate?.secretName === name)
+  );
 }
 
 const group = 'gateway.networking.k8s.io';

@@ -1,6 +1,5 @@
 import { builtInManager, isBuiltInDefinition } from '@trireme/api-machinery';
 import { defaultGatewayClass, gatewayController, gatewayclasses } from '@trireme/gateway-api';
-import { gatewayDefinitions } from '@trireme/gateway-api/definitions';
 import { customresourcedefinitions, namespaces } from '@trireme/schema/resources';
 import type { CustomResourceDefinition } from '@trireme/schema/types/apiextensions/v1';
 import { createAction, updateAction } from '../actions.ts';
@@ -12,16 +11,19 @@ function atStart(key: string): Watch {
 }
 
 /**
- * Creates the missing CustomResourceDefinitions of the Gateway API when the controllers start. It updates those that an older
+ * Creates the missing CustomResourceDefinitions when the controllers start. It updates those that an older
  * Trireme has created. Definitions of users stay unchanged, and deleted ones return only at the next start.
  */
-export function createGatewayDefinitionsController(): Controller {
+export function createDefinitionsController(
+  name: string,
+  definitions: readonly CustomResourceDefinition[],
+): Controller {
   return {
-    name: 'gateway-definitions',
+    name,
     reads: [customresourcedefinitions],
     watches: [atStart('definitions')],
     reconcile(_, view) {
-      const actions = gatewayDefinitions.flatMap((wanted) => {
+      const actions = definitions.flatMap((wanted) => {
         const present = view.get(customresourcedefinitions, wanted.metadata.name);
         if (!present) return [createAction(customresourcedefinitions, wanted, { applyAs: builtInManager })];
         return isOutdated(present, wanted) ? [updateAction(customresourcedefinitions, updated(present, wanted))] : [];

@@ -15,12 +15,13 @@ import {
   routeResources,
   routeStatus,
 } from '@trireme/gateway-api';
+import { gatewayDefinitions } from '@trireme/gateway-api/definitions';
 import type { ApiObject, ResourceRef } from '@trireme/schema';
 import { services } from '@trireme/schema/resources';
 import type { Service } from '@trireme/schema/types/core/v1';
 import { updateStatusAction } from '../actions.ts';
 import { type Controller, nothing, type View, type Watch, watchFacts, watchSelf } from '../controller.ts';
-import { createDefaultGatewayClassController, createGatewayDefinitionsController } from './definitions.ts';
+import { createDefaultGatewayClassController, createDefinitionsController } from './definitions.ts';
 import { createGatewayServiceController } from './own-services.ts';
 import {
   allOf,
@@ -39,7 +40,7 @@ export function createGatewayControllers(serviceType: OwnServiceType): readonly 
     [watchListeners, watchRoutes, watchCertificates, watchPlacement].flatMap((watch) => watch(allOf(ref)));
   const policies = allOf(backendtlspolicies);
   return [
-    createGatewayDefinitionsController(),
+    createDefinitionsController('gateway-definitions', gatewayDefinitions),
     createDefaultGatewayClassController(),
     createGatewayServiceController(serviceType),
     statusController('gateway-class', gatewayclasses, [], (_, found, nowIso) =>

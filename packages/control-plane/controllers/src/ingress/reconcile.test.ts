@@ -52,7 +52,12 @@ describe('an Ingress', () => {
   });
 
   it('of another class is left alone', () => {
-    expect(reconcile('default/web', ingress('nginx'), balancer('10.0.0.2')).actions).toEqual([]);
+    const foreign = {
+      ...triremeIngressClass,
+      metadata: { name: 'nginx' },
+      spec: { controller: 'k8s.io/ingress-nginx' },
+    };
+    expect(reconcile('default/web', ingress('nginx'), foreign, balancer('10.0.0.2')).actions).toEqual([]);
   });
 });
 

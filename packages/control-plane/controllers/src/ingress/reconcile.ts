@@ -8,10 +8,11 @@ import {
   ingressProblems,
   isOurs,
   neighboursOf,
+  traefikResources,
   triremeIngressClass,
 } from '@trireme/http-routing';
 import { endpointslices, ingressclasses, ingresses, namespaces, secrets, services } from '@trireme/schema/resources';
-import type { Service } from '@trireme/schema/types/core/v1';
+import type { Secret, Service } from '@trireme/schema/types/core/v1';
 import type { Ingress } from '@trireme/schema/types/networking/v1';
 import { createAction, deleteAction, eventAction, updateStatusAction } from '../actions.ts';
 import { type Controller, nothing, type Plan, type View, watchOf, watchSelf } from '../controller.ts';
@@ -53,7 +54,8 @@ export function createIngressController(serves: 'on' | 'off' = 'on'): Controller
   }) => metadata.name === httpService.name && metadata.namespace === httpService.namespace;
   return {
     name: 'ingress',
-    reads: [ingresses, ingressclasses, services, secrets, endpointslices, namespaces],
+    reads: [ingresses, ingressclasses, services, secrets, endpointslices, namespaces, ...traefikResources],
+    optionalReads: traefikResources,
     watches: [
       watchSelf(ingresses),
       // An Ingress can take a path from another one of its host, or close that host.
@@ -70,9 +72,15 @@ export function createIngressController(serves: 'on' | 'off' = 'on'): Controller
           ? [serviceKey, ...keysOf(view.list(ingresses))]
           : keysOf(view.list(ingresses).filter((each) => usesService(each, service, view))),
       ),
-      watchOf(secrets, ({ metadata }, view) =>
-        keysOf(view.list(ingresses, metadata.namespace).filter((each) => usesSecret(each, metadata.name))),
-      ),
+      watchOf(secrets, (secret, view) => {
+        // Only a Middleware can lead to the Secret of another namespace.
+        const { namespace } = secret.metadata;
+        const isShared = traefikResources.some((ref) => view.list(ref, namespace).length > 0);
+        return keysOf(
+          view.list(ingresses, isShared ? undefined : namespace).filter((each) => usesSecret(each, secret, view)),
+        );
+      }),
+      ...traefikResources.map((ref) => watchOf(ref, (_, view) => keysOf(view.list(ingresses)))),
       watchOf(endpointslices, ({ metadata }) =>
         metadata.labels?.['kubernetes.io/service-name'] === httpService.name ? [serviceKey] : [],
       ),
@@ -86,14 +94,15 @@ export function createIngressController(serves: 'on' | 'off' = 'on'): Controller
 
 const keysOf = (found: readonly Ingress[]): readonly string[] => found.map(objectKey);
 
-function usesSecret(ingress: Ingress, name: string): boolean {
-  const { metadata, spec } = ingress;
-  if (spec.tls?.some(({ secretName }) => secretName === name)) return true;
-  return dependenciesOf(ingress).includes(`${secrets.resource} ${metadata.namespace}/${name}`);
+function usesSecret(ingress: Ingress, secret: Secret, view: View): boolean {
+  const { name, namespace } = secret.metadata;
+  if (ingress.metadata.namespace === namespace && ingress.spec.tls?.some(({ secretName }) => secretName === name))
+    return true;
+  return dependenciesOf(ingress, view).includes(`${secrets.resource} ${objectKey(secret)}`);
 }
 
 function usesService(ingress: Ingress, service: Service, view: View): boolean {
-  if (dependenciesOf(ingress).includes(`${services.resource} ${objectKey(service)}`)) return true;
+  if (dependenciesOf(ingress, view).includes(`${services.resource} ${objectKey(service)}`)) return true;
   const { metadata, spec } = ingress;
   const { defaultBackend, rules = [] } = spec;
   const backends = rules.flatMap(({ http }) => (http?.paths ?? []).map(({ backend }) => backend));
@@ -116,7 +125,9 @@ function reportProblems(ingress: Ingress, view: View): Plan {
 function reconcileIngress(key: string, view: View): Plan {
   const { name, namespace } = splitObjectKey(key);
   const ingress = view.get(ingresses, name, namespace);
-  if (!ingress || ingress.metadata.deletionTimestamp || !isOurs(ingress, view)) return nothing;
+  if (!ingress || ingress.metadata.deletionTimestamp) return nothing;
+  if (!isOurs(ingress, view))
+    return ingress.status?.loadBalancer?.ingress?.length ? nothing : reportProblems(ingress, view);
   const balancer = view.get(services, httpService.name, httpService.namespace)?.status?.loadBalancer?.ingress ?? [];
   const addresses = balancer.map(({ ip, hostname }) => (ip ? { ip } : { hostname }));
   const isCurrent = equalJson(ingress.status?.loadBalancer?.ingress ?? [], addresses);

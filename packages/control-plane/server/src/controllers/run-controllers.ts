@@ -112,7 +112,7 @@ export async function runControllers(options: ControllersOptions): Promise<void>
       serviceCidr,
       disabled: disabledLoops(options),
       cloud: await loadCloud(cloudProvider),
-      ingress,
+      ingress: ingress ?? 'on',
       loadBalancerAddresses:
         loadBalancer === 'nodes' || loadBalancer === 'off' ? loadBalancer : loadBalancer?.split(','),
       scheduler,

@@ -4,10 +4,12 @@ import {
   classNameOf,
   type IngressProblem,
   ingressProblems,
+  ingressRemedies,
   isOurs,
   type RoutingView,
   servicePortKey,
   servicePortOf,
+  traefikResources,
   triremeIngressClass,
 } from '@trireme/http-routing';
 import type { ApiObject, ResourceRef } from '@trireme/schema';
@@ -21,7 +23,7 @@ import { followName, type Inquiry } from '../inquiry.ts';
 import { missingKey, missingObject } from '../missing.ts';
 import { accessTo } from '../network/policies.ts';
 import { withoutDataPath } from '../network/simulated-network.ts';
-import { collect, get, list, type Reading } from '../reads.ts';
+import { collect, get, hintedNames, list, type Reading } from '../reads.ts';
 import { kubectl, kubectlOn, listed, listedNames, present } from '../wording.ts';
 import { closedByPolicies } from './ingress-policies.ts';
 
@@ -33,7 +35,7 @@ export function* explainIngress(ingress: Ingress, inquiry: Inquiry): Reading<Fin
   if (refusals.length > 0) {
     return failing(ingress, 'ProtectionUnavailable', 'is not served, because it would lack its protection', {
       details: refusals,
-      next: 'Correct the annotation or the object that it names. If Trireme cannot provide the protection, install its controller and name that class in spec.ingressClassName.',
+      next: ingressRemedies.ProtectionUnavailable,
     });
   }
   const ignored = messagesOf('SettingIgnored');
@@ -53,6 +55,12 @@ export function* explainIngress(ingress: Ingress, inquiry: Inquiry): Reading<Fin
 /** The values of Secrets are not read, so they all look empty here. The controller has read them, and warns of the wrong ones. */
 function confirmed(ingress: Ingress, problems: readonly IngressProblem[]): Reading<readonly IngressProblem[]> {
   return collect(problems, function* (problem) {
+    // The same holds for the objects of Traefik, if the user may not read them.
+    const missed = traefikResources.find(({ kind }) => problem.message.includes(`but ${kind} "`));
+    if (missed && !(yield* list(missed))) {
+      const warning = yield* lastWarning(ingress);
+      return warning?.reason === problem.reason && warning.message ? [{ ...problem, message: warning.message }] : [];
+    }
     const [about, namespace, name] = /secret "([^"/]+)\/([^"]+)" has no/.exec(problem.message) ?? [];
     const secret = name ? yield* get(secrets, name, namespace) : undefined;
     if (!about || typeof secret !== 'object') return [problem];
@@ -73,19 +81,32 @@ function* evaluate<R>(decide: (view: RoutingView) => R): Reading<R> {
   };
   const view: RoutingView = {
     get: <T extends ApiObject>(ref: ResourceRef<T>, name: string, namespace?: string) =>
-      read(`${ref.resource}/${namespace}/${name}`, get(ref, name, namespace)) as T | undefined,
+      read(
+        `${ref.resource}/${namespace}/${name}`,
+        ref.resource === ingressclasses.resource ? classNamed(name) : get(ref, name, namespace),
+      ) as T | undefined,
     list: <T extends ApiObject>(ref: ResourceRef<T>, namespace?: string) =>
-      (read(`${ref.resource}/${namespace}`, list(ref, { namespace })) ?? []) as readonly T[],
+      (read(`${ref.resource}/${namespace}`, listIfAny(ref, namespace)) ?? []) as readonly T[],
   };
-  // A user who may not read classes still knows the built-in one by its name.
-  const own = `${ingressclasses.resource}/undefined/${triremeIngressClass.metadata.name}`;
   for (;;) {
     const result = decide(view);
     if (missed.size === 0) return result;
-    for (const [key, reading] of missed)
-      known.set(key, (yield* reading) ?? (key === own ? triremeIngressClass : undefined));
+    for (const [key, reading] of missed) known.set(key, yield* reading);
     missed.clear();
   }
+}
+
+/** A user who may not read classes still knows the built-in one by its name. Any other class may have another controller. */
+function* classNamed(name: string): Reading<unknown> {
+  const assumed =
+    name === triremeIngressClass.metadata.name ? triremeIngressClass : { ...triremeIngressClass, spec: {} };
+  return (yield* get(ingressclasses, name)) ?? assumed;
+}
+
+/** Many clusters lack the kinds of Traefik, which is no failure to report. */
+function* listIfAny(ref: ResourceRef<ApiObject>, namespace: string | undefined): Reading<unknown> {
+  const isOptional = traefikResources.some(({ group }) => group === ref.group);
+  return isOptional && (yield* hintedNames(ref, { namespace })).length === 0 ? [] : yield* list(ref, { namespace });
 }
 
 function* explainRoutes(ingress: Ingress, inquiry: Inquiry): Reading<Finding> {
@@ -99,14 +120,15 @@ function* explainRoutes(ingress: Ingress, inquiry: Inquiry): Reading<Finding> {
     backends.flatMap((backend) => backend?.service ?? []),
     ({ name }) => name,
   );
+  const isServed = yield* evaluate((view) => isOurs(ingress, view));
   const causes = [
-    ...(ingressClassName && addresses.length === 0 ? yield* missingClass(ingress, ingressClassName) : []),
+    ...(ingressClassName && !isServed && addresses.length === 0 ? yield* missingClass(ingress, ingressClassName) : []),
     ...(yield* collect(byService, ([name, uses]) => serviceProblems(ingress, name, uses, inquiry))),
     ...(yield* missingCertificates(ingress)),
     ...(yield* collect(yield* evaluate((view) => servedPorts(ingress, backends, view)), ([service, port]) =>
       closedByPolicies(service, port),
     )),
-    ...(yield* collect((yield* evaluate((view) => isOurs(ingress, view))) ? [] : byService.keys(), function* (name) {
+    ...(yield* collect(isServed ? [] : byService.keys(), function* (name) {
       const service = yield* get(services, name, ingress.metadata.namespace);
       return typeof service === 'object' ? (yield* accessTo(service)).causes : [];
     })),
@@ -114,7 +136,7 @@ function* explainRoutes(ingress: Ingress, inquiry: Inquiry): Reading<Finding> {
   if (causes.length > 0)
     return waiting(ingress, 'RoutesAffected', 'depends on objects that are not in order', { causes });
   if (addresses.length > 0) return ok(ingress, 'Ready', `is served at ${listed(addresses)}`);
-  const simulated = (yield* evaluate((view) => isOurs(ingress, view))) && (yield* withoutDataPath(ingress));
+  const simulated = isServed && (yield* withoutDataPath(ingress));
   return (
     simulated ||
     waiting(ingress, 'NoAddress', 'has no address', {

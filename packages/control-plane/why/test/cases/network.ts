@@ -32,7 +32,7 @@ export const networkCases: Readonly<Record<string, Case>> = {
     state: 'waiting',
   },
   'wrong ingress': {
-    objects: [service({ ports: [{ port: 81 }] }), ingress({ ingressClassName: 'nginx', tls: [{ secretName: 'tls' }] })],
+    objects: [service({ ports: [{ port: 81 }] }), ingress({ ingressClassName: 'kong', tls: [{ secretName: 'tls' }] })],
     chain: 'RoutesAffected > NotFound + PortNotFound + NotFound',
     says: 'existing classes: trireme',
   },

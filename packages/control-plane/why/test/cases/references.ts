@@ -116,9 +116,9 @@ export const referenceCases: Readonly<Record<string, Case>> = {
     state: 'waiting',
   },
   'class by annotation': {
-    objects: [pod(), service(), classless({ 'kubernetes.io/ingress.class': 'nginx' })],
+    objects: [pod(), service(), classless({ 'kubernetes.io/ingress.class': 'kong' })],
     chain: 'RoutesAffected > NotFound',
-    says: 'ingressclass/nginx does not exist',
+    says: 'ingressclass/kong does not exist',
   },
   'backend of another namespace': {
     objects: [ingress(atHost('far.test', 'kubernetes'))],

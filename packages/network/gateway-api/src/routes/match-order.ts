@@ -4,7 +4,7 @@ import type { GRPCRouteMatch } from '../kinds/routes.ts';
 /** The precedence of a match. Ranks are compared number by number, and the greater rank wins. */
 export type Rank = readonly [kind: number, length: number, method: number, headers: number, query: number];
 
-const kinds = { call: 4, exact: 3, regex: 2, prefix: 1, any: 0 } as const;
+const kinds = { call: 4, exact: 3, regex: 2, prefix: 1, start: 1, any: 0 } as const;
 
 /** Sorts the greatest rank first. */
 export function byRank(a: Rank, b: Rank): number {

@@ -24,7 +24,7 @@ const retryMs = 10_000;
  */
 async function whenServed(
   refs: readonly ResourceRef<ApiObject>[],
-  { discovery, time }: { readonly discovery: Discovery; readonly time: Time },
+  { discovery, time }: { readonly discovery: Pick<Discovery, 'read'>; readonly time: Time },
   signal: CancelSignal,
   onAbsent: () => void,
 ): Promise<boolean> {
@@ -43,6 +43,18 @@ async function whenServed(
   return false;
 }
 
+/** One read serves all resources that are awaited at about the same time. */
+function sharingReads(discovery: Discovery, time: Time): Pick<Discovery, 'read'> {
+  let last: { readonly atMs: number; readonly answer: ReturnType<Discovery['read']> } | undefined;
+  return {
+    read(signal) {
+      const atMs = time.monotonic();
+      if (!last || atMs - last.atMs > retryMs / 10) last = { atMs, answer: discovery.read(signal) };
+      return last.answer;
+    },
+  };
+}
+
 export interface HttpHostDeps extends DataPathKeeperDeps, PolicyFilterDeps {
   readonly client: ApiClient;
   readonly informers: InformerFactory;
@@ -53,6 +65,8 @@ export interface HttpHostOptions {
   readonly nodeName: string;
   /** A source is used once the API server serves its resources. */
   readonly sources: readonly RoutingSource[];
+  /** CIDRs of proxies in front. */
+  readonly trustedRanges?: readonly string[] | undefined;
 }
 
 /** Keeps the HTTP data path of a node up to date. */
@@ -67,9 +81,9 @@ const resyncMs = 300_000;
 /** The first routing waits at most this long for objects that the server does not send. */
 const firstReadMs = 30_000;
 
-export function createHttpHost(deps: HttpHostDeps, { nodeName, sources }: HttpHostOptions): HttpHost {
+export function createHttpHost(deps: HttpHostDeps, { nodeName, sources, trustedRanges }: HttpHostOptions): HttpHost {
   const { informers, time } = deps;
-  const discovery = createDiscovery(deps.client);
+  const discovery = sharingReads(createDiscovery(deps.client), time);
   const stopped = new AbortController();
   const active = new Set<RoutingSource>();
   const unsubscribers: (() => void)[] = [];
@@ -100,7 +114,7 @@ export function createHttpHost(deps: HttpHostDeps, { nodeName, sources }: HttpHo
     if (!isRoutingDue && !isResync) return dataPath.keepBackends(hasChanged);
     isRoutingDue = false;
     const routings = sources.filter((source) => active.has(source)).map((source) => source.route(view));
-    const next = withClusterRanges(mergeRoutings(routings), view);
+    const next = withClusterRanges({ ...mergeRoutings(routings), ...(trustedRanges && { trustedRanges }) }, view);
     certificates.forgetUnused();
     if (needsAllObjects && (unread.size > 0 || !certificates.areFetched())) return;
     needsAllObjects = false;

@@ -1,5 +1,6 @@
 import type { HTTPIngressPath, Ingress } from '@trireme/schema/types/networking/v1';
 import { canonicalRulePath } from '../canonical-path.ts';
+import { escapePath } from '../compile-rule.ts';
 import { areAffordable, isPattern } from '../route-patterns.ts';
 import type { HttpFilter, PathMatch } from '../routing.ts';
 import type { IngressSettings } from './ingress-annotations.ts';
@@ -33,6 +34,11 @@ export function pathMatch(
   if (pathType === 'Exact') return { type: 'exact', path };
   if (!asRegex) return { type: 'prefix', path: path || '/' };
   return hasAffordablePaths(ingress) && [regexOf(path), path].every(isPattern) ? regexMatch(path) : undefined;
+}
+
+/** Traefik compares a prefix by characters, so its protection of '/admin' covers '/admin.php'. */
+export function asForTraefik(match: PathMatch): PathMatch {
+  return match.type === 'prefix' && !match.path.endsWith('/') ? { type: 'start', path: match.path } : match;
 }
 
 /** As in ingress-nginx, case does not matter and the expression need not match the end of the path. */
@@ -82,17 +88,7 @@ export function precedenceOf(path: HTTPIngressPath): number {
 /** As in nginx, a target that is a URL redirects. */
 export function rewrites(match: PathMatch, { rewriteTarget }: IngressSettings): readonly HttpFilter[] {
   if (rewriteTarget === undefined || (match.type === 'prefix' && match.path === rewriteTarget)) return [];
-  const [, scheme, host, port, rest] = /^(https?):\/\/([\w.-]+)(?::(\d+))?([/?$].*)?$/.exec(rewriteTarget) ?? [];
-  if (!scheme) return [{ type: 'rewrite', path: { type: 'groups', path: rewriteTarget } }];
-  const path = { type: 'groups', path: rest ?? '/' } as const;
-  return [
-    {
-      type: 'redirect',
-      status: 302,
-      scheme: scheme === 'http' ? 'http' : 'https',
-      host,
-      port: port ? Number(port) : undefined,
-      path,
-    },
-  ];
+  const target = escapePath(rewriteTarget);
+  if (!/^(https?:\/\/|\$\{?scheme)/.test(target)) return [{ type: 'rewrite-to', target }];
+  return [{ type: 'redirect-to', status: 302, url: target.replace(/^https?:\/\/[\w.:-]+$/, '$&/'), keepsQuery: true }];
 }

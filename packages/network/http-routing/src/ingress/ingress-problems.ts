@@ -2,21 +2,30 @@ import { objectKey } from '@trireme/api-machinery';
 import type { ApiObject, ResourceRef } from '@trireme/schema';
 import { ingressclasses, ingresses, secrets } from '@trireme/schema/resources';
 import type { Ingress, IngressTLS } from '@trireme/schema/types/networking/v1';
+import { ignoredText } from '../annotation-table.ts';
 import type { RoutingView } from '../routing-source.ts';
 import { ingressSettings } from './ingress-annotations.ts';
 import { hostsOf } from './ingress-routing.ts';
-import { classNameOf, isOurs } from './our-class.ts';
-import { type IngressProblem, oldestFirst, planIngresses } from './plan-ingresses.ts';
+import { classNameOf, isOurs, unservedClass } from './our-class.ts';
+import { oldestFirst, planIngresses } from './plan-ingresses.ts';
+import type { IngressProblem } from './problem.ts';
 import { keyPairOf } from './secret-text.ts';
+import { defaultCertificate } from './traefik/default-certificate.ts';
 
 /**
  * Everything that an Ingress asks for and does not get, refusals first. Empty for the Ingresses of other controllers. `view` need
- * not have the Ingress yet.
+ * not have the Ingress yet. It needs the IngressClass trireme, Services, Secrets, and the objects of `traefikResources`.
  */
 export function ingressProblems(ingress: Ingress, view: RoutingView): readonly IngressProblem[] {
-  if (!isOurs(ingress, view)) return [];
+  if (!isOurs(ingress, view)) {
+    const cause = unservedClass(ingress, view);
+    const message = `Trireme does not serve this Ingress: ${cause}; install a controller for it, or use the class trireme if all clients of the nodes may reach it`;
+    return cause ? [{ reason: 'ClassNotServed', message }] : [];
+  }
   const others = neighboursOf(ingress, view);
-  const planned = planIngresses([ingress, ...others], view).filter((each) => each.ingress === ingress);
+  const planned = Object.values(planIngresses([ingress, ...others], view))
+    .flat()
+    .filter((each) => each.ingress === ingress);
   const all = [
     ...planned.flatMap(({ problems }) => problems),
     ...settingProblems(ingress, view),
@@ -44,11 +53,12 @@ export function neighboursOf(ingress: Ingress, view: RoutingView): readonly Ingr
     );
 }
 
-/** The Secrets and Services that the annotations of an Ingress name, whether they exist or not: 'secrets default/users'. */
-export function dependenciesOf(ingress: Ingress): readonly string[] {
+/** The Secrets and Services that the annotations and Middlewares of an Ingress name, whether they exist or not: 'secrets default/users'. */
+export function dependenciesOf(ingress: Ingress, view: RoutingView): readonly string[] {
   const named: string[] = [];
   if (!ingress.metadata.annotations) return named;
   ingressSettings(ingress, {
+    list: (ref, namespace) => view.list(ref, namespace),
     get<T extends ApiObject>({ resource }: ResourceRef<T>, name: string, namespace?: string): undefined {
       named.push(`${resource} ${namespace}/${name}`);
     },
@@ -65,12 +75,9 @@ function allHostsOf({ spec: { rules = [], tls = [], defaultBackend } }: Ingress)
 }
 
 function settingProblems(ingress: Ingress, view: RoutingView): readonly IngressProblem[] {
-  const { unmet, rewriteTarget } = ingressSettings(ingress, view);
-  const ignored = unmet
-    .filter(({ type }) => type === 'ignored')
-    .map(({ key, cause }) => `annotation "${key}"${cause ? `: ${cause}` : ' has no effect'}`);
-  const [variable] = /\$[a-z_{][\w}]*/i.exec(rewriteTarget ?? '') ?? [];
-  if (variable) ignored.push(`the variable ${variable} in rewrite-target is not replaced; only $1 to $9 are`);
+  const ignored = ingressSettings(ingress, view)
+    .unmet.filter(({ type }) => type === 'ignored')
+    .map(ignoredText);
   const className = classNameOf(ingress) ?? '';
   if (view.get(ingressclasses, className)?.spec.parameters)
     ignored.push(`the parameters of IngressClass "${className}" have no effect`);
@@ -85,14 +92,15 @@ function certificateProblems(
 ): readonly IngressProblem[] {
   const { namespace = '' } = ingress.metadata;
   const hosts = hostsOf(tls, ingress);
-  const fallback = 'clients get a self-signed certificate';
+  const hasDefault = defaultCertificate(view) !== undefined;
+  const fallback = `clients get ${hasDefault ? 'the default' : 'a self-signed'} certificate`;
   const givers = others.flatMap((other) =>
     (other.spec.tls ?? [])
       .filter((each) => each.secretName && hostsOf(each, other).some((host) => host !== '' && hosts.includes(host)))
       .map(({ secretName = '' }) => ({ other, secret: view.get(secrets, secretName, other.metadata.namespace) })),
   );
   if (!tls.secretName) {
-    return givers.length > 0
+    return givers.length > 0 || hasDefault
       ? []
       : [{ reason: 'CertificateNotFound', message: `spec.tls names no secret; ${fallback}` }];
   }

@@ -7,6 +7,7 @@ import { compileRule } from '../compile-rule.ts';
 import { createHostTable } from '../host-table.ts';
 import type { RoutingView } from '../routing-source.ts';
 import { servicePortKey } from '../service-port.ts';
+import { type RequestVariables, withVariables } from '../variables.ts';
 import { ingressProblems } from './ingress-problems.ts';
 import { ingressSource } from './ingress-routing.ts';
 import { triremeIngressClass } from './our-class.ts';
@@ -49,7 +50,8 @@ function answerTo(url: string, objects: readonly ApiObject[]): string | number {
   if (!rule) return 404;
   const changed = rule.rule.filters?.map((filter) => {
     if (filter.type === 'redirect') return `redirect to ${filter.scheme}`;
-    return filter.type === 'rewrite' && filter.path ? rule.changePath(pathname, filter.path) : '';
+    const variables = { groups: () => rule.groupsOf(pathname) } as RequestVariables;
+    return filter.type === 'rewrite-to' ? withVariables(filter.target, variables) : '';
   });
   if (changed?.[0]?.startsWith('redirect')) return changed[0];
   const destination = chooseDestination(rule.rule.destinations, 0);
@@ -161,6 +163,52 @@ const withPlugin: Service = {
 const canary = { ...nginx('canary', 'true'), ...nginx('canary-weight', '0') };
 const filter = nginx('whitelist-source-range', '10.0.0.0/8');
 const challenge = '/.well-known/acme-challenge/token';
+
+const classOf = (name: string, controller: string): IngressClass => ({
+  ...triremeIngressClass,
+  metadata: { name },
+  spec: { controller },
+});
+const traefik = (name: string, value: string) => ({ [`traefik.ingress.kubernetes.io/${name}`]: value });
+const forTraefik = (annotations = {}, to = 'web'): Ingress =>
+  ingress('z', { ingressClassName: 'traefik', rules: [host('a.example', path('/', to))] }, annotations);
+const ofTraefik = (kind: string, spec: object, namespace = 'default', name = 'default') => ({
+  apiVersion: 'traefik.io/v1alpha1',
+  kind,
+  metadata: { name, namespace },
+  spec,
+});
+
+describe('in place of Traefik', () => {
+  it('serves an entry point that the class declares, and nothing without that class', () => {
+    const view = viewOf([forTraefik(traefik('router.entrypoints', 'lan'))]);
+    const routeWith = (own: object | undefined) =>
+      ingressSource.route({ ...view, get: (ref, name) => (name === 'trireme' ? (own as never) : view.get(ref, name)) });
+    const metadata = { name: 'trireme', annotations: { 'trireme.dev/entry-points': 'a=web, lan=websecure' } };
+    expect(routeWith({ ...triremeIngressClass, metadata }).listeners[1]?.hosts[0]?.rules).toMatchObject([
+      { destinations: [{ backend: { service: 'web' } }] },
+    ]);
+    expect(routeWith(undefined).listeners).toEqual([]);
+  });
+
+  const transport = traefik('service.serverstransport', 'default-default@kubernetescrd');
+  it.each([
+    [{}, {}, { destinations: [{ tls: { name: 'own.default.svc' } }] }],
+    [traefik('service.serversscheme', 'h2c'), {}, { destinations: [{ protocol: 'h2c' }] }],
+    [traefik('service.sticky.cookie.name', 'id'), {}, { affinity: { name: 'id' } }],
+    [transport, { insecureSkipVerify: true }, { destinations: [{ tls: { verify: undefined } }] }],
+    [transport, { serverName: 'b' }, { destinations: [{ tls: { name: 'b', verify: { ca: undefined } } }] }],
+    [transport, { rootCAsSecrets: ['ca'] }, { isRefusal: true }],
+  ])('follows a Service with %j and the transport %j', (annotations, spec, rule) => {
+    const own = {
+      ...service('own'),
+      metadata: { name: 'own', annotations },
+      spec: { ports: [{ name: 'https', port: 80 }] },
+    };
+    const view = viewOf([own, ofTraefik('ServersTransport', spec), forTraefik({}, 'own')]);
+    expect(ingressSource.route(view).listeners[0]?.hosts[0]?.rules).toMatchObject([rule]);
+  });
+});
 
 // Ingresses are older in the order of their names.
 describe('an Ingress beside others', () => {
@@ -281,10 +329,49 @@ describe('the problems of an Ingress', () => {
       [],
       ['ProtectionUnavailable', 'SettingIgnored'],
     ],
-    ['a guard of another class', ingress('z', { ingressClassName: 'nginx', defaultBackend: toOther }, login), [], []],
+    [
+      'a guard of another class',
+      ingress('z', { ingressClassName: 'nginx', defaultBackend: toOther }, login),
+      [classOf('nginx', 'a.test/b')],
+      [],
+    ],
+    [
+      'the class nginx',
+      ingress('z', { ingressClassName: 'nginx', defaultBackend: toOther }, login),
+      [],
+      ['ProtectionUnavailable'],
+    ],
+    ['an unknown class', ingress('z', { ingressClassName: 'kong' }), [], ['ClassNotServed']],
+    ['no class', ingress('z', { ingressClassName: undefined }), [], ['ClassNotServed']],
+    [
+      'Traefik under another name',
+      forTraefik(),
+      [classOf('edge', 'traefik.io/ingress-controller')],
+      ['ClassNotServed'],
+    ],
+    [
+      'default TLS options with client certificates',
+      forTraefik(),
+      [ofTraefik('TLSOption', { clientAuth: { secretNames: ['ca'] } })],
+      ['ProtectionUnavailable'],
+    ],
+    ['default TLS options that are met', forTraefik(), [ofTraefik('TLSOption', { minVersion: 'VersionTLS12' })], []],
+    [
+      'an ambiguous Middleware',
+      forTraefik(traefik('router.middlewares', 'a-b-c@kubernetescrd')),
+      [ofTraefik('Middleware', { headers: {} }, 'a', 'b-c'), ofTraefik('Middleware', { headers: {} }, 'a-b', 'c')],
+      ['ProtectionUnavailable'],
+    ],
+    [
+      'a default certificate',
+      tls('z'),
+      [ofTraefik('TLSStore', { defaultCertificate: { secretName: 's' } }), secret('s', pair('s'))],
+      [],
+    ],
+    ['a malformed item', at('z', '/', nginx('whitelist-source-range', '10.0.0.1, x')), [], ['SettingIgnored']],
     ['a guard of its host', at('z', '/'), [at('a', '/x', nginx('server-snippet', 'deny'))], ['ProtectionUnavailable']],
     ['a switch that is neither on nor off', at('z', '/', nginx('use-regex', 'yes')), [], ['SettingIgnored']],
-    ['a variable', at('z', '/', nginx('rewrite-target', '/$host')), [], ['SettingIgnored']],
+    ['a variable', at('z', '/', nginx('rewrite-target', '/$cookie_a')), [], ['SettingIgnored']],
     ['a canary', at('z', '/', canary), [at('a', '/')], []],
     ['a canary without a main path', at('z', '/x', canary), [at('a', '/')], ['CanaryIgnored']],
     ['a second canary', at('z', '/', canary), [at('a', '/'), at('b', '/', canary)], ['CanaryIgnored']],
@@ -311,7 +398,8 @@ describe('the problems of an Ingress', () => {
     ],
     ['a malformed size', at('z', '/', nginx('proxy-body-size', '50Mi')), [], ['SettingIgnored']],
     ...[
-      nginx('whitelist-source-range', '10.0.0.0/8, 10.0.0.0/33'),
+      nginx('whitelist-source-range', '10.0.0.0/33'),
+      nginx('denylist-source-range', '10.0.0.0/8, 10.0.0.0/33'),
       nginx('denylist-source-range', ','),
       nginx('auth-type', 'digest'),
       { ...login, ...nginx('auth-secret', 'missing') },

@@ -7,6 +7,8 @@ import { hostRules } from './ingress-rules.ts';
 import { isOurs } from './our-class.ts';
 import { oldestFirst, type PlannedPath, planIngresses } from './plan-ingresses.ts';
 import { keyPairOf } from './secret-text.ts';
+import { defaultCertificate } from './traefik/default-certificate.ts';
+import { traefikResources } from './traefik/kinds.ts';
 
 type PathsByHost = ReadonlyMap<string, readonly PlannedPath[]>;
 
@@ -16,18 +18,25 @@ type PathsByHost = ReadonlyMap<string, readonly PlannedPath[]>;
  */
 export const ingressSource: RoutingSource = {
   reads: [ingresses, ingressclasses, services],
+  optionalReads: traefikResources,
   route(view): HttpRouting {
     const ours = view
       .list(ingresses)
       .filter((ingress) => isOurs(ingress, view))
       .sort(oldestFirst);
     if (ours.length === 0) return { listeners: [] };
-    // A canary leaves its host to other rules.
-    const planned = planIngresses(ours, view).filter(({ match, settings }) => match || !settings.isCanary);
-    const paths = Map.groupBy(planned, ({ host }) => host);
-    return { listeners: [plainListener(ours, paths), tlsListener(ours, paths, view)] };
+    const { http, https } = planIngresses(ours, view);
+    return { listeners: [plainListener(ours, byHost(http)), tlsListener(ours, byHost(https), view)] };
   },
 };
+
+/** A canary leaves its host to other rules. */
+function byHost(planned: readonly PlannedPath[]): PathsByHost {
+  return Map.groupBy(
+    planned.filter(({ match, settings }) => match || !settings.isCanary),
+    ({ host }) => host,
+  );
+}
 
 /** The host of a request decides about the redirect, whichever Ingress has TLS for it and whichever rule matches it. */
 function plainListener(ours: readonly Ingress[], paths: PathsByHost): HttpListener {
@@ -46,7 +55,11 @@ function tlsListener(ours: readonly Ingress[], paths: PathsByHost, view: Routing
   const certificates = ours.flatMap((ingress) =>
     (ingress.spec.tls ?? []).flatMap((tls) => certificatesOf(tls, ingress, view)),
   );
-  return { port: 443, hosts, certificates: [...certificates, { host: { type: 'any' }, pair: undefined }] };
+  return {
+    port: 443,
+    hosts,
+    certificates: [...certificates, { host: { type: 'any' }, pair: defaultCertificate(view) }],
+  };
 }
 
 /** Without hosts, the certificate is for all hosts of the Ingress. */

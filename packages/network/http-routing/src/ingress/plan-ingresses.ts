@@ -1,35 +1,20 @@
 import { objectKey } from '@trireme/api-machinery';
 import { equalJson } from '@trireme/base';
-import { services } from '@trireme/schema/resources';
 import type { HTTPIngressPath, Ingress, IngressBackend } from '@trireme/schema/types/networking/v1';
 import type { AccessPolicy } from '../access-policy.ts';
-import { guardsIn, guardText, unmetAnnotations } from '../annotation-table.ts';
-import { needsTls } from '../http-backend.ts';
+import { guardText } from '../annotation-table.ts';
+import { acmePath, isChallengePath } from '../challenge-path.ts';
 import { expectedPattern } from '../route-patterns.ts';
-import type { BackendTls, Destination, HttpFilter, PathMatch } from '../routing.ts';
+import type { HttpFilter, PathMatch } from '../routing.ts';
 import type { RoutingView } from '../routing-source.ts';
 import { type IngressSettings, ingressSettings } from './ingress-annotations.ts';
-import { isRegex, pathKey, pathMatch, refusedMatch, rewrites } from './ingress-paths.ts';
-import { servicePortOf } from './service-port-of.ts';
-
-/** A difference between what an Ingress asks for and what the data path does. */
-export interface IngressProblem {
-  /** The reason of the event. */
-  readonly reason:
-    | 'ProtectionUnavailable'
-    | 'CanaryIgnored'
-    | 'SettingIgnored'
-    | 'PathInvalid'
-    | 'PathConflict'
-    | 'BackendUnsupported'
-    | 'BackendNotFound'
-    | 'CertificateInvalid'
-    | 'CertificateNotFound';
-  readonly message: string;
-}
+import { asForTraefik, isRegex, pathKey, pathMatch, refusedMatch, rewrites } from './ingress-paths.ts';
+import { type PlannedBackend, planBackend, unavailable } from './plan-backend.ts';
+import { refusal } from './problem.ts';
+import type { Scheme } from './traefik/read-router.ts';
 
 /** A path or the default backend of an Ingress, at one host. */
-export interface PlannedPath {
+export interface PlannedPath extends PlannedBackend {
   readonly ingress: Ingress;
   readonly settings: IngressSettings;
   /** '' for all hosts, '*.example.com'. */
@@ -39,33 +24,27 @@ export interface PlannedPath {
   /** Undefined if no request gets here. */
   readonly match: PathMatch | undefined;
   readonly filters: readonly HttpFilter[];
-  readonly destination: Destination;
   /** It needs protection that the data path cannot provide. */
   readonly isRefused: boolean;
   /** That of its Ingress, with the client certificate of its host. */
   readonly access: AccessPolicy | undefined;
   /** The path of another Ingress that gets a part of the requests. */
   readonly canary?: PlannedPath | undefined;
-  readonly problems: readonly IngressProblem[];
 }
 
 interface Claim extends Pick<PlannedPath, 'ingress' | 'settings' | 'host' | 'path'> {
   readonly backend: IngressBackend | undefined;
 }
 
-type View = Pick<RoutingView, 'get'>;
-
-export const acmePath = '/.well-known/acme-challenge';
 const everyPath: PathMatch = { type: 'prefix', path: '/' };
-const unavailable: Destination = { weight: 1, status: 503 };
 
 /** Decides about each path of these Ingresses. The routing and all reports are made from the result. */
-export function planIngresses(ours: readonly Ingress[], view: View): readonly PlannedPath[] {
+export function planIngresses(ours: readonly Ingress[], view: RoutingView): Record<Scheme, readonly PlannedPath[]> {
   const byHost = Map.groupBy(
     ours.toSorted(oldestFirst).flatMap((ingress) => claimsOf(ingress, view)),
     ({ host }) => host,
   );
-  return [...byHost.values()].flatMap((claims) => {
+  const groups = [...byHost.values()].flatMap((claims) => {
     const main = claims.filter(({ settings }) => !settings.isCanary);
     const hostGuard = main.find(({ settings }) =>
       settings.unmet.some((each) => each.type === 'guard' && each.coversHost),
@@ -75,8 +54,31 @@ export function planIngresses(ours: readonly Ingress[], view: View): readonly Pl
     const planned = claims.map((claim) =>
       planPath(claim, { hostGuard: hostGuard?.ingress, certifier, hasRegex }, view),
     );
-    return [...Map.groupBy(planned, ({ path }) => path && pathKey(path)).values()].flatMap(settle);
+    return [...Map.groupBy(planned, ({ path }) => path && pathKey(path)).values()];
   });
+  const planFor = (scheme: Scheme) => groups.flatMap((equal) => settle(servedWith(scheme, equal)));
+  return { http: planFor('http'), https: planFor('https') };
+}
+
+/** Equal paths do not compete if each has its own entry point of Traefik. */
+function servedWith(scheme: Scheme, equal: readonly PlannedPath[]): readonly PlannedPath[] {
+  const has = (wanted: Scheme, { settings }: PlannedPath): boolean => settings.schemes?.includes(wanted) ?? true;
+  const own = equal.filter((each) => has(scheme, each));
+  // A path for HTTPS only stays at the plain port, to redirect.
+  if (own.every(({ settings }) => settings.isCanary))
+    return equal.filter((each) => scheme === 'http' || has(scheme, each) || !each.settings.isForTraefik);
+  // A request that a trusted proxy got with TLS passes a redirect. It needs the protection of the path for HTTPS.
+  const secure = equal.filter((each) => !has('http', each));
+  return scheme === 'http' && secure.length > 0 && own.every(redirectsToTls)
+    ? equal.filter((each) => has('https', each))
+    : own;
+}
+
+function redirectsToTls({ settings, filters }: PlannedPath): boolean {
+  const redirects = filters.some(
+    (each) => each.type === 'redirect-regex' || (each.type === 'redirect' && each.scheme === 'https'),
+  );
+  return redirects || settings.redirectsToTls !== 'never';
 }
 
 export function oldestFirst(a: Ingress, b: Ingress): number {
@@ -85,17 +87,31 @@ export function oldestFirst(a: Ingress, b: Ingress): number {
   return order(a) < order(b) ? -1 : 1;
 }
 
-function claimsOf(ingress: Ingress, view: View): readonly Claim[] {
+function claimsOf(ingress: Ingress, view: RoutingView): readonly Claim[] {
   const { rules = [], defaultBackend } = ingress.spec;
   const settings = ingressSettings(ingress, view);
-  const claim = (host: string, path: HTTPIngressPath | undefined): Claim => {
-    return { ingress, settings, host: host.toLowerCase(), path, backend: path?.backend ?? defaultBackend };
+  const claim = (host: string, given: HTTPIngressPath | undefined): Claim => {
+    const isExact = given?.pathType === 'ImplementationSpecific' && settings.pathMatcher === 'Path';
+    const path = isExact ? ({ ...given, pathType: 'Exact' } as const) : given;
+    const own = isChallengePath(path?.path) ? withoutLogin(settings) : settings;
+    return { ingress, settings: own, host: host.toLowerCase(), path, backend: path?.backend ?? defaultBackend };
   };
   const ofPaths = rules.flatMap(({ host = '', http }) => (http?.paths ?? []).map((path) => claim(host, path)));
   // A guarded host without paths must not fall to the rules for all hosts.
   const isGuarded = settings.access !== undefined || settings.unmet.some(({ type }) => type === 'guard');
-  const hosts = rules.filter(({ http }) => defaultBackend || (isGuarded && !http)).map(({ host = '' }) => host);
+  const redirects = [...settings.filters, ...rewrites(everyPath, settings)].some(({ type }) => type === 'redirect-to');
+  const hosts = rules
+    .filter(({ http }) => defaultBackend || ((isGuarded || redirects) && !http))
+    .map(({ host = '' }) => host);
   return [...ofPaths, ...[...new Set(defaultBackend ? ['', ...hosts] : hosts)].map((host) => claim(host, undefined))];
+}
+
+/** An ACME server cannot log in. The path is not rewritten either, because it could then lead to a protected page. */
+function withoutLogin(settings: IngressSettings): IngressSettings {
+  const { basicAuth, forwardAuth, ...rest } = settings.access ?? {};
+  if (!basicAuth && !forwardAuth) return settings;
+  const access = rest.needsOnlyOne ? { clientCertificate: rest.clientCertificate } : rest;
+  return { ...settings, access, filters: [], rewriteTarget: undefined, usesRegex: false };
 }
 
 interface HostFacts {
@@ -107,18 +123,18 @@ interface HostFacts {
   readonly hasRegex: boolean;
 }
 
-function planPath({ backend, ...claim }: Claim, facts: HostFacts, view: View): PlannedPath {
+function planPath({ backend, ...claim }: Claim, facts: HostFacts, view: RoutingView): PlannedPath {
   const { ingress, settings, path } = claim;
-  const { destination, problems: ofBackend } = planBackend(
-    backend,
-    ingress.metadata.namespace ?? '',
-    settings.transport,
-    view,
-  );
+  const { problems: ofBackend, ...served } = planBackend(backend, ingress.metadata.namespace ?? '', settings, view);
   const { access, problems: ofAccess } = planAccess(claim, facts);
   const problems = [...ofAccess, ...ofBackend];
+  const isChallenge = isChallengePath(path?.path);
+  const isSpecific = path?.pathType === 'ImplementationSpecific' && !isChallenge;
   const asRegex =
-    path !== undefined && (isRegex(path, settings) || (facts.hasRegex && path.pathType === 'ImplementationSpecific'));
+    path !== undefined &&
+    (isRegex(path, settings) || (isSpecific && (facts.hasRegex || settings.pathMatcher === 'PathRegexp')));
+  const inDialect = (found: PathMatch): PathMatch =>
+    settings.isForTraefik && !isChallenge ? asForTraefik(found) : found;
   const match = path ? pathMatch(ingress, path, asRegex) : everyPath;
   const invalid = `path "${path?.path}" is not ${expectedPattern}`;
   if (!match)
@@ -129,7 +145,8 @@ function planPath({ backend, ...claim }: Claim, facts: HostFacts, view: View): P
     );
   const isRefused = problems.some(({ reason }) => reason === 'ProtectionUnavailable');
   // A protection covers each request that it would cover at another controller.
-  const wideMatch = (): PathMatch => (path ? refusedMatch(ingress, path, asRegex || facts.hasRegex) : everyPath);
+  const wideMatch = (): PathMatch =>
+    path ? inDialect(refusedMatch(ingress, path, asRegex || facts.hasRegex)) : everyPath;
   if (isRefused)
     return {
       ...claim,
@@ -140,16 +157,9 @@ function planPath({ backend, ...claim }: Claim, facts: HostFacts, view: View): P
       access: undefined,
       problems,
     };
-  const filters = [...settings.filters, ...(path && match ? rewrites(match, settings) : [])];
-  return {
-    ...claim,
-    match: protectsPath(settings) ? wideMatch() : match,
-    filters,
-    destination,
-    isRefused,
-    access,
-    problems,
-  };
+  const filters = [...settings.filters, ...(match && (path || !backend) ? rewrites(match, settings) : [])];
+  const ownMatch = protectsPath(settings) && !isChallenge ? wideMatch() : match && inDialect(match);
+  return { ...claim, ...served, match: ownMatch, filters, isRefused, access, problems };
 }
 
 /** True if the Ingress restricts its own paths. A client certificate restricts all paths of the host alike. */
@@ -176,51 +186,6 @@ function planAccess(
     return { access, problems: [refusal(text, 'to this Ingress')] };
   }
   return { access: { ...access, clientCertificate: access?.clientCertificate ?? clientCertificate }, problems: [] };
-}
-
-function refusal(cause: string, requests: string): IngressProblem {
-  return { reason: 'ProtectionUnavailable', message: `${cause}; requests ${requests} get 503` };
-}
-
-function planBackend(
-  backend: IngressBackend | undefined,
-  namespace: string,
-  { protocol, tls }: IngressSettings['transport'],
-  view: View,
-): Pick<PlannedPath, 'destination' | 'problems'> {
-  if (!backend) return { destination: unavailable, problems: [] };
-  const found = servicePortOf(backend, namespace, view);
-  if ('problem' in found) {
-    const reason = found.isUnsupported ? 'BackendUnsupported' : 'BackendNotFound';
-    return { destination: unavailable, problems: [{ reason, message: found.problem }] };
-  }
-  const target = view.get(services, found.port.service, found.port.namespace);
-  const named = view.get(services, backend.service?.name ?? '', namespace);
-  const problems = [...new Set([named, target])].flatMap((service): readonly IngressProblem[] => {
-    if (!service) return [];
-    const { annotations } = service.metadata;
-    const about = `service "${objectKey(service)}":`;
-    const ignored = unmetAnnotations(annotations).filter(({ type }) => type === 'ignored');
-    return [
-      ...guardsIn(annotations).map((text) => refusal(`${about} ${text}`, 'to this service')),
-      ...ignored.map(
-        ({ key }) => ({ reason: 'SettingIgnored', message: `${about} annotation "${key}" has no effect` }) as const,
-      ),
-    ];
-  });
-  const { appProtocol } = target?.spec?.ports?.find(({ port }) => port === found.port.port) ?? {};
-  if (needsTls(appProtocol) && !tls) {
-    const message = `service "${found.port.namespace}/${found.port.service}": appProtocol ${appProtocol} has no effect; endpoints get HTTP without TLS unless the Ingress sets backend-protocol`;
-    problems.push({ reason: 'SettingIgnored', message });
-  }
-  const ownTls: BackendTls | undefined = tls && {
-    ...tls,
-    name: tls.name ?? `${found.port.service}.${found.port.namespace}.svc`,
-  };
-  return {
-    destination: { weight: 1, backend: found.port, ...(protocol && { protocol }), ...(ownTls && { tls: ownTls }) },
-    problems,
-  };
 }
 
 /** Chooses among equal paths of a host, which are given oldest first. A refusal wins, so that no twin serves its requests. */

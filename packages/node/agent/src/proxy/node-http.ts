@@ -37,7 +37,7 @@ export function createNodeHttp(context: NodeContext): NodePart {
       ownAddresses: createLoopbackAddresses(context),
       publish: createHttpPortsPublisher(context, { nodeName, nodeAddress: host }),
     },
-    { nodeName, sources: [ingressSource, gatewayRouting] },
+    { nodeName, sources: [ingressSource, gatewayRouting], trustedRanges: options.trustedProxies?.split(',') },
   );
 }
 

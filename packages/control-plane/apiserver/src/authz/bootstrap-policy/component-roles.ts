@@ -90,6 +90,7 @@ export const componentRoles: readonly BootstrapRole[] = [
     name: 'system:ingress-data-path',
     rules: [
       rule('networking.k8s.io', 'ingresses ingressclasses', ['list', 'watch']),
+      rule('traefik.io', 'middlewares serverstransports tlsoptions tlsstores', ['list', 'watch']),
       rule(
         'gateway.networking.k8s.io',
         'backendtlspolicies gatewayclasses gateways grpcroutes httproutes listenersets referencegrants tcproutes tlsroutes udproutes',

@@ -1,38 +1,35 @@
 import { objectKey } from '@trireme/api-machinery';
-import {
-  type AccessPolicy,
-  type BasicAuth,
-  type ClientCertificatePolicy,
-  hashFormatOf,
-  type RateLimits,
-} from '../../access-policy.ts';
-import { secretText } from '../secret-text.ts';
+import type { Ingress } from '@trireme/schema/types/networking/v1';
+import type { AccessPolicy, BasicAuth, ClientCertificatePolicy, RateLimits } from '../../access-policy.ts';
 import {
   type AnnotationReader,
-  addressRanges,
+  addressRange,
   expression,
-  matching,
+  listOf,
+  oneLine,
   oneOf,
   onOrOff,
   urlWithVariables,
   wholeNumber,
-} from './annotation-reader.ts';
+} from '../annotation-reader.ts';
+import { knownHash, parseUsers } from '../login-formats.ts';
+import { secretText } from '../secret-text.ts';
 import { readForwardAuth } from './read-forward-auth.ts';
 
 /** Undefined if the Ingress restricts no client. The result is incomplete if the reader has reported a guard. */
-export function readAccess(reader: AnnotationReader): AccessPolicy | undefined {
+export function readAccess(reader: AnnotationReader, ingress: Ingress): AccessPolicy | undefined {
   const filter = reader.guarding('an address filter');
-  const allowedRanges = filter.read('allowlist-source-range', addressRanges);
-  const older = filter.read('whitelist-source-range', addressRanges);
+  const allowedRanges = filter.items('allowlist-source-range', addressRange);
+  const older = filter.items('whitelist-source-range', addressRange);
   if (allowedRanges && older && allowedRanges.join() !== older.join())
     filter.reject('whitelist-source-range', 'allowlist-source-range has other ranges');
   const allowed = allowedRanges ?? older;
   const parts = {
     // The solvers of cert-manager allow all addresses, to undo a filter of the whole controller.
     allowedRanges: ['0.0.0.0/0', '::/0'].every((range) => allowed?.includes(range)) ? undefined : allowed,
-    deniedRanges: filter.read('denylist-source-range', addressRanges),
+    deniedRanges: filter.read('denylist-source-range', listOf(addressRange)),
     basicAuth: readBasicAuth(reader.guarding('a login')),
-    forwardAuth: readForwardAuth(reader.guarding('a login')),
+    forwardAuth: readForwardAuth(reader.guarding('a login'), ingress),
     clientCertificate: readClientCertificate(reader.guarding('a client certificate', 'host')),
   };
   const needsOnlyOne = reader.read('satisfy', oneOf('all', 'any')) === 'any';
@@ -42,7 +39,7 @@ export function readAccess(reader: AnnotationReader): AccessPolicy | undefined {
 function readBasicAuth(reader: AnnotationReader): BasicAuth | undefined {
   if (reader.peek('auth-type')?.toLowerCase() !== 'basic') return undefined;
   reader.read('auth-type', oneOf('basic'));
-  const realm = reader.read('auth-realm', matching(/^\P{Cc}+$/u, 'one line')) ?? '';
+  const realm = reader.read('auth-realm', oneLine) ?? '';
   const isMap = reader.read('auth-secret-type', oneOf('auth-file', 'auth-map')) === 'auth-map';
   if (!reader.peek('auth-secret')) return reader.reject('auth-type', 'auth-secret is missing');
   const secret = reader.secret('auth-secret');
@@ -50,16 +47,12 @@ function readBasicAuth(reader: AnnotationReader): BasicAuth | undefined {
   const lines = isMap
     ? Object.keys(secret.data ?? {}).map((name) => `${name}:${secretText(secret, name)}`)
     : secretText(secret, 'auth').split('\n');
-  const all = lines
-    .map((line) => line.trim().split(':'))
-    .flatMap(([name = '', hash = '']) => (name === '' || name.startsWith('#') ? [] : [{ name, hash }]));
-  const users = all.filter(({ hash }) => hashFormatOf(hash));
+  const { users, isComplete } = parseUsers(lines);
   // The messages name no user, because the author of an Ingress may lack the right to read the Secret.
   const about = `secret "${objectKey(secret)}"`;
-  const known = 'a hash of bcrypt (cost 14 at most), apr1, MD5 or SHA';
   if (users.length === 0)
-    return reader.reject('auth-secret', `${about} has no user with ${known}${isMap ? '' : ' in its key "auth"'}`);
-  if (users.length < all.length) reader.ignore('auth-secret', `users in ${about} without ${known} cannot log in`);
+    return reader.reject('auth-secret', `${about} has no user with ${knownHash}${isMap ? '' : ' in its key "auth"'}`);
+  if (!isComplete) reader.ignore('auth-secret', `users in ${about} without ${knownHash} cannot log in`);
   return { realm, users };
 }
 
@@ -94,7 +87,7 @@ export function readRateLimits(settings: AnnotationReader): RateLimits | undefin
   const rates = [...rate('limit-rps', 1), ...rate('limit-rpm', 60)];
   const maxOpenRequests = reader.read('limit-connections', wholeNumber) || undefined;
   const exemptRanges = ['limit-allowlist', 'limit-whitelist'].flatMap(
-    (name) => settings.read(name, addressRanges) ?? [],
+    (name) => settings.items(name, addressRange) ?? [],
   );
   return rates.length > 0 || maxOpenRequests ? { rates, maxOpenRequests, exemptRanges } : undefined;
 }

@@ -8,7 +8,7 @@ import {
   onOrOff,
   token,
   wholeNumber,
-} from './annotation-reader.ts';
+} from '../annotation-reader.ts';
 
 /** `path` is undefined if the cookie takes the path of each rule. */
 export type AffinitySettings = Omit<CookieAffinity, 'path'> & { readonly path: string | undefined };

@@ -1,13 +1,21 @@
 import { services } from '@trireme/schema/resources';
+import type { Ingress } from '@trireme/schema/types/networking/v1';
 import type { AuthServer, ForwardAuth } from '../../access-policy.ts';
+import {
+  type AnnotationReader,
+  isReservedHeader,
+  listOf,
+  oneOf,
+  onOrOff,
+  token,
+  urlWithVariables,
+} from '../annotation-reader.ts';
+import { parseAuthUrl } from '../login-formats.ts';
 import { servicePortOf } from '../service-port-of.ts';
-import { type AnnotationReader, listOf, oneOf, onOrOff, token, urlWithVariables } from './annotation-reader.ts';
+import { readAuthSnippet } from './read-snippets.ts';
 
-const urlParts = /^(https?):\/\/(\$\w+|\$\{\w+\}|[\w.-]+|\[[\da-fA-F:.]+\])(?::(\d{1,5}))?([/?][^#]*)?$/;
 const hostVariable = /^\$\{?(host|http_host|best_http_host|server_name)\}?$/;
 const serviceHost = /^([^.]+)\.([^.]+)(\.svc(?:\.cluster\.local)?)?\.?$/;
-/** A server must not decide how the data path frames or addresses a request. */
-const reservedHeaders = /^(host|connection|content-length|transfer-encoding|te|upgrade|keep-alive|expect)$/;
 const tuning = [
   'cache-key',
   'cache-duration',
@@ -17,29 +25,29 @@ const tuning = [
   'keepalive-share-vars',
 ];
 
-export function readForwardAuth(reader: AnnotationReader): ForwardAuth | undefined {
+export function readForwardAuth(reader: AnnotationReader, ingress: Ingress): ForwardAuth | undefined {
   if (/^(|false|off|none)$/i.test(reader.peek('auth-url') ?? '')) return undefined;
   for (const name of tuning) reader.ignore(`auth-${name}`, 'the server of auth-url is asked about each request');
   reader.read('auth-always-set-cookie', onOrOff);
   // There is no global auth-url, and that of the Ingress would replace it.
   reader.read('enable-global-auth', onOrOff);
   const copiedHeaders = reader.read('auth-response-headers', listOf(token))?.map((name) => name.toLowerCase()) ?? [];
-  const reserved = copiedHeaders.find((name) => reservedHeaders.test(name));
+  const reserved = copiedHeaders.find(isReservedHeader);
   if (reserved) reader.reject('auth-response-headers', `the header ${reserved} cannot be copied`);
   const settings = {
     method: reader.read('auth-method', oneOf('GET', 'HEAD', 'POST', 'PUT', 'PATCH', 'DELETE', 'OPTIONS')) ?? 'GET',
     signInUrl: readSignInUrl(reader),
     requestRedirect: reader.read('auth-request-redirect', urlWithVariables) ?? '$request_uri',
     copiedHeaders,
+    extraHeaders: readAuthSnippet(reader),
   };
   const url = reader.read('auth-url', urlWithVariables);
   if (url === undefined) return undefined;
-  const [, scheme, host, port, rest = '/'] = urlParts.exec(url) ?? [];
-  if (host === undefined || Number(port ?? 1) > 65_535 || Number(port) === 0)
-    return reader.reject('auth-url', `"${url}" is not of the form http(s)://HOST[:PORT]/PATH`);
-  const usesTls = scheme === 'https';
-  const server = serverOf(reader, host.toLowerCase(), Number(port ?? (usesTls ? 443 : 80)), usesTls);
-  return server && { ...settings, server, usesTls, target: rest.startsWith('?') ? `/${rest}` : rest };
+  const parts = parseAuthUrl(url);
+  if (!parts) return reader.reject('auth-url', `"${url}" is not of the form http(s)://HOST[:PORT]/PATH`);
+  const { host, port, usesTls, target } = parts;
+  const server = serverOf(reader, ingress, host, port, usesTls);
+  return server && { ...settings, server, usesTls, target };
 }
 
 /** The URL of the request is added as a parameter, unless the annotation has that parameter. */
@@ -54,10 +62,16 @@ function readSignInUrl(reader: AnnotationReader): string | undefined {
  * Only the hosts of the Ingress itself are looked up in the data path's rules. Otherwise the author of another Ingress could
  * claim the name of an outside server, and answer in its place.
  */
-function serverOf(reader: AnnotationReader, host: string, port: number, usesTls: boolean): AuthServer | undefined {
+function serverOf(
+  reader: AnnotationReader,
+  ingress: Ingress,
+  host: string,
+  port: number,
+  usesTls: boolean,
+): AuthServer | undefined {
   const isDefaultPort = port === (usesTls ? 443 : 80);
   if (host.startsWith('$')) {
-    const { rules = [], defaultBackend } = reader.ingress.spec;
+    const { rules = [], defaultBackend } = ingress.spec;
     if (defaultBackend || rules.some((rule) => !rule.host || rule.host.startsWith('*')))
       return reader.reject(
         'auth-url',
@@ -66,10 +80,10 @@ function serverOf(reader: AnnotationReader, host: string, port: number, usesTls:
     if (hostVariable.test(host) && isDefaultPort) return { type: 'own-host', host: undefined };
     return reader.reject('auth-url', 'the only variable that can name its server is $host, without a port');
   }
-  if (isDefaultPort && reader.ingress.spec.rules?.some((rule) => rule.host === host)) return { type: 'own-host', host };
+  if (isDefaultPort && ingress.spec.rules?.some((rule) => rule.host === host)) return { type: 'own-host', host };
   const [, name = '', namespace = '', suffix] = serviceHost.exec(host) ?? [];
   // 'example.com' could be a Service too, so the short form counts only for the namespace of the Ingress.
-  const isOwn = namespace === reader.ingress.metadata.namespace && reader.view.get(services, name, namespace);
+  const isOwn = namespace === ingress.metadata.namespace && reader.view.get(services, name, namespace);
   if (!suffix && !isOwn) return { type: 'outside', host, port };
   const found = servicePortOf({ service: { name, port: { number: port } } }, namespace, reader.view);
   return 'problem' in found ? reader.reject('auth-url', found.problem) : { type: 'service', host, backend: found.port };

@@ -1,7 +1,7 @@
 import { objectKey } from '@trireme/api-machinery';
 import type { BackendTls, HttpTimeouts } from '../../routing.ts';
+import { type AnnotationReader, type Format, hostName, oneOf, wholeNumber } from '../annotation-reader.ts';
 import { keyPairOf, secretText } from '../secret-text.ts';
-import { type AnnotationReader, type Format, matching, oneOf, wholeNumber } from './annotation-reader.ts';
 
 /** How requests get to the endpoints of an Ingress. */
 export interface Transport {
@@ -51,7 +51,7 @@ function readBackendTls(reader: AnnotationReader): BackendTls | undefined {
   const verifies = isOn('proxy-ssl-verify');
   const secret = reader.secret('proxy-ssl-secret');
   const tls = {
-    name: reader.read('proxy-ssl-name', matching(/^[\w.-]+$/, 'a host name')),
+    name: reader.read('proxy-ssl-name', hostName),
     sendsName: isOn('proxy-ssl-server-name'),
     pair: keyPairOf(secret),
   };

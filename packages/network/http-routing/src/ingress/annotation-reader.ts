@@ -1,11 +1,11 @@
 import { isCidr, parseIp } from '@trireme/base';
+import type { ApiObject } from '@trireme/schema';
 import { secrets } from '@trireme/schema/resources';
 import type { Secret } from '@trireme/schema/types/core/v1';
-import type { Ingress } from '@trireme/schema/types/networking/v1';
-import { nginxPrefix, parseSwitch, type UnmetAnnotation } from '../../annotation-table.ts';
-import { expectedPattern, isPattern } from '../../route-patterns.ts';
-import type { RoutingView } from '../../routing-source.ts';
-import { unknownVariable } from '../../variables.ts';
+import { parseSwitch, type UnmetAnnotation } from '../annotation-table.ts';
+import { expectedPattern, isPattern } from '../route-patterns.ts';
+import type { RoutingView } from '../routing-source.ts';
+import { unknownVariable } from '../variables.ts';
 
 /** A form of values. `parse` returns undefined for a text of another form. */
 export interface Format<T> {
@@ -14,10 +14,10 @@ export interface Format<T> {
   parse(text: string): T | undefined;
 }
 
-/** Reads annotations of ingress-nginx, by their names after the prefix. An empty value counts as absent. */
+/** Reads the annotations of one controller, by their names after the prefix. An empty value counts as absent. */
 export interface AnnotationReader {
-  readonly ingress: Ingress;
-  readonly view: Pick<RoutingView, 'get'>;
+  readonly object: ApiObject;
+  readonly view: RoutingView;
   /** The keys that were read. All others are left to `unmetAnnotations`. */
   readonly followed: string[];
   readonly unmet: UnmetAnnotation[];
@@ -25,6 +25,8 @@ export interface AnnotationReader {
   peek(name: string): string | undefined;
   /** Undefined if the annotation is absent or malformed. The latter is reported. */
   read<T>(name: string, format: Format<T>): T | undefined;
+  /** The well-formed items of a list with commas. Only for lists that grant something, so that a lost item exposes nothing. */
+  items<T>(name: string, format: Format<T>): readonly T[] | undefined;
   /** The Secret that the annotation names. One that is missing or in another namespace is reported. */
   secret(name: string): Secret | undefined;
   /** Reports an annotation that cannot be followed. */
@@ -35,14 +37,14 @@ export interface AnnotationReader {
   guarding(asksFor: string, scope?: 'host'): AnnotationReader;
 }
 
-export function createAnnotationReader(ingress: Ingress, view: Pick<RoutingView, 'get'>): AnnotationReader {
-  const { annotations = {}, namespace = '' } = ingress.metadata;
+export function createAnnotationReader(object: ApiObject, view: RoutingView, prefix: string): AnnotationReader {
+  const { annotations = {}, namespace = '' } = object.metadata;
   const followed: string[] = [];
   const unmet: UnmetAnnotation[] = [];
-  const peek = (name: string): string | undefined => annotations[nginxPrefix + name]?.trim() || undefined;
+  const peek = (name: string): string | undefined => annotations[prefix + name]?.trim() || undefined;
   const readerFor = (asksFor?: string, scope?: 'host'): AnnotationReader => {
     const reject = (name: string, cause: string): undefined => {
-      const key = nginxPrefix + name;
+      const key = prefix + name;
       followed.push(key);
       const coversHost = scope === 'host';
       unmet.push(asksFor ? { key, type: 'guard', asksFor, coversHost, cause } : { key, type: 'ignored', cause });
@@ -50,7 +52,7 @@ export function createAnnotationReader(ingress: Ingress, view: Pick<RoutingView,
     const read = <T>(name: string, { expected, parse }: Format<T>): T | undefined => {
       const value = peek(name);
       if (value === undefined) return undefined;
-      followed.push(nginxPrefix + name);
+      followed.push(prefix + name);
       return parse(value) ?? reject(name, `${JSON.stringify(value)} is not ${expected}`);
     };
     const secret = (name: string): Secret | undefined => {
@@ -64,7 +66,15 @@ export function createAnnotationReader(ingress: Ingress, view: Pick<RoutingView,
     const ignore = (name: string, cause: string): void => {
       if (peek(name) !== undefined) readerFor().reject(name, cause);
     };
-    return { ingress, view, followed, unmet, peek, read, secret, reject, ignore, guarding: readerFor };
+    const items = <T>(name: string, format: Format<T>): readonly T[] | undefined => {
+      const texts = splitList(peek(name) ?? '');
+      const malformed = texts.find((each) => format.parse(each) === undefined);
+      const sound = texts.flatMap((each) => format.parse(each) ?? []);
+      if (malformed === undefined || sound.length === 0) return read(name, listOf(format));
+      ignore(name, `items such as ${JSON.stringify(malformed)} are left out: each must be ${format.expected}`);
+      return sound;
+    };
+    return { object, view, followed, unmet, peek, read, items, secret, reject, ignore, guarding: readerFor };
   };
   return readerFor();
 }
@@ -81,12 +91,14 @@ export function oneOf<const T extends string>(...choices: readonly T[]): Format<
   };
 }
 
+const splitList = (text: string): readonly string[] => text.split(',').flatMap((each) => each.trim() || []);
+
 /** At least one item, with commas between items. */
 export function listOf<T>({ expected, parse }: Format<T>): Format<readonly T[]> {
   return {
     expected: `a list with commas, in which each item is ${expected}`,
     parse(text) {
-      const texts = text.split(',').flatMap((each) => each.trim() || []);
+      const texts = splitList(text);
       const items = texts.flatMap((each) => parse(each) ?? []);
       return items.length > 0 && items.length === texts.length ? items : undefined;
     },
@@ -107,16 +119,40 @@ export const wholeNumber: Format<number> = {
   parse: (text) => (/^\d{1,12}$/.test(text) ? Number(text) : undefined),
 };
 
-export const addressRanges = listOf<string>({
+export const addressRange: Format<string> = {
   expected: 'an address or a CIDR',
   parse(text) {
     const address = parseIp(text);
     if (address) return `${text}/${address.bits}`;
     return isCidr(text) ? text : undefined;
   },
+};
+
+export const anyText: Format<string> = { expected: 'a text', parse: (text) => text };
+export const oneLine = matching(/^\P{Cc}+$/u, 'one line');
+export const objectName = matching(/^[a-z\d][a-z\d.-]*$/, 'the name of an object');
+export const hostName = matching(/^[\w.-]+$/, 'a host name');
+export const hostWithPort = matching(/^[\w.-]+(:\d+)?$/, 'a host name');
+export const origin = matching(
+  /^(\*|[a-z][a-z\d+.-]*:\/\/(\*\.)?[\w.-]+(:\d+)?)$/i,
+  '* or an origin such as https://example.com',
+);
+
+function withKnownVariables({ expected, parse }: Format<string>): Format<string> {
+  return {
+    expected: `${expected}, with only those variables that Trireme replaces`,
+    parse: (text) => (unknownVariable(text) ? undefined : parse(text)),
+  };
+}
+
+export const urlWithVariables = withKnownVariables(matching(/^(https?:\/\/|\/|\$)[!-~]*$/, 'a URL or a path in ASCII'));
+export const pathWithVariables = withKnownVariables(matching(/^\/[!-~]+$/, 'a path below /'));
+export const headerWithVariables = withKnownVariables(headerText);
+export const hostWithVariables = withKnownVariables({
+  expected: hostWithPort.expected,
+  parse: (text) => hostWithPort.parse(text.replaceAll(/\$(\{\w+\}|\w+)/g, '0')) && text,
 });
 
-export const urlWithVariables: Format<string> = {
-  expected: 'a URL or a path in ASCII, with only those variables that Trireme replaces',
-  parse: (text) => (/^(https?:\/\/|\/|\$)[!-~]*$/.test(text) && !unknownVariable(text) ? text : undefined),
-};
+/** These headers frame or address a request, so only the data path sets them. `name` is in lower case. */
+export const isReservedHeader = (name: string): boolean =>
+  /^(host|connection|content-length|transfer-encoding|te|upgrade|keep-alive|expect)$/.test(name);
