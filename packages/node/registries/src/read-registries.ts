@@ -30,8 +30,12 @@ export function readRegistries(content: Bytes | string): ReadRegistries {
   return readConfigurationText(content, ({ value, duplicates }) => {
     const warnings = duplicates.map((path) => `${path} is given twice, and only the last one counts`);
     const top = fields(value, '', ['mirrors', 'configs'], warnings);
-    const hosts = byHost(top.configs, 'configs', (entry, path, host) => readHost(entry, path, host, warnings));
-    const mirrors = byHost(top.mirrors, 'mirrors', (entry, path) => readMirrors(entry, path, hosts, warnings));
+    const hosts = byHost(top.configs, 'configs', warnings, (entry, path, host) =>
+      readHost(entry, path, host, warnings),
+    );
+    const mirrors = byHost(top.mirrors, 'mirrors', warnings, (entry, path) =>
+      readMirrors(entry, path, hosts, warnings),
+    );
     return { registries: { mirrors, hosts }, warnings };
   });
 }
@@ -72,16 +76,27 @@ function isHost(text: string): boolean {
   return port >= 1 && port <= 65_535 && parseImageReference(`${withPort}/a`)?.registry === withPort;
 }
 
-function byHost<T>(value: Value, path: string, read: (entry: Value, path: string, host: string) => T): Map<string, T> {
-  const entries = new Map<string, T>();
-  for (const [key, entry] of Object.entries(mapAt(value, path))) {
-    const host = registryName(key.replace(/^https?:\/\//, '').replace(/\/$/, ''));
-    if (host !== '*' && !isHost(host))
-      throw new Error(`${path}: "${key}" is not a host such as registry.example:5000, or "*"`);
-    if (entries.has(host)) throw new Error(`${path}: "${key}" is a second entry for ${host}`);
-    entries.set(host, read(entry, `${path}."${key}"`, host));
+function byHost<T>(
+  value: Value,
+  path: string,
+  warnings: string[],
+  read: (entry: Value, path: string, host: string) => T,
+): Map<string, T> {
+  const entries = new Map<string, { readonly place: string; readonly entry: JsonObject }>();
+  for (const [key, given] of Object.entries(mapAt(value, path))) {
+    // Docker's own configuration has the path of the API after the host.
+    const host = registryName(key.replace(/^https?:\/\//, '').replace(/(\/v[12])?\/?$/, ''));
+    const place = `${path}."${key}"`;
+    const entry = mapAt(given, place);
+    if (host === '*' || isHost(host)) {
+      const first = entries.get(host);
+      if (first) warnings.push(`${place} is a second entry for ${host}. Where both have a key, ${first.place} counts`);
+      entries.set(host, { place: first?.place ?? place, entry: { ...entry, ...first?.entry } });
+    } else if (isHost(host.replace(/^\*\.|\/.*/g, '')) && entry.fallback !== false)
+      warnings.push(`${place} has no effect, because containerd knows neither paths nor patterns. Name each host`);
+    else throw new Error(`${path}: "${key}" is not a host such as registry.example:5000, or "*"`);
   }
-  return entries;
+  return new Map([...entries].map(([host, { place, entry }]) => [host, read(entry, place, host)]));
 }
 
 function readHost(value: Value, path: string, host: string, warnings: string[]): HostSettings {

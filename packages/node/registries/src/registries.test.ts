@@ -22,12 +22,20 @@ it.each([
     'https://a.test/v2/x/y https://b.test/v2',
   ],
   ['mirrors: {b.test: {endpoint: [a.test], rewrite: {"^x/(.*)": "y/$1"}}}', 'b.test', 'https://b.test/v2'],
+  [
+    'mirrors: {docker.io: , "https://index.docker.io/v2/": {endpoint: [a.test], fallback: false}}',
+    'docker.io',
+    'https://a.test/v2',
+  ],
 ])('with %s, images of %s come from %s', (text, registry, order) => {
   const urls = pullOrder(read(text), registry).map(({ scheme, host, path }) => `${scheme}://${host}${path}`);
   expect(urls.join(' ')).toBe(order);
 });
 
 it.each([
+  ['configs: {docker.io: , registry-1.docker.io: }', 'is a second entry for docker.io'],
+  ['configs: {"*.a.test": , a.test: }', 'configs."*.a.test" has no effect'],
+  ['configs: {a.test/team: }', 'configs."a.test/team" has no effect'],
   ['auths: {}', 'auths is unknown and has no effect. Known here: mirrors, configs'],
   ['mirrors: {a.test: {endpoints: [b.test]}}', 'mirrors."a.test".endpoints is unknown'],
   ['configs: {a.test: {tls: {ca: x}}}', 'configs."a.test".tls.ca is unknown'],
@@ -43,7 +51,7 @@ it.each([
   ['- a', 'the file must be a map'],
   ['mirrors: {"../etc": }', '"../etc" is not a host'],
   ['mirrors: {"a.test:70000": }', 'is not a host'],
-  ['mirrors: {docker.io: , index.docker.io: }', 'is a second entry for docker.io'],
+  ['mirrors: {"*.a.test": {endpoint: [b.test], fallback: false}}', 'is not a host'],
   ['mirrors: {a.test: {endpoint: ["ftp://b.test"]}}', '"ftp://b.test" is not an address'],
   [
     'mirrors: {a.test: {endpoint: ["https://me:secret@b.test"]}}',
