@@ -1,5 +1,3 @@
-import { hash } from 'node:crypto';
-import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { request as requestHttp } from 'node:http';
 import { type RequestOptions, request as requestHttps } from 'node:https';
 import { join } from 'node:path';
@@ -17,7 +15,6 @@ import type { JsonValue } from '@trireme/base';
 import { CodedError, decodeText } from '@trireme/base';
 import { createMetrics } from '@trireme/base/metrics';
 import { createApiClient, createRequestMetrics } from '@trireme/client';
-import type { ManifestDirectory } from '@trireme/manifests/host';
 import { followManifests } from '@trireme/manifests/host';
 import { type ControlLoop, createControlLoops, subjects } from '@trireme/member';
 import { caBundle } from '@trireme/membership';
@@ -28,6 +25,7 @@ import type { CallExtender, ExtenderRequest } from '@trireme/scheduler/host';
 import { formatJson, parseExactJson } from '@trireme/schema';
 import type { ControllersOptions } from '../server-options.ts';
 import { loadCloud } from './load-cloud.ts';
+import { manifestDirectory } from './manifest-directory.ts';
 import { readSchedulerSetup } from './read-scheduler-setup.ts';
 
 /** Calls a scheduler extender over HTTP or HTTPS. */
@@ -152,35 +150,4 @@ function tlsOptions(tls: ExtenderRequest['tls'] = {}): RequestOptions {
     ...trustAnchors(pem(caData, caFile)?.toString()),
   };
   return { rejectUnauthorized: !insecure, ...Object.fromEntries(Object.entries(given).filter(([, value]) => value)) };
-}
-
-/** The .yaml, .yml and .json files in a directory and below it. Names that start with a dot are left out: editors and git use them. */
-function manifestDirectory(directory: string): ManifestDirectory {
-  const walk = (parent: string): readonly string[] =>
-    readdirSync(join(directory, parent), { withFileTypes: true })
-      .filter(({ name }) => !name.startsWith('.'))
-      // Links to directories are not followed, because they can form a loop.
-      .flatMap((entry) => (entry.isDirectory() ? walk(join(parent, entry.name)) : [join(parent, entry.name)]));
-  return {
-    list() {
-      const names = existsSync(directory) ? walk('').filter((name) => /\.(ya?ml|json)$/i.test(name)) : [];
-      return new Map(names.map((name) => [name, stampOf(join(directory, name))]));
-    },
-    read(name) {
-      const file = join(directory, name);
-      if (!statSync(file).isFile()) throw new Error('it is not a regular file');
-      const content = readFileSync(file);
-      return { content, version: hash('sha256', content).slice(0, 12) };
-    },
-  };
-}
-
-function stampOf(file: string): string {
-  try {
-    const { ino, size, ctimeMs } = statSync(file);
-    return `${ino} ${size} ${ctimeMs}`;
-  } catch {
-    // Reading the file reports the cause, such as a link without a target.
-    return '';
-  }
 }
