@@ -1,8 +1,9 @@
-import { existsSync, mkdirSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { writeFileDurably } from '@trireme/adapter-system';
 import { readUserConfiguration, readUserText } from '@trireme/adapter-terminal';
-import { presetsOf, settingsWithKey } from '@trireme/settings';
+import { isJsonObject, type JsonObject, type JsonValue } from '@trireme/base';
+import { isK3sConfig, type K3sNote, presetsOf, settingsWithKey, translateK3sConfig } from '@trireme/settings';
 import { type Document, isMap, parseDocument } from 'yaml';
 import type { ServicePart } from './unit-file.ts';
 
@@ -26,19 +27,44 @@ export interface Config {
   /** An absolute path. */
   readonly file: string;
   readonly entries: readonly ConfigEntry[];
+  /** For a file of k3s: what became of its keys. */
+  readonly k3sNotes?: readonly K3sNote[];
 }
 
-/** Throws 'bad-config' with the file and the cause. A missing file has no entries. */
+/** Throws 'bad-config' with the file and the cause. A missing file has no entries. A file of k3s is translated. */
 export function readConfig(path: string): Config {
   const file = resolve(path);
   if (!existsSync(file)) return { file, entries: [] };
-  const entries = readUserConfiguration(file, 'bad-config', () => {
+  const content = contentOf(file) || {};
+  const isOfK3s = isJsonObject(content) && (isK3sConfig(content) || file.endsWith('/rancher/k3s/config.yaml'));
+  const additions = isOfK3s ? additionsTo(file) : [];
+  return readUserConfiguration(file, 'bad-config', () => {
+    if (!isOfK3s) return { file, entries: entriesOf('shared', content) };
+    // k3s has no maps. These are sections and values that `setup` or the user has added.
+    const { maps = [], flat = [] } = Object.groupBy(Object.entries(content), ([, value]) =>
+      isJsonObject(value) ? 'maps' : 'flat',
+    );
+    const { values, notes } = translateK3sConfig(Object.fromEntries(flat), ...additions);
+    return { file, entries: entriesOf('shared', { ...values, ...Object.fromEntries(maps) }), k3sNotes: notes };
+  });
+}
+
+function contentOf(file: string): JsonValue {
+  return readUserConfiguration(file, 'bad-config', () => {
     const document = documentOf(file);
     const [error] = document.errors;
     if (error) throw new Error(error.message.split('\n')[0]?.replace(/:$/, ''));
-    return entriesOf('shared', document.toJS());
+    return document.toJS();
   });
-  return { file, entries };
+}
+
+/** k3s also reads the files in `config.yaml.d`. */
+function additionsTo(file: string): readonly JsonObject[] {
+  const names = existsSync(`${file}.d`) ? readdirSync(`${file}.d`).filter((name) => /\.ya?ml$/i.test(name)) : [];
+  return names
+    .sort()
+    .map((name) => contentOf(`${file}.d/${name}`))
+    .filter(isJsonObject);
 }
 
 /**
@@ -62,17 +88,18 @@ function replaces(change: ConfigEntry, { section, key }: ConfigEntry): boolean {
   return isSame && (change.section === section || entriesFor(section as ServicePart, [change]).length > 0);
 }
 
-/** Makes the file have these entries, and keeps its comments and its order. Only root may read it. */
+/** Makes the file have these entries, and keeps its comments and its order. Only root may read it. A file of k3s is set aside. */
 export function writeConfig({ file, entries }: Config): void {
-  const before = readConfig(file).entries;
-  const document = documentOf(file);
+  const stored = readConfig(file);
+  if (stored.k3sNotes) writeFileDurably(`${file}.k3s`, readUserText(file), 0o600);
+  const [before, document] = stored.k3sNotes ? [[], documentOf()] : [stored.entries, documentOf(file)];
   const pathOf = ({ section, key }: ConfigEntry) => (section === 'shared' ? [key] : [section, key]);
   const same = (a: unknown, b: unknown): boolean => JSON.stringify(a) === JSON.stringify(b);
   const removed = before.filter((old) => !entries.some((entry) => same(pathOf(entry), pathOf(old))));
   const changed = entries.filter(
     (entry) => !before.some((old) => same(pathOf(entry), pathOf(old)) && same(old.value, entry.value)),
   );
-  if (existsSync(file) && removed.length + changed.length === 0) return;
+  if (existsSync(file) && !stored.k3sNotes && removed.length + changed.length === 0) return;
   for (const entry of removed) document.deleteIn(pathOf(entry));
   for (const entry of changed) {
     if (!isMap(document.contents)) document.contents = document.createNode({});
@@ -86,8 +113,11 @@ export function writeConfig({ file, entries }: Config): void {
 
 const heading = '# The flags of trireme server and trireme agent. After a change, run: trireme setup\n';
 
-function documentOf(file: string): Document {
-  return parseDocument(existsSync(file) ? readUserText(file) : heading, { schema: 'failsafe', logLevel: 'error' });
+function documentOf(file?: string): Document {
+  return parseDocument(file && existsSync(file) ? readUserText(file) : heading, {
+    schema: 'failsafe',
+    logLevel: 'error',
+  });
 }
 
 function entriesOf(section: ConfigSection, content: unknown): readonly ConfigEntry[] {

@@ -102,6 +102,8 @@ export interface MemberSettings {
   readonly serviceCidr: string;
   /** The versions of the built-in API, as kube-apiserver's `--runtime-config`. Absent: the stable ones. */
   readonly runtimeConfig?: string | undefined;
+  /** The ports for Services of type NodePort. Default 30000 to 32767. */
+  readonly nodePorts?: { readonly from: number; readonly to: number } | undefined;
   /** @deprecated Has no effect: every cluster marks a pod before it removes it. */
   readonly podRemovalDelayMs?: number | undefined;
   /** Absent: the admission plugins that are on by default. */
@@ -167,6 +169,7 @@ export async function startMember(ports: MemberPorts, settings: MemberSettings):
       authorization: access.authorization,
       serviceCidr,
       runtimeConfig,
+      nodePorts: settings.nodePorts,
       admissionControl: settings.admissionControl,
       warningSources,
       flowControl: settings.flowControl,

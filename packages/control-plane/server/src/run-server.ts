@@ -17,7 +17,7 @@ import {
   writeNextStart,
 } from '@trireme/membership/node';
 import { randomSuffix, type World } from '@trireme/ports';
-import { flagsFor, sectionOptions } from '@trireme/settings';
+import { defaults, flagsFor, sectionOptions } from '@trireme/settings';
 import { followFormat } from '@trireme/upgrade-api/node';
 import { checkBackupOptions } from './backup/backup-options.ts';
 import { checkVirtualAddress } from './check-virtual-address.ts';
@@ -191,13 +191,14 @@ async function startFromDirectory(
   const { options } = identity.settings;
   const server = httpsUrl(clusterAddress({ advertise }, identity));
   await keepKubeconfig(world, identity, memberKubeconfig(dataDirectory), server);
-  const { runtimeConfig } = options;
+  const { runtimeConfig, serviceNodePortRange = defaults.serviceNodePortRange } = options;
+  const [from = 0, to = 0] = serviceNodePortRange.split('-').map(Number);
   const admissionControl = readAdmissionControl(options);
   const audit = sectionOptions('audit', options);
   const flowControl = readFlowControl(options);
   const encryptionFile = options.encryptionProviderConfig;
   const access = sectionOptions('access', options);
-  const api = { runtimeConfig, admissionControl, audit, flowControl, encryptionFile, access };
+  const api = { runtimeConfig, nodePorts: { from, to }, admissionControl, audit, flowControl, encryptionFile, access };
   const directory = {
     dataDirectory,
     store,

@@ -65,6 +65,7 @@ export interface MemberDirectoryOptions {
   readonly ownUrl: string;
   readonly history: HistoryFlags;
   readonly runtimeConfig?: string | undefined;
+  readonly nodePorts?: { readonly from: number; readonly to: number };
   readonly admissionControl: AdmissionControl;
   readonly flowControl: Partial<FlowControlOptions>;
   readonly audit: AuditOptions;
@@ -145,6 +146,7 @@ export async function startDiskMember(
       isFinalized,
       serviceCidr: record.network.serviceCidr,
       runtimeConfig,
+      nodePorts: options.nodePorts,
       admissionControl,
       flowControl,
       access: memberAccess(world, record.name, metrics, options.access),

@@ -9,6 +9,7 @@
  * flagsFor('server', { backupInterval: 90_000 }); // ['--backup-interval', '90s']
  */
 
+export { isK3sConfig, type K3sNote, translateK3sConfig } from './k3s/translate-k3s-config.ts';
 export { evictionSignals, type Taker, type TypeValues, taintEffects } from './row.ts';
 export {
   defaults,

@@ -76,6 +76,12 @@ export const containers = {
     'logs-max-size <size>': row('size', "a node's disk space for logs of deleted pods and earlier restarts; 0: none", {
       default: 256 * mebibyte,
     }),
+    'container-log-max-size <size>': row('size', "the size at which a container's log is rotated; 0: never", {
+      default: 10 * mebibyte,
+    }),
+    'container-log-max-files <n>': row({ from: 2, to: 1000 }, 'the files of that log, with the current one', {
+      default: 5,
+    }),
     'node-paths <which>': row(
       ['standard', 'own'],
       "where pods find the node's files: /var/lib/kubelet and so on, or in its own directory",

@@ -23,6 +23,7 @@ export const durationTypes = ['duration', 'timeout', 'interval', 'age'] as const
 export const pathTypes = ['directory', 'file', 'input', 'output', 'auditPolicy', 'cloudModule', 'etcdPrefix'] as const;
 
 type TextType =
+  | 'portRange'
   | (typeof pathTypes)[number]
   | ('text' | 'secret' | 'names' | 'durationText' | 'algorithms' | 'authorizers' | 'repository' | 'socket' | 'proxyUrl')
   | ('clusterName' | 'machineName' | 'domain' | 'host' | 'listenAddress' | 'ipAddresses' | 'virtualAddress')

@@ -39,7 +39,11 @@ const keys = (wanted: (setting: (typeof settings)[number]) => boolean): readonly
 
 // With another order, a `--change-setting all` that stayed in a unit would act a second time after an upgrade.
 it('has the shared settings of 0.3 in their order', () => {
-  expect(keys(({ scope }) => scope === 'shared').join(' ')).toBe(
+  expect(
+    keys(({ scope }) => scope === 'shared')
+      .slice(0, 36)
+      .join(' '),
+  ).toBe(
     [
       'enable-admission-plugins disable-admission-plugins admission-control-config-file runtime-config encryption-provider-config',
       'anonymous-auth authentication-config enable-bootstrap-token-auth oidc-issuer-url oidc-client-id oidc-ca-file',

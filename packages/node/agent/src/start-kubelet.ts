@@ -38,6 +38,10 @@ export function kubeletSettings(options: AgentOptions) {
     reserved: options.systemReserved,
     seccompDefault: options.seccompDefault ?? defaults.seccompDefault,
     podPidsLimit: options.podMaxPids ?? defaults.podMaxPids,
+    logLimits: {
+      maxSizeBytes: options.containerLogMaxSize ?? defaults.containerLogMaxSize,
+      maxFiles: options.containerLogMaxFiles ?? defaults.containerLogMaxFiles,
+    },
     recordSizes: {
       usageMaxBytes: options.usageMaxSize ?? defaults.usageMaxSize,
       logsMaxBytes: options.logsMaxSize ?? defaults.logsMaxSize,
@@ -72,6 +76,7 @@ interface KubeletPlace {
   readonly reserved: AgentOptions['systemReserved'];
   readonly seccompDefault: boolean | undefined;
   readonly podPidsLimit: number | undefined;
+  readonly logLimits: { readonly maxSizeBytes: number; readonly maxFiles: number };
   readonly recordSizes: { readonly usageMaxBytes: number | undefined; readonly logsMaxBytes: number | undefined };
   readonly hostConfiguration: Readonly<Record<string, unknown>>;
   readonly health: { readonly eviction: EvictionPolicy; readonly imageDiskLimits: ImageDiskLimits };
@@ -128,6 +133,7 @@ export async function startKubelet(
     ...place.health,
     seccompDefault: place.seccompDefault,
     podPidsLimit: place.podPidsLimit,
+    logLimits: place.logLimits,
     ...place.recordSizes,
     hostConfiguration: place.hostConfiguration,
     keptImages: [defaultSandboxImage, ...Object.keys(localImages)],

@@ -8,7 +8,7 @@ import {
   type ServicePart,
 } from '@trireme/adapter-installation';
 import { CodedError, messageOf, nearNames } from '@trireme/base';
-import { settingsOf } from '@trireme/settings';
+import { type K3sNote, settingsOf } from '@trireme/settings';
 import type { Command } from 'commander';
 import { file } from '../options/index.ts';
 import { SettingOption } from './setting-option.ts';
@@ -24,14 +24,25 @@ export function withConfig(command: Command): Command {
     .option('--no-config', 'read no such file')
     .hook('preAction', () => {
       const { config = defaultConfigFile } = command.opts<{ readonly config?: string | false }>();
-      if (config !== false) applyConfig(command, readConfig(config));
+      if (config !== false) applyConfig(command, withReport(readConfig(config)));
     });
+}
+
+/** Prints what became of the keys of a file of k3s. `applyConfig` names those that stop the command. */
+export function withReport(config: Config): Config {
+  const rows = ['translated', 'needless', 'ignored'].flatMap((wanted) =>
+    (config.k3sNotes ?? [])
+      .filter(({ verdict }) => verdict === wanted)
+      .map(({ verdict, key, text }) => `  ${verdict.padEnd(10)}  ${key} -> ${text}\n`),
+  );
+  if (rows.length > 0) process.stderr.write(`${config.file} has keys of k3s:\n${rows.join('')}`);
+  return config;
 }
 
 /** `command`: `server` or `agent` after it has parsed its flags. */
 export function applyConfig(command: Command, config: Config): void {
   const part = command.name() as ServicePart;
-  for (const entry of config.entries) checkKey(config, entry);
+  const problems = [...config.entries.flatMap(keyProblems), ...(config.k3sNotes ?? []).flatMap(noteProblems)];
   const options = command.options.filter((option) => option instanceof SettingOption);
   const isGiven = (name: string): boolean => ['cli', 'env'].includes(command.getOptionValueSource(name) ?? '');
   // Both options name one token.
@@ -47,13 +58,10 @@ export function applyConfig(command: Command, config: Config): void {
       );
     } catch (cause) {
       const shown = key === 'token' ? '' : ` ${JSON.stringify(value)}`;
-      throw new CodedError(
-        'bad-config',
-        `read ${config.file}: the value${shown} of "${key}" is invalid. ${messageOf(cause)}`,
-        { cause },
-      );
+      problems.push(`the value${shown} of "${key}" is invalid. ${messageOf(cause)}`);
     }
   }
+  if (problems.length > 0) throw new CodedError('bad-config', `read ${config.file}: ${problems.join('\n  ')}`);
   followLinks(command, options, config);
 }
 
@@ -71,13 +79,23 @@ function followLinks(command: Command, options: readonly SettingOption[], { file
   }
 }
 
-function checkKey({ file }: Config, { section, key }: ConfigEntry): void {
+function noteProblems({ key, verdict, text }: K3sNote): readonly string[] {
+  if (verdict === 'unknown') return keyProblems({ section: 'shared', key });
+  // If the directory is Trireme's, a start without it would create a new cluster.
+  if (key === 'data-dir' && verdict === 'ignored')
+    return [
+      '"data-dir" stands among keys of k3s. Remove it if the directory is k3s\'s, or move it under "server:" or "agent:".',
+    ];
+  return verdict === 'refused' ? [`"${key}" of k3s cannot be honoured: ${text}.`] : [];
+}
+
+function keyProblems({ section, key }: Omit<ConfigEntry, 'value'>): readonly string[] {
   const keysOf = (...parts: readonly ServicePart[]) => [
     ...new Set(parts.flatMap((part) => settingsOf(part).flatMap(({ key, formerly }) => [key, formerly ?? []].flat()))),
   ];
   const all = keysOf('server', 'agent');
   const known = section === 'shared' ? all : keysOf(section);
-  if (known.includes(key)) return;
+  if (known.includes(key)) return [];
   const plain = key
     .replace(/^-+/, '')
     .replaceAll('_', '-')
@@ -92,5 +110,5 @@ function checkKey({ file }: Config, { section, key }: ConfigEntry): void {
   const problem = all.includes(key)
     ? `"${key}" is not a flag of the ${section}. Move it out of the section "${section}".`
     : `the key "${key}" is unknown. ${hint}`;
-  throw new CodedError('bad-config', `read ${file}: ${problem}`);
+  return [problem];
 }

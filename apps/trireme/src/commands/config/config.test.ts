@@ -1,4 +1,4 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { readConfig, type ServicePart, withChanges, writeConfig } from '@trireme/adapter-installation';
@@ -97,7 +97,9 @@ it.each<[ServicePart, string, string]>([
   ['server', 'maxPods: 1', 'Did you mean "max-pods"?'],
   ['server', '--node_name: a', 'Did you mean "node-name"?'],
   ['server', 'agent: {ingress: off}', '"ingress" is not a flag of the agent'],
-  ['server', 'server: https://10.0.0.1:6443', 'has the key "join"'],
+  ['server', 'server: 10.0.0.1:6443', 'has the key "join"'],
+  ['server', 'cluster-init: true\ndata-dir: /mnt/a', '"data-dir" stands among keys of k3s'],
+  ['server', 'service-node-port-range: 9-8', 'Give the first and the last port'],
   ['server', 'pod-cidr: banana', 'the value "banana" of "pod-cidr" is invalid. Give a range'],
   ['server', 'disable-scheduler: maybe', 'Give true or false'],
   ['server', 'name: a\nname: b', 'line 2'],
@@ -142,4 +144,35 @@ it('lets the new name of a flag replace the former one', () => {
   expect(withChanges([entry('history-retention')], [entry('point-in-time-retention')])).toEqual([
     entry('point-in-time-retention'),
   ]);
+});
+
+it('names all problems of a file at once', () => {
+  expect(() => optionsOf('server', 'rootless: true\ntls-sans: a\nservice-cidr: banana')).toThrow(
+    /"rootless".*\n.*"tls-sans".*\n.*"banana"/,
+  );
+});
+
+it('imports the files of k3s, and says what became of each key', () => {
+  const printed = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
+  const k3s = join(directory, 'k3s.yaml');
+  mkdirSync(`${k3s}.d`);
+  writeFileSync(k3s, 'disable: [traefik]\ndata-dir: /mnt/k3s\nwrite-kubeconfig-mode: 0644');
+  writeFileSync(`${k3s}.d/more.yaml`, 'disable+: servicelb\nkubelet-arg: [container-log-max-size=50Mi]');
+  expect(importConfig(k3s).map(({ key, value }) => `${key}=${value}`)).toEqual([
+    'ingress=off',
+    'load-balancer=off',
+    'container-log-max-size=50Mi',
+  ]);
+  expect(printed.mock.calls.join()).toMatch(
+    /traefik -> ingress: off.*needless +write-kubeconfig-mode.*ignored +data-dir/s,
+  );
+});
+
+it('replaces a copied file of k3s by its translation', () => {
+  const text = 'server: https://10.0.0.1:6443\ncluster-init: true';
+  writeFileSync(file, text);
+  const entries = withChanges(readConfig(file).entries, [{ section: 'server', key: 'name', value: 'a' }]);
+  writeConfig({ file, entries });
+  expect(readConfig(file)).toEqual({ file, entries });
+  expect(readFileSync(`${file}.k3s`, 'utf8')).toBe(text);
 });

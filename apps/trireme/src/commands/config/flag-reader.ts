@@ -9,7 +9,7 @@ import {
 import { CodedError, messageOf } from '@trireme/base';
 import type { FlagReader } from '@trireme/machine';
 import { Command, Option } from 'commander';
-import { applyConfig } from './apply-config.ts';
+import { applyConfig, withReport } from './apply-config.ts';
 import { optionsOf, type SettingOption, withSettingsOf } from './setting-option.ts';
 
 /**
@@ -64,8 +64,10 @@ export const flagReader: FlagReader = {
 
 /** The entries of a file with absolute paths, so that they mean the same in another file. */
 export function importConfig(file: string): readonly ConfigEntry[] {
-  const config = readConfig(file);
-  for (const part of ['server', 'agent'] as const) flagReader.optionsOf(part, config);
+  const config = withReport(readConfig(file));
+  // The machine's own file says where its data is.
+  const k3sNotes = config.k3sNotes?.filter(({ key }) => key !== 'data-dir') ?? [];
+  for (const part of ['server', 'agent'] as const) flagReader.optionsOf(part, { ...config, k3sNotes });
   return config.entries.map((entry) => {
     const option = optionOf('server', entry.key) ?? optionOf('agent', entry.key);
     return option && typeof entry.value === 'string'

@@ -47,7 +47,7 @@ export const parsers: Parsers = {
   members: repeated(memberAddress),
   algorithms: namesOf(signatureAlgorithms),
   authorizers: namesOf(authorizerTypes),
-  ...{ claims, plugins, repository, etcdUrls, etcdPrefix },
+  ...{ claims, plugins, repository, etcdUrls, etcdPrefix, portRange },
   sharedFlags: (text, before = []) => [...before, ...text.split(',').map(sharedFlag)],
   ...{ labels, taints, reserved: reservedResources, socket: runtimeSocket },
   thresholds: bySignal('<', 'memory.available<100Mi', threshold),
@@ -103,6 +103,12 @@ function auditPolicy(text: string): string {
     throw new InvalidArgumentError(`loading audit policy file: ${messageOf(error)}: from file ${path}`);
   }
   return path;
+}
+
+function portRange(text: string): string {
+  const [, from = 0, to = 0] = /^(\d+)-(\d+)$/.exec(text)?.map(Number) ?? [];
+  if (from >= 1 && from <= to && to <= 65_535) return `${from}-${to}`;
+  throw new InvalidArgumentError('Give the first and the last port, like 30000-32767.');
 }
 
 function rate(text: string): number {

@@ -1,8 +1,9 @@
-import { defaultConfigFile } from '@trireme/adapter-installation';
+import { defaultConfigFile, readConfig } from '@trireme/adapter-installation';
 import { readToken, type TokenSource } from '@trireme/membership/node';
 import { type Command, Option } from 'commander';
 import { withShortHelp } from '../../terminal/short-help.ts';
 import { typedLine } from '../../terminal/typed-line.ts';
+import { withReport } from '../config/apply-config.ts';
 import { collectFlags, flagReader, importConfig } from '../config/flag-reader.ts';
 import { optionsOf, serverOption } from '../config/setting-option.ts';
 import { examples, file, timeout } from '../options/index.ts';
@@ -24,7 +25,7 @@ export function registerSetup(program: Command): void {
       'a file with a token of the cluster to join, or - for standard input; an agent token makes a node only',
     )
     .addOption(new Option('--token <token>').env('TRIREME_TOKEN').hideHelp())
-    .option('--config <file>', `a configuration file whose values go into ${defaultConfigFile}`, file)
+    .option('--config <file>', `a configuration file, also of k3s, whose values go into ${defaultConfigFile}`, file)
     .addOption(
       new Option('--timeout <duration>', 'how long to wait for the server, and for the node')
         .default(300_000, '5m')
@@ -47,6 +48,7 @@ or after you have edited that file.`,
   });
   const flags = collectFlags(command, [dataDir, ...optionsOf('server'), ...optionsOf('agent')], '.');
   command.action(async (options: SetupOptions) => {
+    withReport(readConfig(defaultConfigFile));
     const given = [...(options.config ? importConfig(options.config) : []), ...flags('shared')];
     const { runSetup } = await import('@trireme/machine/setup');
     await runSetup(flagReader, {

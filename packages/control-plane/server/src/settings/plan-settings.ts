@@ -58,7 +58,10 @@ export function withChange(cluster: SettingValues, { given, changes }: SettingsO
 
 /** Identifies the change that the flags ask for. */
 export function changeOf({ given, changes }: SettingsOffer): string | undefined {
-  return changes.length === 0 ? undefined : JSON.stringify(changes.map((name) => [name, given[name]]));
+  // `all` must keep the text that it had in 0.3, or it would act again after an upgrade.
+  const isAll = changes.length === changeableSettings.length;
+  const named = changes.filter((name, at) => !isAll || name in given || at <= changes.indexOf('cloudProvider'));
+  return changes.length === 0 ? undefined : JSON.stringify(named.map((name) => [name, given[name]]));
 }
 
 /** The fixed settings that flags name. The others have the cluster's values anyway. */

@@ -28,6 +28,7 @@ import type { NodeFacts, NodeSettings } from '../node/node-status.ts';
 import { persistentVolumesDirectory } from '../pod-paths.ts';
 import type { DnsSettings } from '../sandbox/pod-network-files.ts';
 import type { PodSettings } from '../sandbox/sandbox-config.ts';
+import type { LogRotationLimits } from './periodic/log-rotation.ts';
 import type { LocalImages } from './runtime/local-images.ts';
 import type { AllowedClients } from './server/client-access.ts';
 import type { SimulatedNodeHooks } from './simulated-node-hooks.ts';
@@ -124,6 +125,8 @@ export interface KubeletOptions {
   readonly seccompDefault?: boolean | undefined;
   /** The most processes and threads of a pod; -1: no limit. Default `defaultPodPidsLimit`. */
   readonly podPidsLimit?: number | undefined;
+  /** When the log of a container is rotated. Default: five files of 10 MiB. */
+  readonly logLimits?: LogRotationLimits | undefined;
   /**
    * Fields of upstream's KubeletConfiguration that the surroundings of the kubelet apply, for example to certificates and
    * streams. Shown at /configz with the kubelet's own.

@@ -1,6 +1,7 @@
 import type { ContainerRuntime, NodeFiles } from '@trireme/ports';
 
 export interface LogRotationLimits {
+  /** 0: no limit. */
   readonly maxSizeBytes: number;
   /** Includes the current file. */
   readonly maxFiles: number;
@@ -21,7 +22,7 @@ export async function rotateLog(
   const { runtime, files } = deps;
   const path = container.logPath;
   const stat = await files.stat(path);
-  if (!stat || stat.sizeBytes < limits.maxSizeBytes) return false;
+  if (!stat || limits.maxSizeBytes === 0 || stat.sizeBytes < limits.maxSizeBytes) return false;
   const stamp = new Date(nowMs).toISOString().slice(0, 19).replace(/[-:]/g, '').replace('T', '-');
   const aside = `${path}.${stamp}`;
   await files.rename(path, aside);

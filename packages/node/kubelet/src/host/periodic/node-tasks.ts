@@ -72,7 +72,7 @@ export function nodeTasks(
     { name: 'remove leftovers of deleted pods', periodMs: 10_000, run: removeOrphans },
     { name: 'check DRA drivers', periodMs: 5000, run: claimDrivers.check },
     { name: 'release unused claims', periodMs: 10_000, run: () => releaseUnusedClaims(pods, claims) },
-    { name: 'rotate logs', periodMs: 10_000, run: () => rotateLogs(view, runtime, files, time) },
+    { name: 'rotate logs', periodMs: 10_000, run: () => rotateLogs(view, runtime, files, time, options.logLimits) },
     { name: 'sample resource usage', periodMs: usageSamplingMs, run: records.sample },
     { name: 'measure emptyDirs', periodMs: 120_000, run: records.measureVolumes },
     { name: 'remove old logs of removed containers', periodMs: 300_000, run: keptLogs.prune },
@@ -143,12 +143,18 @@ async function releaseUnusedClaims(pods: PodManager, claims: PreparedClaims): Pr
   await Promise.all(unused.map(claims.release));
 }
 
-async function rotateLogs(view: RuntimeView, runtime: ContainerRuntime, files: NodeFiles, time: Time): Promise<void> {
+async function rotateLogs(
+  view: RuntimeView,
+  runtime: ContainerRuntime,
+  files: NodeFiles,
+  time: Time,
+  limits = defaultLogLimits,
+): Promise<void> {
   for (const { uid } of view.pods()) {
     const pod = await view.known(uid);
     for (const container of pod?.containers ?? []) {
       if (container.state !== 'running' || !container.logPath.startsWith('/')) continue;
-      await rotateLog({ runtime, files }, container, defaultLogLimits, time.now());
+      await rotateLog({ runtime, files }, container, limits, time.now());
     }
   }
 }
