@@ -15,6 +15,8 @@ export type Assignment =
       readonly ingress: readonly LoadBalancerIngress[];
       /** The node that has the addresses. Absent for addresses of nodes, and while no node is available. */
       readonly announcedBy?: string | undefined;
+      /** Why these are not the addresses that the Service has asked for. */
+      readonly warning?: string | undefined;
     }
   | { readonly type: 'pending'; readonly reason: string; readonly message: string };
 

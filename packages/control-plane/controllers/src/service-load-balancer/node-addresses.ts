@@ -4,6 +4,7 @@ import { hostPortsOf, isPodTerminal } from '@trireme/rules/pods';
 import { pods, services } from '@trireme/schema/resources';
 import type { Node, Pod, PortStatus, Service } from '@trireme/schema/types/core/v1';
 import type { View } from '../controller.ts';
+import { unmetRequest } from './address-requests.ts';
 import { availableNodes, nodesByName } from './available-nodes.ts';
 import {
   type Assignment,
@@ -92,7 +93,11 @@ function addressesFor(service: Service, view: View): Assignment {
     };
   }
   const ports = (service.spec.ports ?? []).map(({ port, protocol = 'TCP' }): PortStatus => ({ port, protocol }));
-  return { type: 'assigned', ingress: addresses.map((ip) => ({ ip, ipMode: 'VIP', ports })) };
+  return {
+    type: 'assigned',
+    ingress: addresses.map((ip) => ({ ip, ipMode: 'VIP', ports })),
+    warning: unmetRequest(service, addresses),
+  };
 }
 
 /** In each family the external addresses of the nodes, or the internal ones if no node has an external one. */

@@ -210,7 +210,9 @@ describe('with a pool', () => {
     [
       'no address of another Service',
       [pooled('a', '10.0.0.2'), asking('b', '10.0.0.2')],
-      ['b! 10.0.0.2 belongs to Service default/a. Choose another loadBalancerIP'],
+      [
+        'b! 10.0.0.2 belongs to Service default/a. Choose another loadBalancerIP, or give both the same metallb.io/allow-shared-ip',
+      ],
     ],
     [
       'no address outside the pool',
@@ -329,4 +331,70 @@ it('reports a missing address once, and again after some minutes', () => {
   const counts = [0, 1000, 300_000].map((nowMs) => controller.reconcile('all', view, nowMs).actions.length);
   expect(counts).toEqual([1, 0, 1]);
   expect(controller.reconcile('all', view, 0).requeueAfterMs).toBe(300_000);
+});
+
+describe('the annotations of other load balancers', () => {
+  const pool = ['10.1.0.1-10.1.0.9', 'fd01::5-fd01::6'];
+  const noted = (each: Service, annotations: Record<string, string>): Service => ({
+    ...each,
+    metadata: { ...each.metadata, annotations },
+  });
+  const asks = (ips: string) => ({ 'metallb.io/loadBalancerIPs': ips });
+  const kubeVip = { 'kube-vip.io/loadbalancerIPs': '10.1.0.7' };
+  const shares = { 'metallb.universe.tf/allow-shared-ip': 'dns' };
+  const both = { ...asks('10.1.0.5'), ...shares };
+  const udp = { ports: [{ port: 80, protocol: 'UDP' }] } as const;
+  const local = (app: string) => ({ externalTrafficPolicy: 'Local', selector: { app } }) as const;
+  const [a, b] = [service('a'), service('b', udp)];
+  it.each<[string, readonly Service[], RegExp]>([
+    [
+      'name addresses',
+      [noted(service('a', { ipFamilies: ['IPv4', 'IPv6'] }), asks('10.1.0.5, FD01:0::6'))],
+      /^a: 10.1.0.5 fd01::6$/,
+    ],
+    [
+      'exchange addresses',
+      [noted(balanced('a', ['10.1.0.1']), asks('10.1.0.2')), noted(balanced('b', ['10.1.0.2']), asks('10.1.0.1'))],
+      /^a: 10.1.0.2,b: 10.1.0.1$/,
+    ],
+    ['get no other address', [noted(a, asks('banana'))], /^a! banana is not an address/],
+    [
+      'cost no address in use',
+      [noted(balanced('a', ['10.1.0.3']), asks('10.2.0.1'))],
+      /^a: 10.1.0.3,a! 10.2.0.1 is not in/,
+    ],
+    ['name no pool', [noted(a, { 'metallb.io/address-pool': 'lan' })], /a! metallb.io.address-pool has no effect/],
+    ['share an address', [noted(a, both), noted(b, both)], /^a: 10.1.0.5,b: 10.1.0.5$/],
+    [
+      'share a free address',
+      [noted(a, shares), noted(b, shares), noted(service('c'), shares)],
+      /^a: 10.1.0.1,b: 10.1.0.1,c: 10.1.0.2$/,
+    ],
+    ['share without a key for kube-vip', [noted(a, kubeVip), noted(b, kubeVip)], /^a: 10.1.0.7,b: 10.1.0.7$/],
+    ['share only with consent', [noted(a, asks('10.1.0.5')), noted(b, both)], /b! .*give both the same/],
+    ['share no port', [noted(a, both), noted(service('b'), both)], /b! .*another port than 80.TCP/],
+    [
+      'share no node between local pods',
+      [noted(service('a', local('a')), both), noted(service('b', { ...udp, ...local('b') }), both)],
+      /b! .*Policy Cluster/,
+    ],
+  ])('%s', (_, all, expected) => {
+    expect(outcome([n1, ...all], pool).join()).toMatch(expected);
+  });
+
+  it('get a warning without a pool', () => {
+    expect(outcome([n1, noted(a, kubeVip)]).join()).toMatch(/^a: 10.0.0.1,a! kube-vip.* needs a pool/);
+  });
+
+  it.each([
+    [[slice('b', 'n2')], 'n2'],
+    [[], 'n1'],
+  ])('give a shared address to one node', (slices, name) => {
+    const { actions } = plan(
+      [n1, n2, noted(a, both), noted(service('b', { ...udp, ...local('b') }), both), ...slices],
+      pool,
+    );
+    const announced = { patch: { metadata: { annotations: { 'trireme.dev/announced-by': name } } } };
+    expect(actions.filter(({ type }) => type === 'patch')).toMatchObject([announced, announced]);
+  });
 });

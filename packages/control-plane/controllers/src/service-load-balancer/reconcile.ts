@@ -83,8 +83,9 @@ function reportPending(
   const reports = new Map<string, { readonly message: string; readonly atMs: number }>();
   const events: Action[] = [];
   for (const [service, assignment] of assignments) {
-    if (assignment.type !== 'pending') continue;
-    const { reason, message } = assignment;
+    const { reason, message } =
+      assignment.type === 'pending' ? assignment : { reason: 'RequestedAddressIgnored', message: assignment.warning };
+    if (message === undefined) continue;
     const { uid = '' } = service.metadata;
     const last = before.get(uid);
     const isKnown = last?.message === message && nowMs < last.atMs + reportAgainMs;
