@@ -1,4 +1,4 @@
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
@@ -43,6 +43,7 @@ describe('readMemberSettings', () => {
 
   it('takes the configuration file and the manifests, but no file that a manifest names', () => {
     mkdirSync(join(directory, 'manifests/shop'), { recursive: true });
+    symlinkSync('..', join(directory, 'manifests/shop/loop'));
     const manifest = write('manifests/shop/pod.yaml', `hostPath: {path: ${write('data', 'x')}}`);
     const config = write('config.yaml', 'ingress: off');
     const { files, configFile } = readMemberSettings({ config, manifestsDir: join(directory, 'manifests') });

@@ -1,10 +1,11 @@
-import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
+import { existsSync, readFileSync, statSync } from 'node:fs';
 import { dirname, isAbsolute, join, resolve } from 'node:path';
 import { defaultConfigFile } from '@trireme/adapter-installation';
 import { isDirectory } from '@trireme/adapter-system';
 import { readUserConfiguration } from '@trireme/adapter-terminal';
 import { CodedError } from '@trireme/base';
 import { defaults, type WrittenValue, writeOptions } from '@trireme/settings';
+import { filesBelow } from '../controllers/manifest-directory.ts';
 import type { ServerOptions } from '../server-options.ts';
 
 /** What a member needs beside its store and the cluster's secrets to run as it does now. */
@@ -41,8 +42,7 @@ export function readMemberSettings(options: GivenOptions): MemberSettings {
   const configFile = config && existsSync(config) ? resolve(config) : undefined;
   if (configFile) addFile(found, configFile);
   if (manifestsDir && isDirectory(manifestsDir))
-    for (const name of readdirSync(manifestsDir, { recursive: true, encoding: 'utf8' }))
-      addFile(found, join(manifestsDir, name), false);
+    for (const [name, stamp] of filesBelow(manifestsDir)) if (stamp) addFile(found, join(manifestsDir, name), false);
   const encryptionFile = options.encryptionProviderConfig;
   if (encryptionFile !== undefined && !found.has(encryptionFile))
     throw new CodedError(

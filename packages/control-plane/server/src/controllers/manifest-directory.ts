@@ -9,7 +9,13 @@ import type { ManifestDirectory } from '@trireme/manifests/host';
  */
 export function manifestDirectory(directory: string): ManifestDirectory {
   return {
-    list: () => new Map(existsSync(directory) ? stampsIn(directory) : []),
+    list() {
+      const files = new Map(existsSync(directory) ? filesBelow(directory) : []);
+      // Reading a file without a stamp reports the cause, such as a link to a disk that is not mounted.
+      return new Map(
+        [...files].filter(([name, stamp]) => (!stamp || /\.(ya?ml|json)$/i.test(name)) && !files.has(`${name}.skip`)),
+      );
+    },
     read(name) {
       const file = join(directory, name);
       if (!statSync(file).isFile()) throw new Error('it is not a regular file');
@@ -20,7 +26,7 @@ export function manifestDirectory(directory: string): ManifestDirectory {
 }
 
 /** Reads each directory once, because links can form a loop. Links come last, so that a new link renames no file. */
-function* stampsIn(root: string): Iterable<readonly [name: string, stamp: string]> {
+export function* filesBelow(root: string): Iterable<readonly [name: string, stamp: string]> {
   const seen = new Set<string>();
   const waiting = [''];
   for (let parent = waiting.shift(); parent !== undefined; parent = waiting.shift()) {
@@ -32,10 +38,7 @@ function* stampsIn(root: string): Iterable<readonly [name: string, stamp: string
       const stats = statsOf(path);
       if (entry.isDirectory()) waiting.unshift(name);
       else if (stats?.isDirectory()) waiting.push(name);
-      // Reading it reports the cause, such as a link to a disk that is not mounted.
-      else if (!stats) yield [name, ''];
-      else if (/\.(ya?ml|json)$/i.test(name) && !existsSync(`${path}.skip`))
-        yield [name, `${stats.ino} ${stats.size} ${stats.ctimeMs}`];
+      else yield [name, stats ? `${stats.ino} ${stats.size} ${stats.ctimeMs}` : ''];
     }
   }
 }
