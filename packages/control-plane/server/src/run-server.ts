@@ -1,6 +1,7 @@
 import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { createVirtualAddresses } from '@trireme/adapter-host-network';
+import { dataDirectoryOf } from '@trireme/adapter-installation';
 import { createSupervisor, thisProgram } from '@trireme/adapter-supervisor';
 import { createProcessTasks, createSystemWorld, httpsUrl, type ProcessTasks } from '@trireme/adapter-system';
 import { CodedError, hasCode, ipFamilyOf, messageOf } from '@trireme/base';
@@ -30,6 +31,7 @@ import { inspectDirectory } from './member/data-directory.ts';
 import { followEncryptionFile } from './member/encryption-file.ts';
 import { keepKubeconfig } from './member/keep-kubeconfig.ts';
 import { keepVirtualAddress } from './member/keep-virtual-address.ts';
+import { labelOwnNode, nodesIn } from './member/label-own-node.ts';
 import { type DataGuard, guardData } from './member/member-data.ts';
 import { readAdmissionControl } from './member/read-admission-control.ts';
 import { type Address, type MemberAddresses, memberAddresses, ownUrlOf } from './member-addresses.ts';
@@ -112,7 +114,7 @@ export async function runServer(given: ServerOptions): Promise<void> {
 function startMemberTasks(
   world: World,
   tasks: ProcessTasks,
-  { record, sharedIn, settings }: Identity,
+  { record, held, sharedIn, settings }: Identity,
   { store, client, metrics, format }: DiskMember,
   clientUrls: readonly string[],
 ): void {
@@ -123,6 +125,8 @@ function startMemberTasks(
     retryUntilDone(world, 'store the settings of the cluster', () => publishSettings(store.kv, record), signal),
   );
   tasks.start('compare the settings', (signal) => settings.follow({ ...world, kv: store.kv, metrics }, signal));
+  const ownNodes = () => nodesIn(dataDirectoryOf('agent'), held.current().ca.certificatePem);
+  tasks.start('label the own node', (signal) => labelOwnNode({ ...world, client, ownNodes }, signal));
   const shared = sharedIn(store.kv);
   tasks.start('follow the shared keys', (signal) => followSharedSecrets(world, shared, record.id, signal));
   tasks.start('drive rotations', (signal) => driveRotation({ time, logger, shared, store, client }, signal));
