@@ -12,6 +12,7 @@ import { gatewayConformance } from './programs/gateway-conformance.ts';
 import { gatewayDefinitionsProgram } from './programs/gateway-definitions.ts';
 import { h2spec } from './programs/h2spec.ts';
 import { ingressAnnotations } from './programs/ingress-annotations.ts';
+import { kubePrometheusStack } from './programs/kube-prometheus-stack.ts';
 import { kubeProxy } from './programs/kube-proxy.ts';
 import { postgresBackups } from './programs/postgres-backups.ts';
 import { registryPrograms } from './programs/registries.ts';
@@ -36,6 +37,7 @@ export const programs: readonly Program[] = [
   gatewayDefinitionsProgram,
   h2spec,
   ingressAnnotations,
+  kubePrometheusStack,
   kubeProxy,
   storageTests,
   traefik,

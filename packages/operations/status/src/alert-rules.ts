@@ -11,6 +11,7 @@ interface AlertRule {
 const instance = '{{ $labels.instance }}';
 const volume = 'The volume {{ $labels.volume }} of the claim {{ $labels.claim }}';
 const goodCopies = 'min by (job, claim, volume) (trireme_replicated_good_copies)';
+const ofProxy = 'rest_client_requests_total{client="proxy"}';
 const expires = (metric: string, limitMs: number): string => `${metric} - time() < ${limitMs / 1000}`;
 const critical = (alert: string, wait: string, expr: string, summary: string): AlertRule => ({
   ...{ alert: `Trireme${alert}`, expr, for: wait, summary },
@@ -37,6 +38,18 @@ const alertRules: readonly AlertRule[] = [
     '1m',
     'sum by (job) (trireme_store_is_leader) > 1',
     'Several members lead. Stop the one that runs a cluster of its own, and let it join again.',
+  ),
+  critical(
+    'ControllersDown',
+    '5m',
+    'max by (job) (trireme_store_has_majority) == 1 unless count by (job) (leader_election_master_status == 1)',
+    'No member runs the scheduler and the controllers. See trireme status on a server.',
+  ),
+  critical(
+    'ProxyDown',
+    '5m',
+    `trireme_node_time_seconds and on (job, instance) max_over_time(${ofProxy}[1d]) unless on (job, instance) ${ofProxy}`,
+    `The proxy of ${instance} has stopped, so its Services and DNS do not follow changes. See trireme status there.`,
   ),
   critical(
     'StoreAlarm',
@@ -171,4 +184,10 @@ export function alertRulesText(): string {
     `        annotations: { summary: ${JSON.stringify(rule.summary)} }`,
   ]);
   return ['groups:', '  - name: trireme', '    rules:', ...rules, ''].join('\n');
+}
+
+/** The same rules for the Prometheus Operator. */
+export function prometheusRuleText(): string {
+  const head = ['apiVersion: monitoring.coreos.com/v1', 'kind: PrometheusRule', 'metadata: { name: trireme }', 'spec:'];
+  return [...head, alertRulesText().replaceAll(/^(?=.)/gm, '  ')].join('\n');
 }

@@ -7,7 +7,7 @@
  * const { verdict, findings } = await collectStatus(target);
  */
 
-export { alertRulesText } from './alert-rules.ts';
+export { alertRulesText, prometheusRuleText } from './alert-rules.ts';
 export type { ClusterStatus, Finding, NodeStatus } from './cluster-status.ts';
 export { collectStatus } from './collect.ts';
 export { findMembers } from './find-members.ts';

@@ -32,3 +32,4 @@ export {
 } from './service/index.ts';
 export { createJwtTokens } from './tokens/jwt-tokens.ts';
 export type { EtcdServerTls } from './transport/index.ts';
+export { statusMetrics } from './service/pages.ts';

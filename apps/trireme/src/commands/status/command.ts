@@ -9,6 +9,7 @@ export function registerStatus(program: Command): void {
       .description('print the state of members, nodes and processes, and a verdict')
       .addOption(new Option('-o, --output <format>', 'the output format').choices(['text', 'json']).default('text'))
       .addOption(new Option('--alert-rules', 'print alert rules for Prometheus instead').conflicts('output'))
+      .addOption(new Option('--prometheus-rule', 'print these rules as a PrometheusRule').conflicts('output'))
       .addHelpText(
         'after',
         `${examples('status', 'status -o json', 'status --name other')}

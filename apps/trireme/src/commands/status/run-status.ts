@@ -1,17 +1,19 @@
 import { withCommandName } from '@trireme/adapter-terminal';
 import { CodedError } from '@trireme/base';
 import { dataProblems } from '@trireme/machine/data-problems';
-import { alertRulesText, type ClusterStatus, collectStatus } from '@trireme/status';
+import { alertRulesText, type ClusterStatus, collectStatus, prometheusRuleText } from '@trireme/status';
 import type { ClusterOptions } from '../options/index.ts';
 import { renderStatus } from './render.ts';
 
 export interface StatusOptions extends ClusterOptions {
   readonly output: 'text' | 'json';
   readonly alertRules?: boolean;
+  readonly prometheusRule?: boolean;
 }
 
 /** Exits with 1 if the cluster or a replicated volume does not work, so that scripts can wait for them. */
 export async function runStatus(options: StatusOptions): Promise<void> {
+  if (options.prometheusRule) return void process.stdout.write(prometheusRuleText());
   if (options.alertRules) return void process.stdout.write(alertRulesText());
   const status = await collect(options);
   process.stdout.write(

@@ -1,6 +1,8 @@
 import { statfs } from 'node:fs/promises';
 import { utf8 } from '@trireme/base';
 import { createMetrics, type Reading } from '@trireme/base/metrics';
+import { statusMetrics } from '@trireme/etcd-api';
+import { etcdServices } from '@trireme/etcd-server';
 import { caBundle } from '@trireme/membership';
 import type { MemberStatus } from '@trireme/store';
 import type { Identity } from '../identify.ts';
@@ -53,7 +55,11 @@ export async function readHealthMetrics(
   );
   addCertificates(gauge, identity);
   await member.measureStore(gauge, member.store, members);
-  const storeFamilies = member.storeMetrics.text().split(/^(?=# HELP )/m);
+  // An existing etcd serves its own status.
+  const ofStatus = member.peers
+    ? await statusMetrics(etcdServices(member.store, certificates.time, member.storeMetrics)).catch(() => '')
+    : '';
+  const storeFamilies = (ofStatus + member.storeMetrics.text()).split(/^(?=# HELP )/m);
   return metrics.text() + storeFamilies.filter((family) => family.startsWith('# HELP etcd_')).join('');
 }
 

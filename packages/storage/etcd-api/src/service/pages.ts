@@ -91,12 +91,12 @@ function json(status: number, value: object): EtcdPage {
 }
 
 /** The status of a store as metrics in Prometheus' text format, under etcd's names. */
-async function statusMetrics({
+export async function statusMetrics({
   kv,
   version,
   quotaBytes,
   residentBytes,
-}: Pick<ServiceDeps, 'kv' | 'version' | 'quotaBytes' | 'residentBytes'>): Promise<string> {
+}: Pick<ServiceDeps, 'kv' | 'quotaBytes' | 'residentBytes'> & { readonly version?: string }): Promise<string> {
   const { header, leaderId, isLearner, raftIndex, raftAppliedIndex, ...status } = await kv.status();
   const metrics = createMetrics();
   const gauge = (name: string, help: string, value: number | boolean): void =>
@@ -104,7 +104,7 @@ async function statusMetrics({
   gauge('etcd_server_has_leader', 'Whether or not a leader exists. 1 is existence, 0 is not.', leaderId !== 0n);
   gauge('etcd_server_is_leader', 'Whether or not this member is a leader.', leaderId === header.memberId);
   gauge('etcd_server_is_learner', 'Whether or not this member is a learner.', isLearner);
-  metrics.gauge('etcd_server_version', 'Which version is running.', ['server_version']).of(version).set(1);
+  if (version) metrics.gauge('etcd_server_version', 'Which version is running.', ['server_version']).of(version).set(1);
   gauge('etcd_server_proposals_committed_total', 'The index of the last entry of the log.', raftIndex);
   gauge('etcd_server_proposals_applied_total', 'The index of the last applied entry.', raftAppliedIndex);
   gauge('etcd_mvcc_db_total_size_in_bytes', 'What the store takes on the disk.', status.dbSizeBytes);
