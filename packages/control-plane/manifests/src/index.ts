@@ -1,6 +1,6 @@
 /**
  * Reads manifests in every form that kubectl reads. `./host` keeps a server's directory of manifests applied, without servers
- * undoing each other's work.
+ * undoing each other's work. `./charts` installs HelmCharts.
  *
  * @example
  * import { readManifest } from '@trireme/manifests';

@@ -17,6 +17,8 @@ export const subjects = {
   scheduler: { commonName: 'system:kube-scheduler', organizations: [] },
   /** Applies a server's directory of manifests, which may have any object. */
   manifests: { commonName: 'trireme:manifests', organizations: ['system:masters'] },
+  /** Installs HelmCharts, which only users with all rights may write. */
+  helm: { commonName: 'trireme:helm', organizations: ['system:masters'] },
   proxy: { commonName: 'system:kube-proxy', organizations: ['system:node-proxier'] },
   kubelet: (nodeName: string): Subject => ({
     commonName: `system:node:${nodeName}`,

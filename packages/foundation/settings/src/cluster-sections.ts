@@ -125,7 +125,9 @@ export const controlLoops = {
       "a JavaScript module with the hooks of a cloud, or external for the cloud's own controller manager",
       { takers: ['server', 'controllers'] },
     ),
-    'helm-charts <on|off>': row(onOrOff, 'whether servers that have helm install HelmCharts', { default: 'on' }),
+    'helm-charts <on|off>': row(onOrOff, 'whether servers that have helm install HelmCharts', {
+      otherwise: 'once a manifest has one',
+    }),
     'service-node-port-range <from-to>': row('portRange', 'the ports for Services of type NodePort', {
       default: '30000-32767',
       takers: ['server', 'up'],

@@ -22,6 +22,7 @@ import { deviceAccess } from './plugins/device-access.ts';
 import { type EventLimit, parseEventLimits } from './plugins/event-rate-limit/event-limits.ts';
 import { eventRateLimit } from './plugins/event-rate-limit/event-rate-limit.ts';
 import { extendedResourceToleration } from './plugins/extended-resource-toleration.ts';
+import { helmChartEscalation } from './plugins/helm-chart-escalation.ts';
 import { limitPodHardAntiAffinityTopology } from './plugins/limit-pod-hard-anti-affinity-topology.ts';
 import { limitRanger } from './plugins/limit-ranger/limit-ranger.ts';
 import { namespaceLifecycle } from './plugins/namespace-lifecycle.ts';
@@ -98,6 +99,7 @@ export function builtinAdmission(
     podResizeValidator(store),
     schedulingGroupWarning(deps.catalogue),
     roleEscalation(deps),
+    helmChartEscalation(deps.authorizer),
     policyParameterAccess(deps),
     terminatingAdmission(store),
     ...certificateAdmission(deps),

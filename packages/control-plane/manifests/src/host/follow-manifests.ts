@@ -10,7 +10,9 @@ import {
 } from '@trireme/client';
 import { type CancelSignal, sleep, type World } from '@trireme/ports';
 import { type ApiObject, apiVersionOf } from '@trireme/schema';
+import { helmcharts } from '../helm/helm-kinds.ts';
 import { type Ledger, noteFiles, noteWrites } from '../ledger.ts';
+import { defineHelmKinds } from './follow-charts.ts';
 import { changeLedger, ledgerReference } from './ledger-store.ts';
 import { type LocalFile, type ManifestDirectory, readFiles } from './local-files.ts';
 
@@ -26,6 +28,8 @@ export type { ManifestDirectory };
 export interface ManifestDeps extends World {
   readonly metrics: Metrics;
   readonly directory: ManifestDirectory;
+  /** Whether a HelmChart in a file makes the cluster serve that kind. */
+  readonly servesCharts?: boolean;
   /** An administrator's client. Called when the first file appears. */
   connect(): Promise<ApiClient>;
 }
@@ -150,7 +154,7 @@ function report({ reports, logger, events, server }: Session, name: string, stat
 
 /** Applies the objects of all files, and goes on after a failure. Returns the failures of each file that had any. */
 async function applyFiles(
-  { client, discovery }: { readonly client: ApiClient; readonly discovery: Discovery },
+  { client, discovery, servesCharts }: Session,
   files: ReadonlyMap<string, readonly ApiObject[]>,
 ): Promise<ReadonlyMap<string, readonly string[]>> {
   const all = [...files].flatMap(([file, objects]) => objects.map((object) => ({ file, object })));
@@ -160,6 +164,7 @@ async function applyFiles(
     const { apiVersion, kind, metadata } = object;
     const find = () => resources.find(({ ref }) => ref.kind === kind && apiVersionOf(ref) === apiVersion)?.ref;
     try {
+      if (servesCharts && apiVersion === apiVersionOf(helmcharts)) await defineHelmKinds(client);
       if (!find()) resources = await discovery.read();
       const ref = find();
       if (!ref) throw new Error(`the cluster does not serve this kind in ${apiVersion}`);

@@ -15,15 +15,17 @@ import type { JsonValue } from '@trireme/base';
 import { CodedError, decodeText } from '@trireme/base';
 import { createMetrics } from '@trireme/base/metrics';
 import { createApiClient, createRequestMetrics } from '@trireme/client';
+import { followCharts } from '@trireme/manifests/charts';
 import { followManifests } from '@trireme/manifests/host';
 import { type ControlLoop, createControlLoops, subjects } from '@trireme/member';
-import { caBundle } from '@trireme/membership';
+import { caBundle, egressVariable, sha256Hex } from '@trireme/membership';
 import { followMembers, holdSecrets, renewedCertificate } from '@trireme/membership/host';
 import { certificateFiles, podCas, readMemberRecord, readSecrets, systemPki } from '@trireme/membership/node';
 import { type HttpTransport, randomSuffix, sleep, type Time } from '@trireme/ports';
 import type { CallExtender, ExtenderRequest } from '@trireme/scheduler/host';
 import { formatJson, parseExactJson } from '@trireme/schema';
 import type { ControllersOptions } from '../server-options.ts';
+import { helmKubeconfig, helmProgram } from './helm-program.ts';
 import { loadCloud } from './load-cloud.ts';
 import { manifestDirectory } from './manifest-directory.ts';
 import { readSchedulerSetup } from './read-scheduler-setup.ts';
@@ -82,7 +84,7 @@ export async function runControllers(options: ControllersOptions): Promise<void>
   const endpoints = (): readonly string[] => [...new Set([options.server, ...members])];
   const metrics = createMetrics();
   const requests = createRequestMetrics(metrics, time);
-  const connect = async (part: 'controllers' | 'scheduler' | 'manifests'): Promise<HttpTransport> => {
+  const connect = async (part: 'controllers' | 'scheduler' | 'manifests' | 'helm'): Promise<HttpTransport> => {
     const certificate = { subject: subjects[part], usages: ['client'] as const };
     const signing = { ca: secrets.ca, chainPem: secrets.caCrossPem, more: { ca: rootCa } };
     const tls = await renewedCertificate(certificates, part, () => signing, certificate);
@@ -128,10 +130,21 @@ export async function runControllers(options: ControllersOptions): Promise<void>
   if (options.manifestsDir) {
     const manifests = {
       ...{ time, random, logger, metrics },
+      servesCharts: options.helmCharts !== 'off',
       directory: manifestDirectory(options.manifestsDir),
       connect: async () => createApiClient(await connect('manifests'), { time }),
     };
     tasks.start('apply the manifests', (signal) => followManifests(manifests, record.name, signal));
+  }
+  if (options.helmCharts !== 'off') {
+    const charts = {
+      ...{ time, random, logger, client: clients.controllers, hash: sha256Hex },
+      hasEgress: (process.env[egressVariable] ?? record.network.egress) !== 'off',
+      helm: helmProgram(() => helmKubeconfig(options.server, secrets, time.now())),
+      connect: async () => createApiClient(await connect('helm'), { time }),
+    };
+    const role = { server: record.name, defines: options.helmCharts === 'on' };
+    tasks.start('install the HelmCharts', (signal) => followCharts(charts, role, signal));
   }
   const changed = untilOtherCas(time, pki, rootCa, tasks.signal).then(() => 'the cluster has new CAs');
   logger.log('info', 'ending', { why: await Promise.race([tasks.untilEnd(), changed]) });
