@@ -19,7 +19,9 @@ let kubectlPath = '';
 const kubectl = (args: string, input = '') => outputOf(kubectlPath, args.split(' '), { env: clientEnv, input });
 const helm = (args: string) => outputOf(at('helm'), args.split(' '), { env: clientEnv, cwd: directory });
 const apply = (kind: string, name: string, spec: object) =>
-  kubectl('apply -f -', JSON.stringify({ apiVersion: 'helm.cattle.io/v1', kind, metadata: { name }, spec }));
+  eventually(`apply ${name}`, () =>
+    kubectl('apply -f -', JSON.stringify({ apiVersion: 'helm.cattle.io/v1', kind, metadata: { name }, spec })),
+  );
 const until = (target: string, text: string) =>
   eventually(text, async () => expect(await kubectl(`get ${target} -o yaml`)).toContain(text) ?? true);
 

@@ -30,6 +30,6 @@ export {
   type RpcServer,
   type SignedTokens,
 } from './service/index.ts';
+export { statusMetrics } from './service/pages.ts';
 export { createJwtTokens } from './tokens/jwt-tokens.ts';
 export type { EtcdServerTls } from './transport/index.ts';
-export { statusMetrics } from './service/pages.ts';

@@ -1,8 +1,10 @@
 import assert from 'node:assert/strict';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { eventually } from '@trireme/programs';
-import type { Secret } from '@trireme/schema/types/core/v1';
-import { type Cluster, startCluster } from '../cluster.ts';
+import { eventually, freePorts, start } from '@trireme/programs';
+import { readConfigurationText } from '@trireme/schema/yaml';
+import { helmProgram, startCluster } from '../cluster.ts';
+import { outputOf } from '../output-of.ts';
 import { debianPackages } from '../sources/debian.ts';
 import type { Program } from '../trial.ts';
 
@@ -21,7 +23,7 @@ const expected = [
   'kubeproxy_sync_proxy_rules_duration_seconds_count{job="kubelet"}',
   'rest_client_requests_total{job="kubelet",client="proxy"}',
   'coredns_dns_requests_total',
-  'container_memory_working_set_bytes{pod="prometheus",metrics_path="/metrics/cadvisor"}',
+  'container_memory_working_set_bytes{pod="client",metrics_path="/metrics/cadvisor"}',
 ];
 
 export const kubePrometheusStack: Program = {
@@ -30,43 +32,41 @@ export const kubePrometheusStack: Program = {
   async run(trial) {
     const chart = trial.given(release);
     const root = await debianPackages({ suite: 'trixie', packages: ['prometheus'] });
-    const programs = { '/prometheus': join(root, 'usr/bin/prometheus') };
-    const cluster = await startCluster(trial);
-    await trial.check('the chart and the PrometheusRule install', async () => {
-      await cluster.helm([
-        'install',
-        release,
-        chart,
-        `--values=${values}`,
-        ...leftOut.map((part) => `--set=${part}.enabled=false`),
-      ]);
-      await cluster.kubectl('apply -f -', { input: await cluster.trireme('status --prometheus-rule') });
-    });
-    const image = 'trireme.local/prometheus:1';
-    await cluster.load({ name: image, programs, shell: true, texts: await configurationOf(cluster) });
-    const command = [
-      'sh',
-      '-c',
-      'nslookup kubernetes.default.svc.cluster.local; exec /prometheus --config.file=/config.yml',
+    const flags = [
+      `--values=${values}`,
+      '--kube-version=1.36.0',
+      ...leftOut.map((part) => `--set=${part}.enabled=false`),
     ];
-    const containers = [
-      { name: 'main', image, command, readinessProbe: { httpGet: { path: '/-/ready', port: 9090 }, periodSeconds: 2 } },
-    ];
-    await cluster.apply({
-      apiVersion: 'v1',
-      kind: 'Pod',
-      metadata: { name: 'prometheus' },
-      spec: { serviceAccountName: `${release}-prometheus`, containers },
+    const rendered = await outputOf(await helmProgram(), ['template', release, chart, '--namespace=default', ...flags]);
+    const objects = rendered
+      .split(/^---$/m)
+      .filter((text) => /^kind:/m.test(text))
+      .map(parse<Rendered>);
+    const { apply, kubectl, trireme, kubeconfig } = await startCluster(trial);
+    await apply(...objects.filter(({ kind }) => /^(ServiceAccount|ClusterRole)/.test(kind)));
+    await trial.check("the operator's definition accepts our PrometheusRule", async () => {
+      await kubectl(['create', '-f', join(chart, 'charts/crds/crds/crd-prometheusrules.yaml')]);
+      const input = await trireme('status --prometheus-rule');
+      objects.push(JSON.parse(await eventually('apply the rules', () => kubectl('apply -o json -f -', { input }))));
     });
-    await cluster.until('condition=Ready', 'pod/prometheus');
-    const ask = async (path: string) =>
-      JSON.parse(
-        await cluster.kubectl(`get --raw /api/v1/namespaces/default/pods/prometheus:9090/proxy/api/v1/${path}`),
-      ).data;
+    const script = 'while sleep 5; do nslookup kubernetes.default.svc.cluster.local; done';
+    await kubectl(['run', 'client', '--image=trireme.local/busybox', '--', 'sh', '-c', script]);
+    const files = {
+      token: await kubectl(`create token ${release}-prometheus`),
+      'ca.crt': await kubectl('get configmap kube-root-ca.crt -o jsonpath={.data.ca\\.crt}'),
+      ...configurationOf(objects, kubeconfig),
+    };
+    for (const [name, text] of Object.entries(files))
+      writeFileSync(join(trial.directory, name), text.replaceAll(account, trial.directory));
+    const address = `127.0.0.1:${(await freePorts(1))[0]}`;
+    const args = ['--config.file=config.yml', '--storage.tsdb.path=data', `--web.listen-address=${address}`];
+    const prometheus = start(join(root, 'usr/bin/prometheus'), args, { cwd: trial.directory });
+    trial.defer(() => prometheus.stop());
+    const ask = async (path: string) => JSON.parse(await (await fetch(`http://${address}/api/v1/${path}`)).text()).data;
     const query = async (text: string): Promise<readonly { metric: Record<string, string> }[]> =>
       (await ask(`query?query=${encodeURIComponent(text)}`)).result;
     await trial.check('each target is up, and each component has series', async () => {
-      for (const text of ['min(count_over_time(up[5m])) > 5', ...expected])
+      for (const text of ['min(count_over_time(up[5m])) > 3', ...expected])
         await eventually(text, async () => (await query(text))[0]);
       assert.deepEqual(await query('up == 0'), []);
     });
@@ -79,18 +79,29 @@ export const kubePrometheusStack: Program = {
         .map(({ name }) => name);
       trial.log(`${rules.length} rules; active: ${active.join(', ')}`);
       assert(['TriremeNoMajority', 'etcdNoLeader'].every((wanted) => rules.some(({ name }) => name === wanted)));
-      // These are true on a busy or full test machine.
+      // A test machine can be busy or full, and the first backup comes a few minutes after the start.
       assert.deepEqual(
-        active.filter((name) => !/^TriremeDisk|^etcdHigh(Fsync|Commit)/.test(name)),
+        active.filter((name) => !/^Trireme(Disk|BackupOld)|^etcdHigh(Fsync|Commit)/.test(name)),
         ['Watchdog'],
       );
     });
   },
 };
 
-interface Monitor {
+/** The fields that matter here, of several kinds. */
+interface Rendered {
+  readonly kind: string;
   readonly metadata: { readonly name: string };
-  readonly spec: { readonly endpoints: readonly Endpoint[] };
+  readonly data?: Readonly<Record<string, string>>;
+  readonly spec: {
+    readonly endpoints: readonly Endpoint[];
+    readonly groups: readonly object[];
+    readonly ruleSelector?: object;
+  };
+}
+
+function parse<T>(text: string): T {
+  return readConfigurationText(text, ({ value }) => value as T);
 }
 
 interface Endpoint {
@@ -120,12 +131,12 @@ const discoveries = new Map([
   ['kubelet', { role: 'node', steps: [label('node', 'node_name'), { target_label: 'job', replacement: 'kubelet' }] }],
 ]);
 
-/** The files of Prometheus, from the cluster's ServiceMonitors, PrometheusRules and additional jobs. */
-async function configurationOf({ get }: Cluster): Promise<Record<string, string>> {
+/** The files of Prometheus, from the ServiceMonitors, PrometheusRules and additional jobs. */
+function configurationOf(objects: readonly Rendered[], kubeconfig: string): Record<string, string> {
   const snakeCase = (step: object) =>
     Object.fromEntries(Object.entries(step).map(([key, value]) => [key.replace('Label', '_label'), value]));
-  const monitors = (await get<{ items: Monitor[] }>('servicemonitors -A')).items;
-  const jobs = monitors.flatMap(({ metadata, spec }) => {
+  const ofKind = (wanted: string) => objects.filter(({ kind }) => kind === wanted);
+  const jobs = ofKind('ServiceMonitor').flatMap(({ metadata, spec }) => {
     const name = metadata.name.slice(release.length + 1);
     if (name === 'prometheus') return [];
     const discovery = discoveries.get(name);
@@ -142,23 +153,19 @@ async function configurationOf({ get }: Cluster): Promise<Record<string, string>
       metric_relabel_configs: metricRelabelings.map(snakeCase),
     }));
   });
-  const { spec } = await get<{
-    spec: { ruleSelector: object; additionalScrapeConfigs: { name: string; key: string } };
-  }>(`prometheus/${release}-prometheus`);
-  assert.deepEqual(spec.ruleSelector, {});
-  const { name, key } = spec.additionalScrapeConfigs;
-  const { items } = await get<{ items: { spec: { groups: object[] } }[] }>('prometheusrules -A');
-  const global = { scrape_interval: '5s', evaluation_interval: '10s' };
+  assert.deepEqual(ofKind('Prometheus')[0]?.spec.ruleSelector, {});
+  const more = ofKind('Secret').flatMap(({ data }) => data?.['additional-scrape-configs.yaml'] ?? []);
+  // Prometheus runs outside the cluster, so it finds the targets through a kubeconfig.
+  const all = [...jobs, ...more.flatMap((text) => parse<typeof jobs>(atob(text)))].map((job) => ({
+    ...job,
+    kubernetes_sd_configs: job.kubernetes_sd_configs.map((each) => ({ ...each, kubeconfig_file: kubeconfig })),
+  }));
+  const global = { scrape_interval: '10s', evaluation_interval: '10s' };
+  const groups = ofKind('PrometheusRule').flatMap(({ spec }) =>
+    spec.groups.map((group) => ({ ...group, interval: undefined })),
+  );
   return {
-    '/config.yml': JSON.stringify({
-      global,
-      rule_files: ['/rules.yml'],
-      scrape_config_files: ['/more.yml'],
-      scrape_configs: jobs,
-    }),
-    '/more.yml': `scrape_configs:\n${atob((await get<Secret>(`secret/${name}`)).data?.[key] ?? '')}`,
-    '/rules.yml': JSON.stringify({
-      groups: items.flatMap((each) => each.spec.groups.map((group) => ({ ...group, interval: undefined }))),
-    }),
+    'config.yml': JSON.stringify({ global, rule_files: ['rules.yml'], scrape_configs: all }),
+    'rules.yml': JSON.stringify({ groups }),
   };
 }

@@ -95,7 +95,7 @@ export const k3sKeys = tableOf<Rule>({
   'write-kubeconfig write-kubeconfig-mode write-kubeconfig-group': needless('get one with: trireme kubeconfig --print'),
   'v vmodule log alsologtostderr': needless('each part logs to its data directory, at log-level'),
   'servicelb-namespace helm-job-image pause-image system-default-registry airgap-extra-registry': needless(
-    'the built-in parts pull no images',
+    'the built-in parts run in no pods, and pull no images',
   ),
   'prefer-bundled-bin lb-server-port disable-apiserver-lb supervisor-port apiserver-port apiserver-bind-address enable-pprof etcd-arg':
     needless('it is for a part of k3s that Trireme does not need'),
