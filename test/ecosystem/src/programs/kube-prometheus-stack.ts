@@ -70,7 +70,7 @@ export const kubePrometheusStack: Program = {
         await eventually(text, async () => (await query(text))[0]);
       assert.deepEqual(await query('up == 0'), []);
     });
-    await trial.check('all rules are evaluated, and only the watchdog is pending or fires', async () => {
+    await trial.check('all rules are evaluated, and no false alert is pending', async () => {
       const { groups }: { groups: { rules: { name: string; health: string; state?: string }[] }[] } =
         await ask('rules');
       const rules = groups.flatMap((group) => group.rules);
