@@ -1,4 +1,5 @@
 import {
+  challengeAnswer,
   chooseDestination,
   climbsUp,
   cookieOf,
@@ -50,6 +51,8 @@ export function decide(
 ): Decision {
   const { path, query } = parseRequestTarget(request.target);
   const host = hostOf(request.authority);
+  const proof = routing.challenges && challengeAnswer(routing.challenges, host, path);
+  if (proof) return { ...noRule, action: { type: 'answer', status: 200, text: proof } };
   const { serverName } = place;
   if (serverName && serverName !== host && routing.isMisdirected(serverName, host)) return misdirected;
   const facts: RequestFacts = { method: request.method, path, query, header: (name) => fieldOf(request.fields, name) };

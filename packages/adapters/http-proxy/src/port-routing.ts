@@ -30,6 +30,7 @@ export interface PortRouting {
   readonly certificates: HostTable<ServerCertificate> | undefined;
   /** The CAs for the client certificates of a host. Undefined if no host of the port checks certificates. */
   readonly trustOf: ((host: string) => Trust | undefined) | undefined;
+  readonly challenges: HttpListener['challenges'];
   readonly stream: HttpListener['stream'];
   /** The stream for the server name of a handshake, or undefined for HTTP. Absent if the port has no such streams. */
   readonly tlsStreamOf: ((serverName: string) => TlsStream | undefined) | undefined;
@@ -39,7 +40,7 @@ export interface PortRouting {
   findRule(host: string, request: RequestFacts): HostRule | undefined;
 }
 
-export function compileListener({ hosts, certificates, stream, tlsStreams }: HttpListener): PortRouting {
+export function compileListener({ hosts, certificates, stream, tlsStreams, challenges }: HttpListener): PortRouting {
   const rules = createHostTable(hosts.map((each) => [each.host, compileHost(each)] as const));
   const trusts = hosts.map(
     ({ host, rules }) => [host, rules.find(({ access }) => access?.clientCertificate)?.access ?? {}] as const,
@@ -47,6 +48,7 @@ export function compileListener({ hosts, certificates, stream, tlsStreams }: Htt
   const byHost = trusts.some(([, access]) => access.clientCertificate) ? createHostTable(trusts) : undefined;
   const sections = createHostTable(hosts.map(({ host, section = '' }) => [host, section] as const));
   return {
+    challenges,
     stream,
     tlsStreamOf: tlsStreams && compileStreams(hosts, tlsStreams),
     isMisdirected(serverName, host) {

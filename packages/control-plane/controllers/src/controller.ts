@@ -1,6 +1,7 @@
 import type { StatusReason } from '@trireme/api-machinery';
 import { objectKey } from '@trireme/api-machinery';
 import { equalJson, type JsonObject } from '@trireme/base';
+import type { CancelSignal } from '@trireme/ports';
 import type { ApiObject, ResourceRef } from '@trireme/schema';
 import type { CloudHook, CloudInput } from './cloud/cloud.ts';
 
@@ -192,6 +193,8 @@ type Effect =
       readonly onDone: (output: unknown) => readonly Action[];
       readonly onError: (message: string) => readonly Action[];
     }
+  /** Calls a port, and performs the resulting actions. `run` must not reject. The signal aborts when the controller stops. */
+  | { readonly type: 'call'; readonly run: (signal: CancelSignal) => Promise<readonly Action[]> }
   /** Similar events are combined and limited. A failure to write the event does not fail the plan. */
   | {
       readonly type: 'event';

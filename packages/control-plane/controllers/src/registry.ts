@@ -1,5 +1,7 @@
 import { splitRanges } from '@trireme/base';
 import { traefikDefinitions } from '@trireme/http-routing';
+import type { AcmeClient } from '@trireme/ports';
+import { createAcmeController } from './acme/reconcile.ts';
 import { createAttachDetachController } from './attach-detach/reconcile.ts';
 import { createCertificateCleaner, createPodCertificateCleaner } from './certificate-cleaner/reconcile.ts';
 import type { Cloud } from './cloud/cloud.ts';
@@ -67,6 +69,8 @@ export interface OwnControllersOptions {
   readonly podCidr?: string | undefined;
   /** Default: those of the cloud's load balancers, otherwise those of the nodes. */
   readonly loadBalancerAddresses?: LoadBalancerAddresses | undefined;
+  /** Gets the certificates of Ingresses and Gateways. 'off' removes the state of earlier orders. */
+  readonly acme?: AcmeClient | 'off' | undefined;
   /** Whether the nodes serve Ingresses. Default 'on'. Only a given 'on' creates the kinds of Traefik, such as Middleware. */
   readonly ingress?: 'on' | 'off' | undefined;
   /** Whether the cluster has the Gateway API. Default 'off'. */
@@ -131,6 +135,7 @@ export function createControllers(options: ControllersOptions): readonly Control
 
 /** The controllers that a kube-controller-manager does not have. They run beside it. */
 export function createOwnControllers({
+  acme,
   cloud,
   podCidr,
   loadBalancerAddresses,
@@ -149,6 +154,7 @@ export function createOwnControllers({
     createIngressController(ingress),
     ...(ingress === 'on' ? [createDefinitionsController('traefik-definitions', traefikDefinitions)] : []),
     isBalancedByCloud ? createCloudServiceController() : createServiceLoadBalancerController(loadBalancerAddresses),
+    ...(acme ? [createAcmeController(acme)] : []),
     ...(cloud?.describeMachine ? [createCloudNodeController()] : []),
     ...(cloud?.listRoutes && podCidr ? [createCloudRouteController(splitRanges(podCidr))] : []),
     ...(gatewayApi === 'on' ? createGatewayControllers(hasNodeAddresses ? 'NodePort' : 'LoadBalancer') : []),

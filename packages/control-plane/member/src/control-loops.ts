@@ -18,7 +18,7 @@ import {
   type RootCaOptions,
 } from '@trireme/controllers';
 import { createReconcileHost, createReconcileMetrics, type ReconcileMetrics } from '@trireme/controllers/host';
-import type { CancelSignal, Logger, Random, Time } from '@trireme/ports';
+import type { AcmeClient, CancelSignal, Logger, Random, Time } from '@trireme/ports';
 import {
   type CallExtender,
   createSchedulerHost,
@@ -59,6 +59,8 @@ export interface ControlLoopsOptions extends RootCaOptions {
   readonly cloud?: Cloud | undefined;
   /** The addresses for Services of type LoadBalancer. Absent: those of the cloud, otherwise those of the nodes. */
   readonly loadBalancerAddresses?: LoadBalancerAddresses | undefined;
+  /** Gets the certificates of Ingresses and Gateways. 'off' removes the state of earlier orders. */
+  readonly acme?: AcmeClient | 'off' | undefined;
   /** Whether the nodes serve Ingresses. Default 'on'. Only a given 'on' creates the kinds of Traefik, such as Middleware. */
   readonly ingress?: 'on' | 'off' | undefined;
   /** Whether the cluster has the Gateway API. Default 'off'. */

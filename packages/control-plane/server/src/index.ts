@@ -36,3 +36,4 @@ export {
   checkObjectsCommand,
   type ServerOptions,
 } from './server-options.ts';
+export { clusterSettingsIn } from './settings/agree-on-settings.ts';

@@ -22,6 +22,7 @@ import { defaults, flagsFor, sectionOptions } from '@trireme/settings';
 import { followFormat } from '@trireme/upgrade-api/node';
 import { checkBackupOptions } from './backup/backup-options.ts';
 import { checkVirtualAddress } from './check-virtual-address.ts';
+import { checkAcmeOptions } from './controllers/acme-client.ts';
 import { loadCloud } from './controllers/load-cloud.ts';
 import { readSchedulerSetup } from './controllers/read-scheduler-setup.ts';
 import { serveEtcdApi } from './etcd-api.ts';
@@ -197,6 +198,7 @@ async function startFromDirectory(
   await keepKubeconfig(world, identity, memberKubeconfig(dataDirectory), server);
   const { runtimeConfig, serviceNodePortRange = defaults.serviceNodePortRange } = options;
   const [from = 0, to = 0] = serviceNodePortRange.split('-').map(Number);
+  checkAcmeOptions(world.logger, options);
   const admissionControl = readAdmissionControl(options);
   const audit = sectionOptions('audit', options);
   const flowControl = readFlowControl(options);

@@ -29,6 +29,7 @@ import type { Finding } from './finding.ts';
 import { explainAnyKind } from './general/any-kind.ts';
 import { withCommonChecks } from './general/common-checks.ts';
 import type { Inquiry } from './inquiry.ts';
+import { withAcmeCertificates } from './kinds/acme-certificates.ts';
 import { explainAutoscaler } from './kinds/autoscaler.ts';
 import { explainBudget } from './kinds/budget.ts';
 import { explainClaim } from './kinds/claim.ts';
@@ -85,9 +86,9 @@ const explainers = [
 
 export function explainerOf(object: ApiObject): Explainer {
   const own = explainers.find(({ ref }) => isKind(object, ref))?.explainer;
-  if (!own)
-    return object.apiVersion.startsWith(`${gateways.group}/`) ? (explainGatewayApi as Explainer) : explainAnyKind;
+  if (!own && !object.apiVersion.startsWith(`${gateways.group}/`)) return explainAnyKind;
   return function* (each, inquiry) {
-    return yield* withCommonChecks(each, yield* own(each, inquiry), inquiry);
+    const finding = yield* withAcmeCertificates(each, yield* (own ?? (explainGatewayApi as Explainer))(each, inquiry));
+    return own ? yield* withCommonChecks(each, finding, inquiry) : finding;
   };
 }

@@ -12,6 +12,7 @@
  *   }
  * }
  */
+export type { AcmeAccount, AcmeClient, AcmeFailure, IssuedCertificate } from './acme-client.ts';
 export type { CertificateIssuer, CertificateOptions, CertificateRequest } from './certificate-issuer.ts';
 export type {
   CgroupCpu,

@@ -135,6 +135,31 @@ export const controlLoops = {
   },
 } as const satisfies Section;
 
+export const acme = {
+  title: 'HTTPS certificates',
+  takers: ['server', 'up', 'controllers'],
+  scope: 'shared',
+  backup: 'always',
+  rows: {
+    'acme-email <address>': row(
+      'email',
+      "get certificates for Ingresses and Gateways, and accept the CA's terms of service",
+    ),
+    'acme-directory <url>': row('httpsUrl', 'the ACME directory of the CA', {
+      default: 'https://acme-v02.api.letsencrypt.org/directory',
+      otherwise: "that of Let's Encrypt",
+    }),
+    'acme-ca-file <file>': row('file', "the CA of that URL's own certificate", { otherwise: 'those of this machine' }),
+    'acme-dns-provider <name>': row('text', 'prove names by DNS-01, with this provider of: lego dnshelp', {
+      otherwise: 'by HTTP-01',
+    }),
+    'acme-credentials-file <file>': row('file', 'a file with lines like DESEC_TOKEN=... for the provider'),
+    'acme-dns-resolvers <hosts>': row('names', 'DNS servers that see the public records, with commas', {
+      otherwise: 'those of this machine',
+    }),
+  },
+} as const satisfies Section;
+
 export const backup = {
   title: 'Backups',
   takers: ['server', 'up'],

@@ -1,12 +1,12 @@
 import { access, admission, api, audit, flowControl } from './api-sections.ts';
-import { backup, cluster, controlLoops, etcd, history, server, start, up } from './cluster-sections.ts';
+import { acme, backup, cluster, controlLoops, etcd, history, server, start, up } from './cluster-sections.ts';
 import { containers, eviction, network, node } from './node-sections.ts';
 import { type Placement, pathTypes, type Row, type Section, type Taker, type ValueOf } from './row.ts';
 
 /** In the order of the help. A member's note of `--change-setting` has the shared settings in this order, so keep it. */
 const sections = {
   ...{ up, start, server, cluster, backup, history, admission, api, flowControl, access, audit, controlLoops, etcd },
-  ...{ node, containers, network, eviction },
+  ...{ acme, node, containers, network, eviction },
 };
 
 type Sections = typeof sections;

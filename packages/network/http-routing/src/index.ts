@@ -17,6 +17,7 @@ export {
   hashFormatOf,
   type Trust,
 } from './access-policy.ts';
+export { challengeAnswer } from './acme-challenges.ts';
 export { balancerWarnings, guardsIn, unmetAnnotations } from './annotation-table.ts';
 export { climbsUp, withoutDotSegments } from './canonical-path.ts';
 export { chooseDestination } from './choose-destination.ts';

@@ -33,6 +33,14 @@ export interface HttpListener {
   readonly tlsStreams?: readonly TlsStream[] | undefined;
   /** The port passes on all that arrives, and has no hosts. */
   readonly stream?: { readonly protocol: 'TCP' | 'UDP'; readonly destinations: readonly Destination[] } | undefined;
+  /** Answered before any rule, so that no login and no redirect is in their way. */
+  readonly challenges?: AcmeChallenges | undefined;
+}
+
+export interface AcmeChallenges {
+  readonly hosts: readonly string[];
+  /** Of the key of the cluster's ACME account. */
+  readonly thumbprint: string;
 }
 
 /** TLS connections whose content is not read. A connection is closed unless it gets a destination with a backend. */

@@ -4,7 +4,7 @@ import type { Progress } from '@trireme/adapter-terminal';
 import type { AgentOptions } from '@trireme/agent';
 import { CodedError, messageOf, parseIp } from '@trireme/base';
 import { drbdProblem } from '@trireme/replication/linux';
-import { memberAddresses, type ServerOptions } from '@trireme/server';
+import { clusterSettingsIn, memberAddresses, type ServerOptions } from '@trireme/server';
 import { formatFindings } from './host-check/finding.ts';
 import { type HostNeeds, portsOfCopies, portsOfRoles } from './host-check/host-needs.ts';
 import { checkHost } from './host-check/judge-machine.ts';
@@ -57,6 +57,19 @@ export async function prepareHost(
     ...(hasDrbd ? portsOfCopies(needs) : []),
   ]);
   if (opened) progress.line(`  Opened in ${opened.firewall}: ${opened.ports.map(portText).join(', ')}`);
+}
+
+/** Call it once the server runs: a server that joins learns only then that its cluster orders certificates. */
+export async function prepareCertificates(progress: Progress, { acmeEmail, dataDir }: ServerOptions): Promise<void> {
+  if (!(acmeEmail ?? clusterSettingsIn(dataDir).acmeEmail) || (await runCommand('lego', ['--version'])).code === 0)
+    return;
+  await progress.stage('install lego', (note) =>
+    installPackages(['lego'], note).catch(() =>
+      progress.line(
+        '  lego is not available, so this server cannot order certificates. Put its release into /usr/local/bin.',
+      ),
+    ),
+  );
 }
 
 /** A service would wait for a mistyped address for ever. A router may translate that of a server, but not that of a node. */

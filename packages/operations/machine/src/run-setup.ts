@@ -36,7 +36,7 @@ import { refuseMissingData } from './data-problems.ts';
 import { freeOwnName } from './free-own-name.ts';
 import { ownRelease, refuseOtherRelease } from './keep-release.ts';
 import { type MachinePlan, planMachine } from './plan-machine.ts';
-import { prepareHost } from './prepare-host.ts';
+import { prepareCertificates, prepareHost } from './prepare-host.ts';
 import { memberProblem, memberTransport, nodeProblem, using } from './readiness.ts';
 import type { FlagReader, SetupRequest } from './setup-request.ts';
 import { requireAdministrator, type Service, startService, textOf, thisHost, waitForService } from './start-service.ts';
@@ -109,6 +109,7 @@ async function setUpServer(setup: Setup): Promise<ServerOptions> {
     await takeOver(setup, { part: 'server', dataDir: options.dataDir, token: setup.tokens.server, inputs: options });
     await waitForService('server', setup.timeoutMs, () => memberProblem(options), note);
   });
+  await prepareCertificates(setup.progress, options);
   mkdirSync(options.manifestsDir ?? defaults.manifestsDir, { recursive: true, mode: 0o700 });
   return options;
 }

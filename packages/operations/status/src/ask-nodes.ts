@@ -1,5 +1,6 @@
 import { clockOffset } from '@trireme/adapter-system';
 import type { HttpTransport } from '@trireme/ports';
+import { acmeStateMap, readAcmeState } from '@trireme/rules/acme';
 import { isNodeReady } from '@trireme/rules/nodes';
 import { claimOfVolume, isHeldByMove } from '@trireme/rules/volumes';
 import type { Node, PersistentVolume, PersistentVolumeClaim, Pod } from '@trireme/schema/types/core/v1';
@@ -20,14 +21,28 @@ export async function askNodes(
 ): Promise<
   Pick<
     ClusterFacts,
-    'nodes' | 'nodesProblem' | 'podsProblem' | 'claims' | 'lostClaims' | 'movingClaims' | 'replicated' | 'claimsProblem'
+    | 'nodes'
+    | 'nodesProblem'
+    | 'podsProblem'
+    | 'claims'
+    | 'lostClaims'
+    | 'movingClaims'
+    | 'replicated'
+    | 'claimsProblem'
+    | 'acmeCertificates'
+    | 'acmeProblem'
   >
 > {
-  const [listed, podList, volumeList, claimList] = await Promise.all([
+  const [listed, podList, volumeList, claimList, acme] = await Promise.all([
     measure(transport, '/api/v1/nodes', patientTimeoutMs),
     measure(transport, '/api/v1/pods', patientTimeoutMs),
     measure(transport, '/api/v1/persistentvolumes', patientTimeoutMs),
     measure(transport, '/api/v1/persistentvolumeclaims', patientTimeoutMs),
+    measure(
+      transport,
+      `/api/v1/namespaces/${acmeStateMap.namespace}/configmaps/${acmeStateMap.name}`,
+      patientTimeoutMs,
+    ),
   ]);
   const items = jsonOf<{ items?: readonly Node[] }>(listed)?.items;
   const pods = jsonOf<{ items?: readonly Pod[] }>(podList)?.items;
@@ -68,6 +83,9 @@ export async function askNodes(
     ),
     movingClaims: volumes && [...new Set(volumes.filter(isHeldByMove).map(claimOfVolume))],
     claimsProblem: volumes && claims ? undefined : (volumeList.problem ?? claimList.problem ?? 'the answer is no list'),
+    acmeCertificates: acme.problem === undefined ? readAcmeState(jsonOf(acme)).certificates : undefined,
+    // If the API does not answer at all, `nodesProblem` says so.
+    acmeProblem: items && acme.problem !== undefined && acme.status !== 404 ? acme.problem : undefined,
     replicated: volumes && items && replicatedStatusesOf(volumes, items),
   };
 }

@@ -1,4 +1,5 @@
 import type { Egress } from '@trireme/membership';
+import type { AcmeCertificate } from '@trireme/rules/acme';
 import type { PathCounts } from '@trireme/service-proxy';
 import type { ProcessStatus } from '@trireme/target';
 import type { ClaimStatus } from './claim-status.ts';
@@ -63,6 +64,9 @@ export interface ClusterFacts {
   readonly claimsProblem?: string | undefined;
   /** Absent if the volumes or the nodes could not be listed. */
   readonly replicated?: readonly ReplicatedStatus[] | undefined;
+  /** The certificates of `--acme-email`, or why they could not be read. */
+  readonly acmeCertificates?: readonly AcmeCertificate[] | undefined;
+  readonly acmeProblem?: string | undefined;
   /** The kubeconfig in use, and when its certificate expires or why it could not be read. */
   readonly kubeconfig?:
     | { readonly file: string; readonly expiresMs?: number | undefined; readonly problem?: string | undefined }

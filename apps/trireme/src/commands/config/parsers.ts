@@ -47,7 +47,7 @@ export const parsers: Parsers = {
   members: repeated(memberAddress),
   algorithms: namesOf(signatureAlgorithms),
   authorizers: namesOf(authorizerTypes),
-  ...{ claims, plugins, repository, etcdUrls, etcdPrefix, portRange },
+  ...{ claims, plugins, repository, etcdUrls, etcdPrefix, portRange, email, httpsUrl },
   sharedFlags: (text, before = []) => [...before, ...text.split(',').map(sharedFlag)],
   ...{ labels, taints, reserved: reservedResources, socket: runtimeSocket },
   thresholds: bySignal('<', 'memory.available<100Mi', threshold),
@@ -154,6 +154,17 @@ function etcdUrls(text: string, before: readonly string[] = []): readonly string
   throw new InvalidArgumentError(
     'Give URLs with a scheme and a port, like https://10.0.0.1:2379,https://10.0.0.2:2379.',
   );
+}
+
+/** lego names a directory by the address. */
+function email(text: string): string {
+  if (/^[\w.+'=%-]+@[a-z\d-]+(\.[a-z\d-]+)+$/i.test(text)) return text;
+  throw new InvalidArgumentError('Give one address, like ann@example.com.');
+}
+
+function httpsUrl(text: string): string {
+  if (/^https:\/\/[^/@\s]+(\/\S*)?$/.test(text) && URL.canParse(text)) return new URL(text).href;
+  throw new InvalidArgumentError('Give a URL that starts with https://, without a password.');
 }
 
 function etcdPrefix(text: string): string {

@@ -1,4 +1,5 @@
 import { getOwn } from '@trireme/base';
+import { tlsSecretName } from '@trireme/rules/acme';
 import type { ApiObject } from '@trireme/schema';
 import { ingresses } from '@trireme/schema/resources';
 import type { Ingress } from '@trireme/schema/types/networking/v1';
@@ -38,7 +39,7 @@ function isOfIngress(feed: ObjectFeed, { namespace, name }: SecretName): boolean
     const { metadata, spec } = object as Ingress;
     const annotated = secretAnnotations.map((key) => metadata.annotations?.[key]?.trim());
     return (
-      spec.tls?.some((tls) => tls.secretName === name) ||
+      spec.tls?.some((tls) => tlsSecretName(object as Ingress, tls) === name) ||
       annotated.includes(name) ||
       annotated.includes(`${namespace}/${name}`)
     );

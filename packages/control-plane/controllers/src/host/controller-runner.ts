@@ -186,7 +186,9 @@ function createReconciler(
   const logger = deps.logger.with({ controller: controller.name });
   const ownWrites = createOwnWrites(view, time, maxWaitMs);
   const recorder = createEventRecorder({ client, time, random, logger }, { component });
-  const executor = createPlanExecutor({ client, served, cloud, recorder, logger, fieldManager: component });
+  const stopped = new AbortController();
+  const { signal } = stopped;
+  const executor = createPlanExecutor({ client, served, cloud, signal, recorder, logger, fieldManager: component });
   const parked = new Set<string>();
   const requeue = (key: string): void => {
     queue.add(key);
@@ -243,7 +245,11 @@ function createReconciler(
     settle(deps, queue, key, plan, outcome);
   };
 
-  return { delays: (key: string) => cooldown.delays(key) || park(key), reconcile, reportPanic, stop: ownWrites.stop };
+  const stop = (): void => {
+    stopped.abort();
+    ownWrites.stop();
+  };
+  return { delays: (key: string) => cooldown.delays(key) || park(key), reconcile, reportPanic, stop };
 }
 
 function settle(

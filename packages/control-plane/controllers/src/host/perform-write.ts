@@ -8,7 +8,7 @@ import type { Status } from '@trireme/schema/types/meta/v1';
 import type { Action, Gone, Live } from '../controller.ts';
 import type { ServedResources } from './served-resources.ts';
 
-export type WriteAction = Exclude<Action, { type: 'event' | 'ask' | 'call-cloud' }>;
+export type WriteAction = Exclude<Action, { type: 'event' | 'ask' | 'call' | 'call-cloud' }>;
 
 export interface WriteDeps {
   readonly client: ApiClient;

@@ -2,7 +2,7 @@ import { isStatus, StatusError, type StatusReason } from '@trireme/api-machinery
 import { fromUtf8, invariant, type JsonObject, messageOf, utf8 } from '@trireme/base';
 import type { ApiClient, EventRecorder } from '@trireme/client';
 import { errorOfResponse } from '@trireme/client';
-import type { Logger } from '@trireme/ports';
+import type { CancelSignal, Logger } from '@trireme/ports';
 import { readBody } from '@trireme/ports';
 import type { ApiObject } from '@trireme/schema';
 import type { Action, ActionTarget, ApiAnswer, ApiRequest, Failure, Plan } from '../controller.ts';
@@ -34,6 +34,8 @@ export interface PlanExecutorDeps {
   readonly served?: Pick<ServedResources, 'missingFrom'> | undefined;
   /** Needed for the controllers of a cloud. */
   readonly cloud?: CloudCaller | undefined;
+  /** Needed for actions of the type 'call'. */
+  readonly signal?: CancelSignal | undefined;
   readonly recorder: EventRecorder;
   readonly logger: Logger;
   readonly fieldManager: string;
@@ -112,6 +114,10 @@ async function performOne(deps: PlanExecutorDeps, run: Run, action: Action): Pro
   if (action.type === 'ask') {
     const answers = await Promise.all(action.requests.map((request) => askServer(deps, request)));
     return performAll(deps, run, action.onAnswers(answers));
+  }
+  if (action.type === 'call') {
+    invariant(deps.signal, 'a call needs a host that can stop it');
+    return performAll(deps, run, await action.run(deps.signal));
   }
   if (action.type === 'call-cloud') return performAll(deps, run, await callHook(deps, run, action));
   try {

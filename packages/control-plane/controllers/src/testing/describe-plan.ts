@@ -10,6 +10,8 @@ function describe(action: Action): string {
   switch (action.type) {
     case 'event':
       return `event ${action.eventType} ${action.reason}: ${action.message}`;
+    case 'call':
+      return 'call';
     case 'call-cloud':
       return `call-cloud ${action.hook}`;
     case 'ask':

@@ -25,6 +25,7 @@ import { type HttpTransport, randomSuffix, sleep, type Time } from '@trireme/por
 import type { CallExtender, ExtenderRequest } from '@trireme/scheduler/host';
 import { formatJson, parseExactJson } from '@trireme/schema';
 import type { ControllersOptions } from '../server-options.ts';
+import { acmeClientOf } from './acme-client.ts';
 import { helmKubeconfig, helmProgram } from './helm-program.ts';
 import { loadCloud } from './load-cloud.ts';
 import { manifestDirectory } from './manifest-directory.ts';
@@ -111,6 +112,7 @@ export async function runControllers(options: ControllersOptions): Promise<void>
       podCidr,
       serviceCidr,
       disabled: disabledLoops(options),
+      acme: acmeClientOf(options),
       cloud: await loadCloud(cloudProvider),
       ingress: ingress ?? 'on',
       loadBalancerAddresses:

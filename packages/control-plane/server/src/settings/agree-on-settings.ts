@@ -91,6 +91,11 @@ export function agreeOnSettings(options: ServerOptions, record: MemberRecord): S
   };
 }
 
+/** The cluster's changeable settings, as the member in this directory has last seen them. */
+export function clusterSettingsIn(dataDir: string): SettingValues {
+  return readJsonFile<SettingsNote>(noteFile(dataDir))?.cluster ?? {};
+}
+
 async function readShared(kv: Kv, options: { readonly serializable?: boolean } = {}) {
   const [stored] = (await kv.range({ key: sharedKey, ...options })).kvs;
   return {

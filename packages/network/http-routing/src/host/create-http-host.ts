@@ -7,6 +7,7 @@ import { type CancelSignal, sleep } from '@trireme/ports';
 import type { ApiObject, ResourceRef } from '@trireme/schema';
 import { configmaps, endpointslices, networkpolicies, nodes, secrets, services } from '@trireme/schema/resources';
 import { createSyncLoop, followServiceSlices, zoneOf } from '@trireme/service-proxy/host';
+import { withAcmeChallenges } from '../acme-challenges.ts';
 import { withClusterRanges } from '../cluster-ranges.ts';
 import { httpBackend } from '../http-backend.ts';
 import { mergeRoutings } from '../merge-routings.ts';
@@ -114,7 +115,7 @@ export function createHttpHost(deps: HttpHostDeps, { nodeName, sources, trustedR
     if (!isRoutingDue && !isResync) return dataPath.keepBackends(hasChanged);
     isRoutingDue = false;
     const routings = sources.filter((source) => active.has(source)).map((source) => source.route(view));
-    const next = withClusterRanges({ ...mergeRoutings(routings), ...(trustedRanges && { trustedRanges }) }, view);
+    const next = withClusterRanges({ ...withAcmeChallenges(mergeRoutings(routings), view), ...(trustedRanges && { trustedRanges }) }, view);
     certificates.forgetUnused();
     if (needsAllObjects && (unread.size > 0 || !certificates.areFetched())) return;
     needsAllObjects = false;

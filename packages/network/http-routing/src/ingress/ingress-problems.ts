@@ -1,4 +1,5 @@
 import { objectKey } from '@trireme/api-machinery';
+import { tlsSecretName } from '@trireme/rules/acme';
 import type { ApiObject, ResourceRef } from '@trireme/schema';
 import { ingressclasses, ingresses, secrets } from '@trireme/schema/resources';
 import type { Ingress, IngressTLS } from '@trireme/schema/types/networking/v1';
@@ -100,7 +101,7 @@ function certificateProblems(
       .map(({ secretName = '' }) => ({ other, secret: view.get(secrets, secretName, other.metadata.namespace) })),
   );
   if (!tls.secretName) {
-    return givers.length > 0 || hasDefault
+    return givers.length > 0 || hasDefault || view.get(secrets, tlsSecretName(ingress, tls), namespace)
       ? []
       : [{ reason: 'CertificateNotFound', message: `spec.tls names no secret; ${fallback}` }];
   }

@@ -1,3 +1,4 @@
+import { tlsSecretName } from '@trireme/rules/acme';
 import { ingressclasses, ingresses, secrets, services } from '@trireme/schema/resources';
 import type { Ingress, IngressTLS } from '@trireme/schema/types/networking/v1';
 import { createHostTable } from '../host-table.ts';
@@ -69,7 +70,7 @@ export function hostsOf({ hosts = [] }: IngressTLS, { spec }: Ingress): readonly
 
 /** The data path signs a certificate of its own while the Secret is missing. */
 function certificatesOf(tls: IngressTLS, ingress: Ingress, view: RoutingView): readonly ServerCertificate[] {
-  const pair = keyPairOf(tls.secretName ? view.get(secrets, tls.secretName, ingress.metadata.namespace) : undefined);
+  const pair = keyPairOf(view.get(secrets, tlsSecretName(ingress, tls), ingress.metadata.namespace));
   return pair ? hostsOf(tls, ingress).map((host) => ({ host: hostPattern(host), pair })) : [];
 }
 

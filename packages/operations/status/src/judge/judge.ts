@@ -1,4 +1,5 @@
 import type { ClusterFacts, Finding, Judgement } from '../cluster-status.ts';
+import { checkAcme } from './acme.ts';
 import { checkAddresses, checkMoves } from './addresses.ts';
 import { checkBackups } from './backups.ts';
 import { checkClaims } from './claims.ts';
@@ -27,6 +28,7 @@ const checks: readonly Check[] = [
   checkDiskSpeed,
   checkClocks,
   checkCertificates,
+  checkAcme,
   checkVolumes,
   checkLostClaims,
   checkMovingClaims,

@@ -266,6 +266,13 @@ const permissions: Readonly<Record<string, readonly PolicyRule[]>> = {
 
 /** Controllers that a kube-controller-manager does not have. */
 const ownPermissions: typeof permissions = {
+  'acme-controller': [
+    rule('', 'secrets', ['create', 'update']),
+    rule('', 'secrets', ['delete'], ['trireme-acme-account']),
+    rule('', 'configmaps', ['create']),
+    rule('', 'configmaps', ['delete', 'update'], ['trireme-acme']),
+    events,
+  ],
   'cluster-dns-controller': [
     rule('', 'configmaps', ['create']),
     rule('', 'configmaps', ['delete', 'update'], ['trireme-dns-applied']),

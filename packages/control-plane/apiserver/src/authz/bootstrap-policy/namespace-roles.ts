@@ -48,6 +48,13 @@ export const namespaceRoles: readonly NamespaceRole[] = [
     subjects: [user('system:kube-proxy')],
   },
   {
+    // Each node answers the challenges for automatic certificates.
+    name: 'system:acme-challenge-reader',
+    namespace,
+    rules: [rule('', 'configmaps', read, ['trireme-acme'])],
+    subjects: [user('system:kube-proxy')],
+  },
+  {
     // Each node publishes its HTTP data path in an EndpointSlice, while it has one.
     name: 'system:ingress-publisher',
     namespace,

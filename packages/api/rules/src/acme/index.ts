@@ -1,0 +1,17 @@
+/**
+ * The state of automatic certificates. Their controller writes it; nodes, `status` and `why` read it.
+ *
+ * @example
+ * import { acmeStateMap, readAcmeState } from '@trireme/rules/acme';
+ *
+ * const { certificates } = readAcmeState(view.get(configmaps, acmeStateMap.name, acmeStateMap.namespace));
+ */
+export {
+  type AcmeCertificate,
+  type AcmeState,
+  acmeProblemOf,
+  acmeRetryCommand,
+  acmeStateMap,
+  readAcmeState,
+  tlsSecretName,
+} from './acme-state.ts';
