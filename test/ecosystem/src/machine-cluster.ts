@@ -10,11 +10,22 @@ export interface MachineCluster {
   startAgents(...flags: readonly string[]): Promise<Cluster>;
 }
 
+interface MachineOptions {
+  /** Runs before the server starts, and returns its further flags. */
+  readonly prepare?: (first: Machine) => Promise<readonly string[]>;
+  /** Only this many machines get an agent. Default: all. */
+  readonly agents?: number;
+}
+
 /** As with `up`: the disk is that of the real machine. */
 const ignoreDisk = ['--eviction-hard=memory.available<100Mi', '--image-gc-high-threshold=100'];
 
 /** A server on the first of some simulated machines, for programs that change a whole machine. They end with the trial. */
-export async function startMachines(trial: Trial, count: number): Promise<MachineCluster> {
+export async function startMachines(
+  trial: Trial,
+  count: number,
+  options: MachineOptions = {},
+): Promise<MachineCluster> {
   needRealNodes();
   const network = await createNetwork(name);
   trial.defer((failed) => {
@@ -30,7 +41,7 @@ export async function startMachines(trial: Trial, count: number): Promise<Machin
     return stdout;
   };
   const trireme: Command = (args, options) => run('env', [...program, ...words(args)], options);
-  first.start([...program, 'server', '--cluster-name', name]);
+  first.start([...program, 'server', '--cluster-name', name, ...((await options.prepare?.(first)) ?? [])]);
   const token = await eventually(
     'the server runs',
     async () => /trireme\.agent\.\S+/.exec(await trireme('token'))?.[0],
@@ -38,12 +49,12 @@ export async function startMachines(trial: Trial, count: number): Promise<Machin
   return {
     machines: network.machines,
     async startAgents(...flags) {
-      for (const machine of network.machines)
+      const agents = network.machines.slice(0, options.agents);
+      for (const machine of agents)
         machine.start([...program, 'agent', '--join', first.address, '--token', token, ...ignoreDisk, ...flags]);
       const cluster = await connect(trial, trireme, run);
       trial.defer((failed) => failed && saveState(trial, cluster));
-      for (const machine of network.machines)
-        await cluster.until('jsonpath={.status.nodeInfo.osImage}', `node/${machine.name}`);
+      for (const machine of agents) await cluster.until('jsonpath={.status.nodeInfo.osImage}', `node/${machine.name}`);
       return cluster;
     },
   };

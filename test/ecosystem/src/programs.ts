@@ -14,6 +14,7 @@ import { h2spec } from './programs/h2spec.ts';
 import { ingressAnnotations } from './programs/ingress-annotations.ts';
 import { kubePrometheusStack } from './programs/kube-prometheus-stack.ts';
 import { kubeProxy } from './programs/kube-proxy.ts';
+import { legoPrograms } from './programs/lego.ts';
 import { postgresBackups } from './programs/postgres-backups.ts';
 import { registryPrograms } from './programs/registries.ts';
 import { storageTests } from './programs/storage-tests.ts';
@@ -39,6 +40,7 @@ export const programs: readonly Program[] = [
   ingressAnnotations,
   kubePrometheusStack,
   kubeProxy,
+  ...legoPrograms,
   storageTests,
   traefik,
   velero,

@@ -38,6 +38,20 @@ export function ingressOf(name: string, host: string, more: { annotations?: obje
   };
 }
 
+/** A Gateway with the Secret `gateway`, and a route that sends all paths of `hostname` to the Service `name`. */
+export function gatewayOf(name: string, hostname: string, annotations: object = {}): readonly object[] {
+  const apiVersion = 'gateway.networking.k8s.io/v1';
+  const listeners = [
+    { name: 'http', port: 80, protocol: 'HTTP' },
+    { name: 'https', port: 443, protocol: 'HTTPS', hostname, tls: { certificateRefs: [{ name: 'gateway' }] } },
+  ];
+  const route = { parentRefs: [{ name }], hostnames: [hostname], rules: [{ backendRefs: [{ name, port: 80 }] }] };
+  return [
+    { apiVersion, kind: 'Gateway', metadata: { name, annotations }, spec: { gatewayClassName: 'trireme', listeners } },
+    { apiVersion, kind: 'HTTPRoute', metadata: { name }, spec: route },
+  ];
+}
+
 export async function untilServed(page: string, ...target: Parameters<typeof request>): Promise<void> {
   await eventually(`get ${target[1]}`, async () => {
     const { status, body } = await request(...target);

@@ -5,7 +5,7 @@ import { type Cluster, startCluster } from '../cluster.ts';
 import type { Image } from '../image.ts';
 import { debianPackages } from '../sources/debian.ts';
 import type { Program } from '../trial.ts';
-import { ingressOf, serverOf, untilServed, webServer } from '../web-server.ts';
+import { gatewayOf, ingressOf, serverOf, untilServed, webServer } from '../web-server.ts';
 
 const version = '1.21.1';
 /** The Go module of cert-manager lacks these programs, so the user brings them. */
@@ -58,7 +58,7 @@ export const certManager: Program = {
       await untilServed('the shop', address, 'https://shop.test/', { ca });
     });
     await trial.check('so does a Gateway', async () => {
-      await cluster.apply(...gateway);
+      await cluster.apply(...gatewayOf('shop', 'gateway.test', { 'cert-manager.io/issuer': 'pebble' }));
       await until('condition=Ready', 'certificate/gateway');
       await untilServed('the shop', address, 'https://gateway.test/', { ca });
     });
@@ -124,29 +124,3 @@ const certificateOf = (dnsNames: readonly string[]) => ({
 });
 
 const parentRefs = [{ kind: 'Gateway', name: 'shop' }];
-const https = {
-  port: 443,
-  protocol: 'HTTPS',
-  hostname: 'gateway.test',
-  tls: { certificateRefs: [{ name: 'gateway' }] },
-};
-const gateway = [
-  {
-    apiVersion: 'gateway.networking.k8s.io/v1',
-    kind: 'Gateway',
-    metadata: { name: 'shop', annotations: { 'cert-manager.io/issuer': 'pebble' } },
-    spec: {
-      gatewayClassName: 'trireme',
-      listeners: [
-        { name: 'http', port: 80, protocol: 'HTTP' },
-        { name: 'https', ...https },
-      ],
-    },
-  },
-  {
-    apiVersion: 'gateway.networking.k8s.io/v1',
-    kind: 'HTTPRoute',
-    metadata: { name: 'shop' },
-    spec: { parentRefs, hostnames: ['gateway.test'], rules: [{ backendRefs: [{ name: 'shop', port: 80 }] }] },
-  },
-];
