@@ -11,7 +11,7 @@ printf '#!/bin/sh\\necho; echo $REMOTE_ADDR' >peer; chmod +x peer; exec httpd -f
 
 /** Starts the Deployment and Service `client` on node-1 and `server` on node-2. */
 async function startPods(cluster: Cluster): Promise<void> {
-  const container = { image: 'trireme.local/busybox', command: ['sh', '-c', script] };
+  const container = { image: 'trireme.local/busybox', imagePullPolicy: 'Never', command: ['sh', '-c', script] };
   const on = (node: string) => ({ nodeSelector: { 'kubernetes.io/hostname': node } });
   await cluster.apply(...serverOf('client', container, on('node-1')), ...serverOf('server', container, on('node-2')));
   for (const name of ['client', 'server']) await cluster.until('condition=Available', `deployment/${name}`);

@@ -1,3 +1,4 @@
+import { kubeadm } from './programs/kubeadm.ts';
 import { argoCd } from './programs/argo-cd.ts';
 import { certManager } from './programs/cert-manager.ts';
 import { cilium } from './programs/cilium.ts';
@@ -39,6 +40,7 @@ export const programs: readonly Program[] = [
   h2spec,
   ingressAnnotations,
   kubePrometheusStack,
+  kubeadm,
   kubeProxy,
   ...legoPrograms,
   storageTests,

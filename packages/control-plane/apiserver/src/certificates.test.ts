@@ -113,6 +113,17 @@ describe('a certificate signing request', () => {
     await expect.poll(outcome).toBe(toBase64(utf8(certificate('client 31536000 system:node:n1'))));
   });
 
+  it('for the name of an agent waits for a person', async () => {
+    const spec = { signerName: 'kubernetes.io/kube-apiserver-client-kubelet', usages: ['client auth', 'digital signature'] };
+    await test.ask('POST', '/api/v1/nodes', { metadata: { name: 'n1', annotations: { 'trireme.dev/node-key': 'a' } } });
+    await test.time.settle();
+    await ask({ commonName: 'system:node:n1', organizations: ['system:nodes'] }, spec);
+    expect(await outcome()).toBeUndefined();
+    await test.ask('DELETE', `${requests}/ann`);
+    await ask({ commonName: 'system:node:n2', organizations: ['system:nodes'] }, spec);
+    expect(await outcome()).toBeDefined();
+  });
+
   it('is approved and signed only with permission for its signer', async () => {
     const rules = [{ apiGroups: ['certificates.k8s.io'], resources: ['*'], verbs: ['get', 'update'] }];
     const rbac = '/apis/rbac.authorization.k8s.io/v1';

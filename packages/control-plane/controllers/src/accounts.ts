@@ -4,6 +4,8 @@ import type { Controller } from './controller.ts';
 /** Undefined: the controller uses the credentials of the controller manager itself, as upstream's does. */
 const accounts: Readonly<Record<string, string | undefined>> = {
   'backend-tls-policy': 'gateway-controller',
+  'bootstrap-signer': 'bootstrap-signer',
+  'bootstrap-token-cleaner': 'token-cleaner',
   'certificate-cleaner': 'certificate-controller',
   'cloud-node': 'node-controller',
   'cloud-route': 'route-controller',
@@ -31,6 +33,7 @@ const accounts: Readonly<Record<string, string | undefined>> = {
   'pod-garbage-collector': 'pod-garbage-collector',
   'pvc-unused': 'pvc-protection-controller',
   'pod-resource-claims': 'resource-claim-controller',
+  'remote-dns': 'cluster-dns-controller',
   replicationcontroller: 'replication-controller',
   'root-ca-certificate-publisher': 'root-ca-cert-publisher',
   'service-cidr': 'service-cidrs-controller',
@@ -46,7 +49,7 @@ const accounts: Readonly<Record<string, string | undefined>> = {
 };
 
 /**
- * The service account in kube-system that a controller acts as. Its permissions are those of the ClusterRole
+ * The service account in kube-system that a controller acts as. Its permissions are those of the role
  * 'system:controller:ACCOUNT', as with kube-controller-manager's `--use-service-account-credentials`.
  */
 export function accountOf({ name }: Pick<Controller, 'name'>): string | undefined {

@@ -1,3 +1,5 @@
+import { createBootstrapSigner, createBootstrapTokenCleaner } from './bootstrap-token/reconcile.ts';
+import { createRemoteDnsController } from './cluster-dns/reconcile-remote.ts';
 import { splitRanges } from '@trireme/base';
 import { traefikDefinitions } from '@trireme/http-routing';
 import type { AcmeClient } from '@trireme/ports';
@@ -95,6 +97,8 @@ export function createControllers(options: ControllersOptions): readonly Control
     createServiceAccountController(),
     createServiceAccountTokenController(options),
     createTokenCleaner(),
+    createBootstrapSigner(),
+    createBootstrapTokenCleaner(),
     createRootCaController(options),
     createClusterRoleAggregationController(),
     createEndpointsController(),
@@ -151,6 +155,7 @@ export function createOwnControllers({
     createConfigRolloutController(),
     createRollbackController(),
     createClusterDnsController(),
+    createRemoteDnsController(),
     createIngressController(ingress),
     ...(ingress === 'on' ? [createDefinitionsController('traefik-definitions', traefikDefinitions)] : []),
     isBalancedByCloud ? createCloudServiceController() : createServiceLoadBalancerController(loadBalancerAddresses),

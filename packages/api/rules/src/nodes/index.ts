@@ -20,6 +20,7 @@ export {
   isNodeSimulated,
   networkNotReady,
   networkPoliciesAnnotation,
+  nodeKeyAnnotation,
   simulatedUsageNote,
 } from './node-state.ts';
 export { portsOfNodes } from './ports-of-nodes.ts';

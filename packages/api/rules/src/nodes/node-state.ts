@@ -25,3 +25,6 @@ export function isNodeSimulated({ status }: Pick<Node, 'status'>): boolean {
 
 export const simulatedUsageNote =
   'the usage of simulated nodes and their pods is made up, because no program runs there';
+
+/** Annotation of a Node: the fingerprint of the public key of the machine that owns the node's name. */
+export const nodeKeyAnnotation = 'trireme.dev/node-key';

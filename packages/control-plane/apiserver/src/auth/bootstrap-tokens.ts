@@ -1,5 +1,5 @@
-import { parseTime } from '@trireme/api-machinery';
-import { fromBase64, fromUtf8, utf8 } from '@trireme/base';
+import { bootstrapTokenOf } from '@trireme/rules/tokens';
+import { utf8 } from '@trireme/base';
 import type { Clock } from '@trireme/ports';
 import { secrets } from '@trireme/schema/resources';
 import type { Secret } from '@trireme/schema/types/core/v1';
@@ -32,23 +32,14 @@ export function reviewBootstrapTokens(
     const audiences =
       wantedAudiences.length === 0 ? ownAudiences : wantedAudiences.filter((one) => ownAudiences.includes(one));
     const secret = store.cached(secrets, 'kube-system', `bootstrap-token-${id}`)?.object as Secret | undefined;
-    const user = secret && userOf(secret, id, given, time.now());
+    const user = secret && userOf(secret, given, time.now());
     return user && audiences.length > 0 ? { user, audiences } : undefined;
   };
 }
 
-function userOf({ metadata, type, data = {} }: Secret, id: string, given: string, nowMs: number): UserInfo | undefined {
-  if (type !== 'bootstrap.kubernetes.io/token' || metadata.deletionTimestamp) return undefined;
-  const field = (name: string): string => fromUtf8(fromBase64(data[name] ?? '') ?? new Uint8Array(0));
-  if (!sameSecret(utf8(field('token-secret')), utf8(given)) || field('token-id') !== id) return undefined;
-  if (field('usage-bootstrap-authentication') !== 'true' || hasExpired(field('expiration'), nowMs)) return undefined;
-  const listed = field('auth-extra-groups');
-  const extra = listed === '' ? [] : listed.split(',');
-  if (!extra.every((group) => extraGroupPattern.test(group))) return undefined;
-  return { name: `system:bootstrap:${id}`, groups: [...new Set([bootstrappers, ...extra])].sort() };
-}
-
-/** A time that cannot be parsed counts as past. */
-function hasExpired(expiration: string, nowMs: number): boolean {
-  return expiration !== '' && (parseTime(expiration) ?? nowMs) <= nowMs;
+function userOf(secret: Secret, given: string, nowMs: number): UserInfo | undefined {
+  const token = bootstrapTokenOf(secret);
+  if (!token?.authenticates || token.expiresMs <= nowMs || !sameSecret(utf8(token.secret), utf8(given))) return undefined;
+  if (!token.extraGroups.every((group) => extraGroupPattern.test(group))) return undefined;
+  return { name: `system:bootstrap:${token.id}`, groups: [...new Set([bootstrappers, ...token.extraGroups])].sort() };
 }

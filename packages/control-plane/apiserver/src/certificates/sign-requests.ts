@@ -1,8 +1,9 @@
+import { nodeKeyAnnotation } from '@trireme/rules/nodes';
 import { getCondition, timeText } from '@trireme/api-machinery';
 import { toBase64, utf8 } from '@trireme/base';
 import type { CertificateIssuer, CertificateRequest } from '@trireme/ports';
 import type { ApiObject } from '@trireme/schema';
-import { certificatesigningrequests } from '@trireme/schema/resources';
+import { certificatesigningrequests, nodes } from '@trireme/schema/resources';
 import type {
   CertificateSigningRequest,
   CertificateSigningRequestCondition,
@@ -56,7 +57,7 @@ function stateOf({ status }: CertificateSigningRequest): 'pending' | 'approved' 
 }
 
 async function nextStep(
-  { authorizer, time }: SigningDeps,
+  { authorizer, store, time }: SigningDeps,
   issuer: CertificateIssuer,
   request: CertificateSigningRequest,
 ): Promise<Step | undefined> {
@@ -68,6 +69,9 @@ async function nextStep(
   const content = await issuer.read(pem);
   const nowMs = time.now();
   if (state === 'pending') {
+    // The name of an agent belongs to the key of its machine. A bootstrap token must not get the Secrets of its pods.
+    const node = store.cached(nodes, undefined, content.commonName.replace(/^system:node:/, ''))?.object;
+    if (node?.metadata.annotations?.[nodeKeyAnnotation] !== undefined) return undefined;
     const condition = await nodeApproval(authorizer, request, content, nowMs);
     return condition && { subresource: 'approval', condition };
   }

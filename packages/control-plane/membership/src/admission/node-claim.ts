@@ -1,10 +1,9 @@
 import { isStatus, statusErrors } from '@trireme/api-machinery';
 import { CodedError, splitRanges } from '@trireme/base';
-import { type CloudNode, cloudNodeSpec, providedNodeIpAnnotation } from '@trireme/rules/nodes';
+import { type CloudNode, cloudNodeSpec, nodeKeyAnnotation, providedNodeIpAnnotation } from '@trireme/rules/nodes';
 import type { Node, Taint } from '@trireme/schema/types/core/v1';
 
-/** Annotation of a Node: the fingerprint of the public key of the machine that owns the node's name. */
-export const nodeKeyAnnotation = 'trireme.dev/node-key';
+export { nodeKeyAnnotation };
 /** Annotation of a Node: the `caMark` of the CA that signed the machine's certificates. */
 export const caAnnotation = 'trireme.dev/authority';
 

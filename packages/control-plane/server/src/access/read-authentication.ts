@@ -15,15 +15,16 @@ import { readConfiguration } from './read-configuration.ts';
 const ownIssuers = ['https://kubernetes.default.svc.cluster.local'];
 
 /** Load balancers and monitoring need no credentials for these. kube-apiserver accepts anonymous requests for all paths. */
-const publicAccess = {
-  enabled: true,
-  conditions: ['/healthz', '/livez', '/readyz', '/version'].map((path) => ({ path })),
-};
+const publicPaths = ['/healthz', '/livez', '/readyz', '/version'];
+/** `kubeadm join` reads it before it trusts the server with its token. RBAC must allow that too. */
+const clusterInfoPath = '/api/v1/namespaces/kube-public/configmaps/cluster-info';
 
 /** The settings of the flags and of the files that they name. */
 export function readAuthentication(options: AccessOptions): AuthenticationSettings {
   const { authenticationConfig, anonymousAuth } = options;
   const hasOidc = Object.keys(options).some((name) => name.startsWith('oidc'));
+  const paths = options.enableBootstrapTokenAuth === 'true' ? [...publicPaths, clusterInfoPath] : publicPaths;
+  const publicAccess = { enabled: true, conditions: paths.map((path) => ({ path })) };
   const anonymous = { anonymous: anonymousAuth === undefined ? publicAccess : { enabled: anonymousAuth === 'true' } };
   if (authenticationConfig === undefined) return { ...(hasOidc && oidcSettings(options)), ...anonymous };
   if (hasOidc) throw refused('authentication-config file and oidc-* flags are mutually exclusive');

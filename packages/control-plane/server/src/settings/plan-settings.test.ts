@@ -1,6 +1,6 @@
 import type { SettingValues } from '@trireme/membership';
 import { expect, it } from 'vitest';
-import { joinRefusal, planSettings, type SettingsNote, withChange } from './plan-settings.ts';
+import { changeOf, joinRefusal, planSettings, type SettingsNote, withChange } from './plan-settings.ts';
 import { changeableSettings, settingsIn } from './shared-settings.ts';
 
 const fixed = { serviceCidr: '10.96.0.0/16' };
@@ -71,4 +71,10 @@ it.each<[SettingValues, SettingValues, string | undefined]>([
 it('changes only the named settings of the cluster', () => {
   const offer = { given: { gatewayApi: 'off', loadBalancer: 'off' }, changes: ['ingress', 'gatewayApi'] };
   expect(withChange({ ...off, runtimeConfig: 'a' }, offer)).toEqual({ runtimeConfig: 'a', gatewayApi: 'off' });
+});
+
+it('identifies a change of all settings as 0.3 did, unless it has a newer one', () => {
+  const change = (given: SettingValues) => changeOf({ given, changes: changeableSettings });
+  expect(change(off)).toMatch(/\["cloudProvider",null]]$/);
+  expect(change({ ...off, acmeEmail: 'ann@shop.test' })).toContain('ann@shop.test');
 });

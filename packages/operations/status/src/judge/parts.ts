@@ -2,6 +2,7 @@ import { versionText } from '@trireme/upgrade-api';
 import { type Check, findingsOf, namesOf, unknownFor } from './finding.ts';
 
 const mostNodeLines = 5;
+const approvalHint = 'its certificate may wait for approval: ./trireme kubectl get csr';
 
 /** Names the members whose facts the other checks lack. */
 export const checkMembers: Check = ({ members }) => {
@@ -34,7 +35,7 @@ export const checkNodes: Check = ({ nodes, nodesProblem, podsProblem }) => {
             `Node ${name} is not Ready${problem ? ` (${problem.replaceAll(/\s+/g, ' ').replace(/\.$/, '')})` : ''}. ${remedy(name)}`,
           ),
         )),
-    ...unknownFor('node', 'Clocks and certificates', nodes, ({ ready, problem }) => ready && problem),
+    ...unknownFor('node', 'Clocks and certificates', nodes, ({ ready, problem, isForeign }) => ready && problem && (isForeign ? `${problem}; ${approvalHint}` : problem)),
     ...(podsProblem === undefined ? [] : unmeasured(`The pods: they cannot be listed (${podsProblem}).`)),
   ];
 };

@@ -276,6 +276,8 @@ const ownPermissions: typeof permissions = {
   'cluster-dns-controller': [
     rule('', 'configmaps', ['create']),
     rule('', 'configmaps', ['delete', 'update'], ['trireme-dns-applied']),
+    rule('discovery.k8s.io', 'endpointslices', ['create']),
+    rule('discovery.k8s.io', 'endpointslices', ['delete', 'update'], ['trireme-dns-remote']),
     events,
   ],
   'config-rollout-controller': [

@@ -73,7 +73,7 @@ export const namespaceRoles: readonly NamespaceRole[] = [
     // The process of the built-in controllers acts as the account of each.
     name: 'system:controller-accounts',
     namespace,
-    rules: [rule('', 'serviceaccounts', ['impersonate'], controllerAccounts)],
+    rules: [rule('', 'serviceaccounts', ['impersonate'], [...controllerAccounts, 'bootstrap-signer', 'token-cleaner'])],
     subjects: [user('system:kube-controller-manager')],
   },
   lockLeader('kube-controller-manager', [account('leader-election-controller')]),

@@ -59,6 +59,12 @@ it('removes a node, and refuses all certificates of its machine', async () => {
   expect(refuses('kubernetes-admin', 'system:masters')).toBe(false);
 });
 
+it('refuses the removed node of another kubelet, which would otherwise register again', async () => {
+  await client.resource(nodes).create({ apiVersion: 'v1', kind: 'Node', metadata: { name: 'n2' } });
+  await ask('DELETE', `${nodesPath}/n2`);
+  expect(['n1', 'n2'].map((name) => refuses(`system:node:${name}`, 'system:nodes'))).toEqual([false, true]);
+});
+
 it('removes a member by name or id, but not itself and not the last one', async () => {
   expect(await ask('DELETE', `${membersPath}/m1`)).toBe(409);
   expect([await ask('DELETE', `${membersPath}/m2`), await ask('DELETE', `${membersPath}/m2`)]).toEqual([200, 404]);

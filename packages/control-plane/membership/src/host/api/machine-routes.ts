@@ -48,7 +48,8 @@ async function removeNode({ client, removed }: MachineDeps, name: string): Promi
   try {
     const { metadata } = await resource.get({ name });
     const key = metadata.annotations?.[nodeKeyAnnotation];
-    if (key !== undefined) await removed.add(machineMark(key), name);
+    // The certificates of another kubelet name no machine, so they are refused by the node's name.
+    await removed.add(key === undefined ? `node:${name}` : machineMark(key), name);
     await resource.delete({ name });
   } catch (error) {
     if (isStatus(error, 'NotFound')) return text(404, `there is no node ${name}`);

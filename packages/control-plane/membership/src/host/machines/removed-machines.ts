@@ -55,7 +55,7 @@ export function followRemovedMachines(
       if (!certificate || removed.size === 0) return false;
       const group = certificate.organizations.find((name) => name.startsWith(groupPrefix));
       if (group !== undefined) return removed.has(group.slice(groupPrefix.length));
-      // Certificates of older versions do not name the machine.
+      // Certificates of older versions and of other kubelets do not name the machine.
       return [...removed.values()].some((nodeName) => certificate.commonName === `system:node:${nodeName}`);
     },
   };
