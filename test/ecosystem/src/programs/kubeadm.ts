@@ -10,7 +10,6 @@ import { checkPodTraffic } from '../pod-traffic.ts';
 import { condaPackages } from '../sources/conda.ts';
 import { needPrograms, type Program, type Trial } from '../trial.ts';
 import { addBridge, machineSettings, prepareUpstreamNode, shellImage } from '../upstream-node.ts';
-import { iptablesImage } from './kube-proxy.ts';
 
 const version = '1.34.3';
 const examples = join(import.meta.dirname, '../../../../examples/kubeadm');
@@ -35,8 +34,8 @@ export const kubeadm: Program = {
   async run(trial) {
     needPrograms('curl', 'ctr');
     const bin = join(await condaPackages(`kubernetes-node=${version}`), 'bin');
-    const programs = { '/usr/local/bin/kube-proxy': join(bin, 'kube-proxy') };
-    const proxyImage = { ...(await iptablesImage()), name: `registry.k8s.io/kube-proxy:v${version}`, programs };
+    const programs = { '/usr/local/bin/kube-proxy': join(bin, 'kube-proxy'), '/usr/sbin/nft': '/usr/sbin/nft' };
+    const proxyImage = { name: `registry.k8s.io/kube-proxy:v${version}`, programs };
     const proxy = await writeImage(proxyImage, trial.directory);
     const shell = await writeImage({ name: shellImage, shell: true, command: ['sleep', '86400'] }, trial.directory);
     const before = machineSettings();
@@ -47,9 +46,8 @@ export const kubeadm: Program = {
       await prepareForPlugin(machine);
       await machine.type(['ln', '-sf', join(bin, 'kubeadm'), join(bin, 'kubelet'), '/usr/local/bin']);
     }
-    const cluster = await startAgents('--service-proxy=off');
+    const cluster = await startAgents();
     const { kubectl, until } = cluster;
-    await cluster.trireme(['load', proxy]);
     const flags = await prepareUpstreamNode(second, [proxy, shell]);
     const kubelet = `kubelet ${[...kubeletFlags, ...flags].map((flag) => `'${flag}'`).join(' ')}`;
     const systemctl = `#!/bin/sh\ncase $1 in start | restart) setsid ${kubelet} >/var/log/kubelet.log 2>&1 & esac\n`;
@@ -59,11 +57,14 @@ export const kubeadm: Program = {
       writeFileSync(first.path('/run/kubeadm.yaml'), readFileSync(join(examples, 'config.yaml'), 'utf8') + proxyConfig);
       await kubectl(['apply', '-f', join(examples, 'objects.yaml')]);
       const access = `--kubeconfig ${cluster.kubeconfig}`;
-      for (const phase of ['bootstrap-token', 'upload-config all', 'addon kube-proxy'])
-        await first.type(`kubeadm init phase ${phase} --config /run/kubeadm.yaml ${access}`);
+      const init = (phase: string) => first.type(`kubeadm init phase ${phase} --config /run/kubeadm.yaml ${access}`);
+      for (const phase of ['bootstrap-token', 'upload-config all']) await init(phase);
+      const manifest = await init('addon kube-proxy --print-manifest');
+      await kubectl('apply -f -', { input: manifest.replace('kubernetes.io/os: linux', 'proxy: kube-proxy') });
       const line = await first.type(`kubeadm token create --print-join-command ${access}`);
       await second.type(`${line.trim()} --ignore-preflight-errors=SystemVerification`);
       await until('jsonpath={.spec.podCIDR}', 'node/node-2');
+      await kubectl('label node node-2 proxy=kube-proxy');
       const rangeOf = ({ name }: Machine) => kubectl(`get node ${name} -o jsonpath={.spec.podCIDR}`);
       addBridge(second, await rangeOf(second));
       await second.type(`ip route add ${await rangeOf(first)} via ${first.address}`);

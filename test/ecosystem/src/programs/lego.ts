@@ -81,11 +81,7 @@ async function checkHttp(trial: Trial, lego: string): Promise<void> {
     const failure = /www\.shpo\.test.*the next attempt is at/;
     const events = 'get events --field-selector reason=CertificateFailed';
     await eventually('the event', async () => failure.exec(await kubectl(events))?.[0]);
-    for (const line of ['status', 'why ingress/typo']) {
-      const t = await report(line);
-      trial.log(t);
-      assert.match(t.replace(/\s+/g, ' '), failure);
-    }
+    for (const line of ['status', 'why ingress/typo']) assert.match(await report(line), failure);
   });
   await trial.check('the certificate is renewed', () =>
     eventually('renew', async () => (await served()) !== before || undefined),
