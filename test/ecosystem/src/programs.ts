@@ -1,4 +1,3 @@
-import { kubeadm } from './programs/kubeadm.ts';
 import { argoCd } from './programs/argo-cd.ts';
 import { certManager } from './programs/cert-manager.ts';
 import { cilium } from './programs/cilium.ts';
@@ -15,6 +14,7 @@ import { h2spec } from './programs/h2spec.ts';
 import { ingressAnnotations } from './programs/ingress-annotations.ts';
 import { kubePrometheusStack } from './programs/kube-prometheus-stack.ts';
 import { kubeProxy } from './programs/kube-proxy.ts';
+import { kubeadm } from './programs/kubeadm.ts';
 import { legoPrograms } from './programs/lego.ts';
 import { postgresBackups } from './programs/postgres-backups.ts';
 import { registryPrograms } from './programs/registries.ts';

@@ -114,7 +114,10 @@ describe('a certificate signing request', () => {
   });
 
   it('for the name of an agent waits for a person', async () => {
-    const spec = { signerName: 'kubernetes.io/kube-apiserver-client-kubelet', usages: ['client auth', 'digital signature'] };
+    const spec = {
+      signerName: 'kubernetes.io/kube-apiserver-client-kubelet',
+      usages: ['client auth', 'digital signature'],
+    };
     await test.ask('POST', '/api/v1/nodes', { metadata: { name: 'n1', annotations: { 'trireme.dev/node-key': 'a' } } });
     await test.time.settle();
     await ask({ commonName: 'system:node:n1', organizations: ['system:nodes'] }, spec);

@@ -1,16 +1,16 @@
-import { createBootstrapSigner, createBootstrapTokenCleaner } from './bootstrap-token/reconcile.ts';
-import { createRemoteDnsController } from './cluster-dns/reconcile-remote.ts';
 import { splitRanges } from '@trireme/base';
 import { traefikDefinitions } from '@trireme/http-routing';
 import type { AcmeClient } from '@trireme/ports';
 import { createAcmeController } from './acme/reconcile.ts';
 import { createAttachDetachController } from './attach-detach/reconcile.ts';
+import { createBootstrapSigner, createBootstrapTokenCleaner } from './bootstrap-token/reconcile.ts';
 import { createCertificateCleaner, createPodCertificateCleaner } from './certificate-cleaner/reconcile.ts';
 import type { Cloud } from './cloud/cloud.ts';
 import { createCloudNodeController } from './cloud/reconcile-node.ts';
 import { createCloudRouteController } from './cloud/reconcile-routes.ts';
 import { createCloudServiceController } from './cloud/reconcile-service.ts';
 import { createClusterDnsController } from './cluster-dns/reconcile.ts';
+import { createRemoteDnsController } from './cluster-dns/reconcile-remote.ts';
 import { createClusterRoleAggregationController } from './cluster-role-aggregation/reconcile.ts';
 import { createConfigRolloutController } from './config-rollout/reconcile.ts';
 import type { Controller } from './controller.ts';

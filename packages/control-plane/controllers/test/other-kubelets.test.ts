@@ -10,8 +10,13 @@ it('a bootstrap token signs cluster-info until it expires, and is then deleted',
   await using cluster = await createCluster({ nodes: 0, time: 'virtual' });
   const { client } = cluster;
   const info = { name: 'cluster-info', namespace: 'kube-public' };
-  await client.resource(configmaps).create({ apiVersion: 'v1', kind: 'ConfigMap', metadata: info, data: { kubeconfig: 'abc' } });
-  const more = { signer: { 'usage-bootstrap-signing': 'true', expiration: timeText(cluster.time.now() + 20_000) }, silent: {} };
+  await client
+    .resource(configmaps)
+    .create({ apiVersion: 'v1', kind: 'ConfigMap', metadata: info, data: { kubeconfig: 'abc' } });
+  const more = {
+    signer: { 'usage-bootstrap-signing': 'true', expiration: timeText(cluster.time.now() + 20_000) },
+    silent: {},
+  };
   for (const [id, fields] of Object.entries(more))
     await client.resource(secrets).create({
       apiVersion: 'v1',
@@ -27,7 +32,9 @@ it('a bootstrap token signs cluster-info until it expires, and is then deleted',
   expect(await read()).toEqual({ kubeconfig: 'abc', 'jws-kubeconfig-signer': `${header}..${signature}` });
   await cluster.sleep(25_000);
   expect(await read()).toEqual({ kubeconfig: 'abc' });
-  const { items } = await client.resource(secrets).list({ namespace, fieldSelector: 'type=bootstrap.kubernetes.io/token' });
+  const { items } = await client
+    .resource(secrets)
+    .list({ namespace, fieldSelector: 'type=bootstrap.kubernetes.io/token' });
   expect(items.map(({ metadata }) => metadata.name)).toEqual(['bootstrap-token-silent']);
 });
 
@@ -44,7 +51,9 @@ it('the Service for remote DNS has the servers of ready nodes', async () => {
     endpoints: [ready, 'gone'].map((nodeName, at) => ({ nodeName, addresses: [`10.0.0.${at + 1}`] })),
   });
   const metadata = { name: 'trireme-dns-remote', namespace };
-  await client.resource(services).create({ apiVersion: 'v1', kind: 'Service', metadata, spec: { ports: [{ port: 53 }] } });
+  await client
+    .resource(services)
+    .create({ apiVersion: 'v1', kind: 'Service', metadata, spec: { ports: [{ port: 53 }] } });
   const read = () => slices.get(metadata).catch(() => undefined);
   expect((await cluster.waitFor('the slice', read)).endpoints).toMatchObject([{ addresses: ['10.0.0.1'] }]);
   await client.resource(services).delete(metadata);

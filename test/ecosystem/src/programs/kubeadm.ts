@@ -50,7 +50,7 @@ export const kubeadm: Program = {
     const { kubectl, until } = cluster;
     const flags = await prepareUpstreamNode(second, [proxy, shell]);
     const kubelet = `kubelet ${[...kubeletFlags, ...flags].map((flag) => `'${flag}'`).join(' ')}`;
-    const systemctl = `#!/bin/sh\ncase $1 in start | restart) setsid ${kubelet} >/var/log/kubelet.log 2>&1 & esac\n`;
+    const systemctl = `#!/bin/sh\ncase $1 in start | restart) ${kubelet} >/var/log/kubelet.log 2>&1 & esac\n`;
     writeFileSync(second.path('/usr/local/bin/systemctl'), systemctl, { mode: 0o755 });
     trial.defer(async (failed) => failed && trial.log((await second.run('tail -n 40 /var/log/kubelet.log')).stdout));
     await trial.check('kubeadm prepares the cluster, and joins a machine with a token', async () => {
@@ -74,7 +74,8 @@ export const kubeadm: Program = {
     await checkKubelet(trial, cluster);
     await trial.check('a removed node is refused', async () => {
       const pair = '/var/lib/kubelet/pki/kubelet-client-current.pem';
-      const ask = () => second.type(`curl -sS --cacert /etc/kubernetes/pki/ca.crt --cert ${pair} https://${first.address}:6443/api`);
+      const ask = () =>
+        second.type(`curl -sS --cacert /etc/kubernetes/pki/ca.crt --cert ${pair} https://${first.address}:6443/api`);
       assert.match(await ask(), /APIVersions/);
       await cluster.trireme('node remove node-2');
       assert.match(await ask(), /removed from the cluster/);

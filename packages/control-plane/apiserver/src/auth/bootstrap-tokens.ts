@@ -1,6 +1,6 @@
-import { bootstrapTokenOf } from '@trireme/rules/tokens';
 import { utf8 } from '@trireme/base';
 import type { Clock } from '@trireme/ports';
+import { bootstrapTokenOf } from '@trireme/rules/tokens';
 import { secrets } from '@trireme/schema/resources';
 import type { Secret } from '@trireme/schema/types/core/v1';
 import type { ObjectStore } from '../store/object-store.ts';
@@ -39,7 +39,8 @@ export function reviewBootstrapTokens(
 
 function userOf(secret: Secret, given: string, nowMs: number): UserInfo | undefined {
   const token = bootstrapTokenOf(secret);
-  if (!token?.authenticates || token.expiresMs <= nowMs || !sameSecret(utf8(token.secret), utf8(given))) return undefined;
+  if (!token?.authenticates || token.expiresMs <= nowMs || !sameSecret(utf8(token.secret), utf8(given)))
+    return undefined;
   if (!token.extraGroups.every((group) => extraGroupPattern.test(group))) return undefined;
   return { name: `system:bootstrap:${token.id}`, groups: [...new Set([bootstrappers, ...token.extraGroups])].sort() };
 }

@@ -1,7 +1,7 @@
-import { nodeKeyAnnotation } from '@trireme/rules/nodes';
 import { getCondition, timeText } from '@trireme/api-machinery';
 import { toBase64, utf8 } from '@trireme/base';
 import type { CertificateIssuer, CertificateRequest } from '@trireme/ports';
+import { nodeKeyAnnotation } from '@trireme/rules/nodes';
 import type { ApiObject } from '@trireme/schema';
 import { certificatesigningrequests, nodes } from '@trireme/schema/resources';
 import type {

@@ -14,5 +14,9 @@ it.each([
 ])('judges the certificate %j', (more, expected) => {
   const acmeCertificates = [{ secret: 'a/tls', users: [], hosts: [], inputs: '', issuedMs: [], ...more }];
   const facts: ClusterFacts = { name: '', server: '', members: [], nodes: [], processes: [], acmeCertificates };
-  expect(checkAcme(facts, 0).map(({ level, message }) => `${level} ${message}`).join()).toMatch(expected);
+  expect(
+    checkAcme(facts, 0)
+      .map(({ level, message }) => `${level} ${message}`)
+      .join(),
+  ).toMatch(expected);
 });

@@ -35,7 +35,12 @@ export const checkNodes: Check = ({ nodes, nodesProblem, podsProblem }) => {
             `Node ${name} is not Ready${problem ? ` (${problem.replaceAll(/\s+/g, ' ').replace(/\.$/, '')})` : ''}. ${remedy(name)}`,
           ),
         )),
-    ...unknownFor('node', 'Clocks and certificates', nodes, ({ ready, problem, isForeign }) => ready && problem && (isForeign ? `${problem}; ${approvalHint}` : problem)),
+    ...unknownFor(
+      'node',
+      'Clocks and certificates',
+      nodes,
+      ({ ready, problem, isForeign }) => ready && problem && (isForeign ? `${problem}; ${approvalHint}` : problem),
+    ),
     ...(podsProblem === undefined ? [] : unmeasured(`The pods: they cannot be listed (${podsProblem}).`)),
   ];
 };
