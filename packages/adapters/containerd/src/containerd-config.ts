@@ -108,7 +108,6 @@ function classicPlugins(options: ContainerdConfigOptions): TomlTable {
     'io.containerd.grpc.v1.cri': {
       sandbox_image: options.sandboxImage ?? defaultSandboxImage,
       ...runtimeTable(options),
-      ...(isAtLeast(options.version, 1, 7) && { enable_cdi: true }),
       ...streamServer(options),
       // containerd 2.x has it on by default.
       ...(isAtLeast(options.version, 1, 7) && { enable_cdi: true }),

@@ -4,6 +4,7 @@ import { readFile } from 'node:fs/promises';
 import type { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { CodedError } from '@trireme/base';
+import { syncImages } from './durable-images.ts';
 import type { NodePaths } from './node-paths.ts';
 
 const pollMs = 50;
@@ -15,6 +16,7 @@ export async function importArchive(paths: NodePaths, archive: Readable, names: 
   const [, snapshotter = 'overlayfs'] =
     /^snapshotter = "(\w+)"/m.exec(await readFile(paths.containerdConfig, 'utf8').catch(() => '')) ?? [];
   await runCtr(paths, 'load images', ['images', 'import', '--snapshotter', snapshotter, '-'], archive);
+  await syncImages(paths);
   const deadlineMs = performance.now() + limitMs;
   for (;;) {
     const known = await runCtr(paths, 'load images', [

@@ -3,6 +3,7 @@ import { basename, join } from 'node:path';
 import { pause } from '@trireme/adapter-node-os';
 import { mustRun } from '@trireme/adapter-system';
 import { CodedError } from '@trireme/base';
+import { syncImages } from './durable-images.ts';
 import { localImages } from './image/busybox-images.ts';
 import type { NodePaths } from './node-paths.ts';
 
@@ -25,6 +26,7 @@ export async function importImages(
   };
   if ((await importedArchive(paths)) === basename(archive) && (await missing()).length === 0) return;
   await ctr(paths, 'images', 'import', archive);
+  await syncImages(paths);
   const deadline = performance.now() + limitMs;
   for (let left = await missing(); left.length > 0; left = await missing()) {
     if (performance.now() > deadline) {

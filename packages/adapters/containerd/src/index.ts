@@ -49,3 +49,4 @@ export {
   type StandardSetup,
   standardPaths,
 } from './standard-paths.ts';
+export { syncImages, withDurablePulls } from './durable-images.ts';

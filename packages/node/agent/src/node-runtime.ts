@@ -19,7 +19,7 @@ import {
   releaseOfficialNames,
   selinuxWarning,
   waitForContainerd,
-  withLoadedImagesPinned,
+  withLoadedImagesPinned, syncImages, withDurablePulls,
 } from '@trireme/adapter-containerd';
 import { type CriRuntime, createCriRuntime } from '@trireme/adapter-cri';
 import { createStorageDrivers } from '@trireme/adapter-csi';
@@ -126,7 +126,7 @@ export async function startRealRuntime(
   return {
     runtime: withStartCheck(
       world,
-      store ? withDashboardImage(withLoadedImagesPinned(runtime), store) : runtime,
+      store ? withDashboardImage(withLoadedImagesPinned(withDurablePulls(runtime, () => syncImages(store))), store) : runtime,
       paths.cgroupParent,
       hasPodNetwork,
     ),
