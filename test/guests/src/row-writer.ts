@@ -55,8 +55,7 @@ export function createRowWriter(addresses: readonly string[], pauseMs = 3000): R
     async expectNoLostRow(gone) {
       const used = addresses.filter((address) => address !== gone);
       const former = acknowledged.length;
-      const usedAll = async () =>
-        new Set(acknowledged.slice(former).map(addressFor)).size === used.length || undefined;
+      const usedAll = async () => new Set(acknowledged.slice(former).map(addressFor)).size === used.length || undefined;
       await eventually('the database acknowledges rows through each node', usedAll, limitMs);
       const expected = [...acknowledged];
       const read = async () => {

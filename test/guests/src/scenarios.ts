@@ -13,7 +13,10 @@ import { type Rig, readGuide, type Stage } from './rig.ts';
 export const scenarios: ReadonlyMap<string, (rig: Rig) => readonly Stage[]> = new Map([
   ['database', (rig: Rig) => [bootStage(rig), ...accidentStages(rig)]],
   ['guide', (rig: Rig) => [bootStage(rig), ...guideStages(rig)]],
-  ['replicas', (rig: Rig) => [bootStage(rig), ...replicaStages(rig, { ...featureStages, ...speedStages, ...operationStages })]],
+  [
+    'replicas',
+    (rig: Rig) => [bootStage(rig), ...replicaStages(rig, { ...featureStages, ...speedStages, ...operationStages })],
+  ],
   ['replica-faults', (rig: Rig) => [bootStage(rig), ...replicaStages(rig, faultStages())]],
 ]);
 

@@ -12,6 +12,7 @@
 export { type ConfigAddition, readConfigAdditions } from './config-additions.ts';
 export { closedPullEnvironment, defaultSandboxImage } from './containerd-config.ts';
 export { detectHost, type HostFacts, unpackedBusyboxPath } from './detect-host.ts';
+export { syncImages, withDurablePulls } from './durable-images.ts';
 export { createHostPortRepair } from './host-ports.ts';
 export { busyboxNames, ensureBusyboxArchive, localBusyboxImage, localImages } from './image/busybox-images.ts';
 export { createImageArchive } from './image/oci-archive.ts';
@@ -49,4 +50,3 @@ export {
   type StandardSetup,
   standardPaths,
 } from './standard-paths.ts';
-export { syncImages, withDurablePulls } from './durable-images.ts';

@@ -18,8 +18,10 @@ import {
   readConfigAdditions,
   releaseOfficialNames,
   selinuxWarning,
+  syncImages,
   waitForContainerd,
-  withLoadedImagesPinned, syncImages, withDurablePulls,
+  withDurablePulls,
+  withLoadedImagesPinned,
 } from '@trireme/adapter-containerd';
 import { type CriRuntime, createCriRuntime } from '@trireme/adapter-cri';
 import { createStorageDrivers } from '@trireme/adapter-csi';
@@ -126,7 +128,9 @@ export async function startRealRuntime(
   return {
     runtime: withStartCheck(
       world,
-      store ? withDashboardImage(withLoadedImagesPinned(withDurablePulls(runtime, () => syncImages(store))), store) : runtime,
+      store
+        ? withDashboardImage(withLoadedImagesPinned(withDurablePulls(runtime, () => syncImages(store))), store)
+        : runtime,
       paths.cgroupParent,
       hasPodNetwork,
     ),

@@ -44,7 +44,10 @@ export const operationStages: Stages = {
   async "uninstall on the pod's machine"(scene) {
     const { primary } = await untilPaired(scene);
     await primary.type('sudo trireme uninstall --yes');
-    equal((await primary.run('grep "^17...: " /proc/drbd; sudo nft list tables; sudo losetup | grep trireme')).stdout, '');
+    equal(
+      (await primary.run('grep "^17...: " /proc/drbd; sudo nft list tables; sudo losetup | grep trireme')).stdout,
+      '',
+    );
     await scene.writer.untilNextRow();
     await untilPaired(scene);
     return scene.writer.expectNoLostRow(primary.address);

@@ -120,10 +120,11 @@ async function compare(
 ): Promise<string> {
   const script = `for i in $(seq ${rounds}); do for d in ${directories.join(' ')}; do cd $d; t=$(date +%s%N); ${line}; echo $(($(date +%s%N) - t)); done; done`;
   const nanoseconds = (await guest.type('sudo sh -e', script)).trim().split('\n').map(Number);
-  const [ours = [], byHand = [], standard = []] = directories.map(
-    (_, i) => nanoseconds.filter((_, at) => at % directories.length === i).map((time) => (amount * 1e9) / time),
+  const [ours = [], byHand = [], standard = []] = directories.map((_, i) =>
+    nanoseconds.filter((_, at) => at % directories.length === i).map((time) => (amount * 1e9) / time),
   );
-  const beside = (name: string, rates: readonly number[]): string => `${median(rates.map((rate, i) => (ours[i] ?? 0) / rate)).toFixed(2)} of ${name} (${median(rates).toFixed(0)})`;
+  const beside = (name: string, rates: readonly number[]): string =>
+    `${median(rates.map((rate, i) => (ours[i] ?? 0) / rate)).toFixed(2)} of ${name} (${median(rates).toFixed(0)})`;
   return `${median(ours).toFixed(0)} ${unit}: ${beside('DRBD by hand', byHand)}, ${beside('standard', standard)}`;
 }
 

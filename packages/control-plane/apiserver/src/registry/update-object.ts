@@ -16,10 +16,10 @@ import type { ApiObject } from '@trireme/schema';
 import { createWriteSet } from '../store/guarded-writes.ts';
 import type { Decision, Written } from '../store/object-store.ts';
 import type { StoredObject } from '../store/stored-object.ts';
-import { limitItems } from './limit-items.ts';
 import { admissionRequest } from './admission-request.ts';
 import { createObject } from './create-object.ts';
 import { withOldTimes, withOwners } from './field-tracker.ts';
+import { limitItems } from './limit-items.ts';
 import { readForm, toStored, writeTarget } from './stored-form.ts';
 import type { RegistryDeps, UpdateRequest } from './write-request.ts';
 

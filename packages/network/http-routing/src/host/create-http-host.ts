@@ -115,7 +115,10 @@ export function createHttpHost(deps: HttpHostDeps, { nodeName, sources, trustedR
     if (!isRoutingDue && !isResync) return dataPath.keepBackends(hasChanged);
     isRoutingDue = false;
     const routings = sources.filter((source) => active.has(source)).map((source) => source.route(view));
-    const next = withClusterRanges({ ...withAcmeChallenges(mergeRoutings(routings), view), ...(trustedRanges && { trustedRanges }) }, view);
+    const next = withClusterRanges(
+      { ...withAcmeChallenges(mergeRoutings(routings), view), ...(trustedRanges && { trustedRanges }) },
+      view,
+    );
     certificates.forgetUnused();
     if (needsAllObjects && (unread.size > 0 || !certificates.areFetched())) return;
     needsAllObjects = false;
