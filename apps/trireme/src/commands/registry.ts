@@ -1,4 +1,5 @@
 import type { Command } from 'commander';
+import { registerAdopt } from './adopt/command.ts';
 import { registerAgent } from './agent/command.ts';
 import { registerBackup } from './backup/command.ts';
 import { registerBlame } from './blame/command.ts';
@@ -50,7 +51,16 @@ import { registerWhy } from './why/command.ts';
 
 /** All subcommands by task, in the order of the help text. */
 export const commandGroups: Readonly<Record<string, readonly ((program: Command) => void)[]>> = {
-  Start: [registerSetup, registerUp, registerDown, registerKubeconfig, registerKubectl, registerLoad, registerImages],
+  Start: [
+    registerSetup,
+    registerAdopt,
+    registerUp,
+    registerDown,
+    registerKubeconfig,
+    registerKubectl,
+    registerLoad,
+    registerImages,
+  ],
   Look: [registerStatus, registerDashboard, registerWhy, registerLogs, registerTop, registerCheck],
   'The past, and what if': [
     registerHistory,

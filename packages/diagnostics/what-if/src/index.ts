@@ -34,5 +34,6 @@ export type {
 } from './outcome.ts';
 export { isSilent } from './pod-state.ts';
 export { creationRetryMs } from './rest.ts';
-export { type ClusterSnapshot, objectsOf } from './snapshot.ts';
+export { type ClusterSnapshot, mapObjects, objectsOf, resourceName, withObjects } from './snapshot.ts';
+export { customResourceOf } from './snapshot-resources.ts';
 export { unknownsOf } from './unknowns.ts';

@@ -3,4 +3,4 @@
  * `./service` and `./uninstall` when they run.
  */
 
-export type { FlagReader, UninstallOptions } from './setup-request.ts';
+export type { FlagReader, SetupRequest, UninstallOptions } from './setup-request.ts';

@@ -1,4 +1,5 @@
 import { defaultConfigFile, readConfig } from '@trireme/adapter-installation';
+import type { SetupRequest } from '@trireme/machine';
 import { readToken, type TokenSource } from '@trireme/membership/node';
 import { type Command, Option } from 'commander';
 import { withShortHelp } from '../../terminal/short-help.ts';
@@ -20,6 +21,25 @@ export function registerSetup(program: Command): void {
     .command('setup')
     .description('make this machine a server and a node, as services that start at boot')
     .usage('[options] [flags of server and agent]')
+    .addHelpText(
+      'after',
+      `${examples('setup', 'setup --join 10.0.0.1:6443 --token-file token')}
+
+The first line creates a cluster, and prints the line for the other machines.
+Flags are kept in ${defaultConfigFile}. Run setup again to change them,
+or after you have edited that file.`,
+    );
+  withShortHelp(command, ['--join', '--token-file', '--tls-san', '--config']);
+  const request = withSetupOptions(command);
+  command.action(async () => {
+    const { runSetup } = await import('@trireme/machine/setup');
+    await runSetup(flagReader, request());
+  });
+}
+
+/** Adds the options of `setup`. Returns a function that reads them, once the command line is parsed. */
+export function withSetupOptions(command: Command): () => SetupRequest {
+  command
     .option(
       '--token-file <path>',
       'a file with a token of the cluster to join, or - for standard input; an agent token makes a node only',
@@ -32,26 +52,17 @@ export function registerSetup(program: Command): void {
         .argParser(timeout),
     )
     .option('--allow-other-release', 'take over data of another release, without the checks of upgrade')
-    .option('--no-open-ports', "do not open the cluster's ports in ufw or firewalld")
-    .addHelpText(
-      'after',
-      `${examples('setup', 'setup --join 10.0.0.1:6443 --token-file token')}
-
-The first line creates a cluster, and prints the line for the other machines.
-Flags are kept in ${defaultConfigFile}. Run setup again to change them,
-or after you have edited that file.`,
-    );
-  withShortHelp(command, ['--join', '--token-file', '--tls-san', '--config']);
+    .option('--no-open-ports', "do not open the cluster's ports in ufw or firewalld");
   const dataDir = serverOption('data-dir', {
     help: 'the directory for server/ and agent/, or that of a part that has run before',
     otherwise: '/var/lib/trireme',
   });
   const flags = collectFlags(command, [dataDir, ...optionsOf('server'), ...optionsOf('agent')], '.');
-  command.action(async (options: SetupOptions) => {
+  return () => {
+    const options = command.opts<SetupOptions>();
     withReport(readConfig(defaultConfigFile));
     const given = [...(options.config ? importConfig(options.config) : []), ...flags('shared')];
-    const { runSetup } = await import('@trireme/machine/setup');
-    await runSetup(flagReader, {
+    return {
       line: typedLine(process.argv),
       given,
       isFromFile: options.config !== undefined,
@@ -59,6 +70,6 @@ or after you have edited that file.`,
       allowsOtherRelease: options.allowOtherRelease,
       opensPorts: options.openPorts,
       timeoutMs: options.timeout,
-    });
-  });
+    };
+  };
 }

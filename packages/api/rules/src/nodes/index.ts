@@ -2,6 +2,8 @@
  * Rules about nodes that the API, the controllers and the kubelet must agree on: readiness, fencing for failover, and nodes that a
  * cloud initializes. Pure functions.
  */
+
+export { adoptionAnnotation, adoptionOf } from './adoption.ts';
 export { type CloudNode, cloudNodeSpec, providedNodeIpAnnotation, uninitializedTaint } from './cloud-node.ts';
 export { dashboardImage, dashboardImageRoot } from './dashboard-image.ts';
 export {

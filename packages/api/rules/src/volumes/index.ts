@@ -20,6 +20,7 @@ export { findVolume, hasSameMode, isUsableOn, storageOf, volumeMismatch } from '
 export {
   directoryOn,
   enforceSizeAnnotation,
+  formerPathAnnotation,
   localPathProvisioner,
   nodeOfVolume,
   restoreFromAnnotation,

@@ -10,6 +10,9 @@ export const volumesDirectoryAnnotation = 'trireme.dev/volumes-directory';
 /** On a volume of the built-in provisioner: with "true", its node limits the directory to the volume's size where it can. */
 export const enforceSizeAnnotation = 'trireme.dev/enforce-size';
 
+/** On a volume of the built-in provisioner that came from another cluster: the directory that it had there. */
+export const formerPathAnnotation = 'trireme.dev/adopted-from';
+
 /** The condition of a claim in which the kubelet reports whether the directory has that limit. */
 export const sizeEnforcedCondition = 'SizeEnforced';
 
