@@ -55,6 +55,7 @@ function certificateOf(socket: Socket): Pick<Peer, 'certificate' | 'certificateE
     commonName: first(shown.subject.CN),
     organizations: all(shown.subject.O),
     fingerprint: shown.fingerprint256.replaceAll(':', '').toLowerCase(),
+    issuerName: first(shown.issuer.CN),
     notAfterMs: Date.parse(shown.valid_to),
   };
   return { certificate };

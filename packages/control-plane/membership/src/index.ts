@@ -8,6 +8,7 @@
  * if (plan.type === 'refuse') console.error(`start the member: ${plan.problem}`);
  */
 
+export { type AdoptedNode, adoptedNodeAt, adoptionPath } from './admission/adopted-node.ts';
 export { type ApiHosts, apiNames } from './admission/api-names.ts';
 export {
   caAnnotation,

@@ -5,7 +5,13 @@ import { createNodeDisk } from '@trireme/adapter-disk';
 import { type ClientTls, createHttpsTransport, createRemoteConnector, startTls } from '@trireme/adapter-http';
 import { programRoot, thisProgram, thisVersion } from '@trireme/adapter-supervisor';
 import { addProcessMetrics, askWorker, httpsUrl, systemCiphers, verifySignature } from '@trireme/adapter-system';
-import type { AdmissionControl, FlowControlOptions, HistoryOptions, NodeDialer } from '@trireme/apiserver';
+import {
+  type AdmissionControl,
+  type FlowControlOptions,
+  type HistoryOptions,
+  importObjects,
+  type NodeDialer,
+} from '@trireme/apiserver';
 import { messageOf } from '@trireme/base';
 import { createMetrics, type Metrics } from '@trireme/base/metrics';
 import { zlibCodec } from '@trireme/history-recorder/node';
@@ -18,9 +24,9 @@ import {
   publishCas,
   renewedCertificate,
 } from '@trireme/membership/host';
-import { certificateIssuer, createRsaTokenSigner, readNextStart } from '@trireme/membership/node';
-import type { World } from '@trireme/ports';
-import type { Describe } from '@trireme/schema';
+import { adoptedObjectsFile, certificateIssuer, createRsaTokenSigner, readNextStart } from '@trireme/membership/node';
+import type { Kv, World } from '@trireme/ports';
+import { type Describe, parseExactJson } from '@trireme/schema';
 import { defaults } from '@trireme/settings';
 import { addVersionMetric, type ClusterFormat, finalizeFormat, isFinalized } from '@trireme/upgrade-api/node';
 import { memberAccess } from './access/member-access.ts';
@@ -141,8 +147,7 @@ export async function startDiskMember(
       id,
       peers: record.peers.map((peer) => ({ id: BigInt(peer.id), url: peer.url })),
       store: { join: record.joined, retentionMs, campaignsAtStart: isFounder },
-      // A new cluster has no earlier release to go back to.
-      prepareStore: isFounder ? finalizeFormat : undefined,
+      prepareStore: isFounder ? (kv) => prepareNewStore(kv, identity, dataDirectory) : undefined,
       isFinalized,
       serviceCidr: record.network.serviceCidr,
       runtimeConfig,
@@ -169,6 +174,14 @@ export async function startDiskMember(
       await store.close();
     },
   };
+}
+
+async function prepareNewStore(kv: Kv, { held }: Identity, dataDirectory: string): Promise<void> {
+  // A new cluster has no earlier release to go back to.
+  await finalizeFormat(kv);
+  if (!held.current().adopted) return;
+  const resources: unknown = parseExactJson(readFileSync(adoptedObjectsFile(dataDirectory), 'utf8'));
+  await importObjects(kv, resources as Parameters<typeof importObjects>[1]);
 }
 
 /** For the apiserver as a client of kubelets. */

@@ -60,6 +60,8 @@ export interface Peer {
         readonly commonName: string;
         readonly organizations: readonly string[];
         readonly fingerprint: string;
+        /** The common name of its CA. */
+        readonly issuerName?: string | undefined;
         /** The end of its validity, in milliseconds since the epoch. */
         readonly notAfterMs?: number | undefined;
       }

@@ -11,6 +11,13 @@ const nowMs = Date.now();
 const root = await createCa({ subject: { commonName: 'test ca' }, validDays: 10, nowMs });
 
 describe('certificates', () => {
+  it('can be cross-signed by a CA with an RSA key, as kubeadm has', async () => {
+    const valid = { validDays: 1, nowMs };
+    const old = await createCa({ ...valid, subject: { commonName: 'old' }, keys: await generateKeyPair('rsa') });
+    const [cross, issuer] = [new X509Certificate(crossSign(old, root, valid)), new X509Certificate(old.certificatePem)];
+    expect([cross.checkIssued(issuer), cross.verify(issuer.publicKey)]).toEqual([true, true]);
+  });
+
   it('contain subject, names and usages, and are signed by their CA', async () => {
     const issued = await issue(root, {
       subject: { commonName: 'system:node:n1', organizations: ['system:nodes', 'second, with comma'] },

@@ -1,4 +1,4 @@
-import { createHash, createPrivateKey, createPublicKey, type KeyObject, randomBytes, sign } from 'node:crypto';
+import { createHash, createPrivateKey, randomBytes, sign } from 'node:crypto';
 import { AsnConvert, OctetString } from '@peculiar/asn1-schema';
 import {
   AlgorithmIdentifier,
@@ -53,6 +53,7 @@ export interface IssueOptions {
 }
 
 const ecdsaWithSha256 = '1.2.840.10045.4.3.2';
+const rsaWithSha256 = '1.2.840.113549.1.1.11';
 export const clockSlackMs = 300_000;
 
 /** Creates a self-signed CA with a P-256 key: `keys`, or a new one. */
@@ -79,12 +80,15 @@ export function crossSign(
   next: Pick<Ca, 'certificatePem' | 'privateKeyPem'>,
   options: Pick<IssueOptions, 'validDays' | 'nowMs'>,
 ): string {
+  // The CA of another distribution may compute the identifier of its key differently.
+  const known = certificateOf(present).extensions?.find(({ extnID }) => extnID === id_ce_subjectKeyIdentifier);
   return signCertificate({
     ...options,
     subject: subjectOf(certificateOf(next).subject),
     publicKeyPem: publicKeyOf(next.privateKeyPem),
     issuerName: certificateOf(present).subject,
     issuerKeyPem: present.privateKeyPem,
+    issuerKeyId: known && AsnConvert.parse(known.extnValue.buffer, SubjectKeyIdentifier).buffer,
     extensions: caExtensions(),
   });
 }
@@ -138,6 +142,7 @@ interface SigningInput {
   readonly issuer?: Subject;
   readonly issuerName?: TBSCertificate['issuer'];
   readonly issuerKeyPem: string;
+  readonly issuerKeyId?: ArrayBuffer | undefined;
   readonly extensions: readonly Extension[];
   readonly validDays: number;
   readonly nowMs: number;
@@ -149,7 +154,12 @@ function signCertificate(input: SigningInput): string {
   invariant(issuerName, 'a certificate needs an issuer');
   const subjectKey = AsnConvert.parse(fromPem(input.publicKeyPem, 'PUBLIC KEY'), SubjectPublicKeyInfo);
   const issuerKey = AsnConvert.parse(fromPem(publicKeyOf(input.issuerKeyPem), 'PUBLIC KEY'), SubjectPublicKeyInfo);
-  const algorithm = new AlgorithmIdentifier({ algorithm: ecdsaWithSha256 });
+  const key = createPrivateKey(input.issuerKeyPem);
+  const isRsa = key.asymmetricKeyType === 'rsa';
+  invariant(isRsa || key.asymmetricKeyType === 'ec', 'CAs sign with EC or RSA keys');
+  const algorithm = new AlgorithmIdentifier(
+    isRsa ? { algorithm: rsaWithSha256, parameters: null } : { algorithm: ecdsaWithSha256 },
+  );
   const tbs = new TBSCertificate({
     version: 2,
     serialNumber: serialNumber(),
@@ -166,12 +176,10 @@ function signCertificate(input: SigningInput): string {
       extension(id_ce_subjectKeyIdentifier, new SubjectKeyIdentifier(keyIdentifier(subjectKey))),
       extension(
         id_ce_authorityKeyIdentifier,
-        new AuthorityKeyIdentifier({ keyIdentifier: new KeyIdentifier(keyIdentifier(issuerKey)) }),
+        new AuthorityKeyIdentifier({ keyIdentifier: new KeyIdentifier(input.issuerKeyId ?? keyIdentifier(issuerKey)) }),
       ),
     ]),
   });
-  const key: KeyObject = createPrivateKey(input.issuerKeyPem);
-  invariant(createPublicKey(key).asymmetricKeyType === 'ec', 'CAs sign with P-256 keys');
   const signature = sign('sha256', Buffer.from(AsnConvert.serialize(tbs)), key);
   const certificate = new Certificate({
     tbsCertificate: tbs,

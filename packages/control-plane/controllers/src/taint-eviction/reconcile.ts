@@ -9,6 +9,7 @@ import {
   tolerates,
 } from '@trireme/api-machinery';
 import type { JsonObject } from '@trireme/base';
+import { adoptionOf } from '@trireme/rules/nodes';
 import { isPodTerminal } from '@trireme/rules/pods';
 import { nodes, pods } from '@trireme/schema/resources';
 import type { Pod, PodCondition, Taint, Toleration } from '@trireme/schema/types/core/v1';
@@ -28,7 +29,7 @@ export function createTaintEvictionController(): Controller {
       ),
       watchOf(nodes, (node, view, old) => {
         const before = JSON.stringify(old?.spec?.taints);
-        if (old && before === JSON.stringify(node.spec?.taints)) return [];
+        if (old && before === JSON.stringify(node.spec?.taints) && adoptionOf(old) === adoptionOf(node)) return [];
         const { name } = node.metadata;
         return view
           .list(pods)
@@ -57,6 +58,8 @@ function reconcileTaints(key: string, view: View, nowMs: number, startedMs: numb
   const pod = view.get(pods, name, namespace);
   if (!pod?.spec.nodeName || pod.metadata.deletionTimestamp || isPodTerminal(pod)) return nothing;
   const node = view.get(nodes, pod.spec.nodeName);
+  // The kubelet of another cluster may run the pod, so a replacement would run beside it.
+  if ((adoptionOf(node) ?? 'moved') !== 'moved') return nothing;
   const taints = (node?.spec?.taints ?? []).filter(({ effect }) => effect === 'NoExecute');
   if (taints.length === 0) return nothing;
   const arrived =

@@ -1,6 +1,6 @@
 import { isStatus, statusErrors } from '@trireme/api-machinery';
 import { CodedError, splitRanges } from '@trireme/base';
-import { type CloudNode, cloudNodeSpec, nodeKeyAnnotation, providedNodeIpAnnotation } from '@trireme/rules/nodes';
+import { adoptionOf, type CloudNode, cloudNodeSpec, nodeKeyAnnotation, providedNodeIpAnnotation } from '@trireme/rules/nodes';
 import type { Node, Taint } from '@trireme/schema/types/core/v1';
 
 export { nodeKeyAnnotation };
@@ -39,7 +39,7 @@ export type ClaimPlan =
 /**
  * A name belongs to the first machine that asks, for as long as the Node exists. A Node without a recorded key comes from an
  * older cluster, or its kubelet created it again after it was deleted. Then only a machine with a certificate for the name may
- * claim it.
+ * claim it. A Node of another cluster is free once `adopt` has stopped its old pods.
  */
 export function planClaim(node: Node | undefined, claim: NodeClaim): ClaimPlan {
   const marks = { [nodeKeyAnnotation]: claim.nodeKey, [caAnnotation]: claim.caMark };
@@ -47,7 +47,8 @@ export function planClaim(node: Node | undefined, claim: NodeClaim): ClaimPlan {
   if (!node) return { type: 'create', node: newNode(claim, marks) };
   const { annotations = {} } = node.metadata;
   const owner = annotations[nodeKeyAnnotation];
-  if (owner === undefined ? !claim.hasCertificate : owner !== claim.nodeKey) return { type: 'refuse' };
+  const isFree = claim.hasCertificate || adoptionOf(node) === 'stopped';
+  if (owner === undefined ? !isFree : owner !== claim.nodeKey) return { type: 'refuse' };
   if (Object.entries(marks).every(([name, value]) => annotations[name] === value)) return { type: 'keep' };
   return {
     type: 'update',

@@ -4,6 +4,7 @@ export { clearStartNote as clearNextStart } from '@trireme/etcd-server/start-not
 export { certificateIssuer } from './certificate-issuer.ts';
 export { connectToMembers, probe } from './connect.ts';
 export {
+  adoptedObjectsFile,
   certificateFiles,
   memberKubeconfig,
   memberProcessTable,

@@ -13,6 +13,11 @@ export function memberKubeconfig(dataDirectory: string): string {
   return join(dataDirectory, 'admin.kubeconfig');
 }
 
+/** The objects of another cluster, with which the first member begins. */
+export function adoptedObjectsFile(dataDirectory: string): string {
+  return join(dataDirectory, 'adopted-objects.json');
+}
+
 export function memberProcessTable(dataDirectory: string): string {
   return join(dataDirectory, 'run', 'server.json');
 }

@@ -1,6 +1,6 @@
 import { toBase64 } from '@trireme/base';
 import type { BackupSetup } from './backup-setup.ts';
-import { type Ca, deriveSecret, type KeyPair, sha256Hex } from './pem.ts';
+import { type Ca, caMark, deriveSecret, type KeyPair, sha256Hex } from './pem.ts';
 
 /** Keys for Secrets in the store: 32 bytes in base64. */
 export interface EncryptionKeys {
@@ -39,6 +39,8 @@ export interface ClusterSecrets {
    * trust only the former CA keep working.
    */
   readonly caCrossPem?: string;
+  /** The CA for clients of the cluster that `adopt` has moved in. It is trusted as long as the own CA with `caMark`. */
+  readonly adopted?: { readonly clientCaPem: string; readonly clientCaName: string; readonly caMark: string };
   /** Signs only certificates between members, so an API client cannot act as a member. */
   readonly peerCa: Ca;
   readonly serviceAccountKey: KeyPair;
@@ -78,6 +80,22 @@ export function caBundle(secrets: ClusterSecrets): string {
   return trustedCas(secrets)
     .map(({ certificatePem }) => certificatePem)
     .join('');
+}
+
+/** The certificates of the CAs whose clients the API accepts, in PEM. */
+export function clientCaBundle(secrets: ClusterSecrets): string {
+  const { adopted } = secrets;
+  const isTrusted = adopted && trustedCas(secrets).some((ca) => caMark(ca.certificatePem) === adopted.caMark);
+  return caBundle(secrets) + (isTrusted ? adopted.clientCaPem : '');
+}
+
+/** True for the kubelets and controllers of an adopted cluster. They find this API at the address of theirs, and must not act on it. */
+export function isOldComponent(
+  { adopted }: ClusterSecrets,
+  certificate: { readonly commonName: string; readonly issuerName?: string | undefined } | undefined,
+): boolean {
+  if (!adopted || certificate?.issuerName !== adopted.clientCaName) return false;
+  return /^system:(node:|kube-|k3s-|apiserver$)/.test(certificate.commonName);
 }
 
 /** Changes when nodes need new certificates or have to trust other CAs. */

@@ -4,7 +4,7 @@ import type { CancelSignal, HttpHandler, Logger, StoreMember, Time } from '@trir
 import type { ApiHosts } from '../../admission/api-names.ts';
 import { machineMark, machineRemoved } from '../../admission/node-claim.ts';
 import { encryptionPath, membersPath, nodesPath, rotationPath, snapshotPath, tokensPath } from '../../messages.ts';
-import { trustedCas } from '../../secrets/cluster-secrets.ts';
+import { isOldComponent, trustedCas } from '../../secrets/cluster-secrets.ts';
 import type { ClusterSettings } from '../../start/member-record.ts';
 import { createJoinTokens } from '../join/join-tokens.ts';
 import { type AdmitMemberDeps, admitMember } from '../machines/admit-member.ts';
@@ -12,6 +12,7 @@ import { claimNode } from '../machines/claim-node.ts';
 import { followRemovedMachines, refuseRemovedMachines } from '../machines/removed-machines.ts';
 import type { Pki } from '../ports.ts';
 import type { SharedSecrets } from '../secrets/shared-secrets.ts';
+import { adoptionRoute } from './adoption-route.ts';
 import { answerEncryptionRequest } from './encryption-routes.ts';
 import { type JoinRouteDeps, joinRoutes } from './join-routes.ts';
 import { answerMachineRequest } from './machine-routes.ts';
@@ -79,6 +80,7 @@ export function serveMembership(
         await claimNode(client, claim);
       },
     }),
+    adoptionRoute(client, settings.network.podCidr),
     ...moreRoutes,
     { path: tokensPath, answer: (request) => answerTokenRequest({ tokens, held }, request) },
     {
@@ -97,5 +99,10 @@ export function serveMembership(
     },
     ...[nodesPath, membersPath, snapshotPath].map((path) => ({ path, answer: machines })),
   ];
-  return refuseRemovedMachines(removed, recordRequest, withMemberApi({ logger, tokens, recordRequest }, routes, next));
+  const refuses: typeof removed.refuses = (shown) => removed.refuses(shown) || isOldComponent(held.current(), shown);
+  return refuseRemovedMachines(
+    { ...removed, refuses },
+    recordRequest,
+    withMemberApi({ logger, tokens, recordRequest }, routes, next),
+  );
 }

@@ -1,7 +1,7 @@
 import { RetryLoop } from '@trireme/async';
 import { dayMs, messageOf } from '@trireme/base';
 import type { Logger, Time } from '@trireme/ports';
-import { type ClusterSecrets, caBundle, peerCaBundle } from '../../secrets/cluster-secrets.ts';
+import { type ClusterSecrets, clientCaBundle, peerCaBundle } from '../../secrets/cluster-secrets.ts';
 import type { Ca, CertifiedKey } from '../../secrets/pem.ts';
 import type { Certificate, CertificateFiles, CertificateSpec, Pki } from '../ports.ts';
 import type { HeldSecrets } from '../secrets/held-secrets.ts';
@@ -141,7 +141,7 @@ export async function keptOrCreated(
 
 /** Signs the certificates of servers whose clients are those of the API. */
 export function apiSigning(secrets: ClusterSecrets): Signing<{ readonly clientCa: string }> {
-  return { ca: secrets.ca, chainPem: secrets.caCrossPem, more: { clientCa: caBundle(secrets) } };
+  return { ca: secrets.ca, chainPem: secrets.caCrossPem, more: { clientCa: clientCaBundle(secrets) } };
 }
 
 /** The certificate for connections between members, with the CAs that this member accepts. */

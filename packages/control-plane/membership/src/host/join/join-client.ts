@@ -40,7 +40,7 @@ export async function join<Answer>(
       const caPem = await fetchCa(deps.connect, addresses, token.caHash);
       const transport = deps.connect(addresses, { caPem, token: token.secret });
       try {
-        return await requestJson<Answer>(transport, { what: 'join', method: 'POST', path, body, limitBytes });
+        return await requestJson<Answer>(transport, { what: 'join', method: 'POST', path, body });
       } finally {
         await transport.close?.();
       }
