@@ -27,8 +27,8 @@ export function dataDirFlag(dataDir = dataDirectoryOf('server')): string {
 }
 
 /** The line that joins a new machine. It calls the program as the user did on this machine, with sudo if the user needs it. */
-export function setupLine(token: string, address: string, root = '/'): string {
+export function setupLine(token: string, address: string, root = '/', verb = 'setup'): string {
   const { firstCommand } = installationPaths(root);
   const command = existsSync(firstCommand) ? readFileSync(firstCommand, 'utf8').trim() : calledAs();
-  return `echo ${token} | ${process.env.SUDO_USER ? 'sudo ' : ''}${command} setup ${joinFlags(address)}`;
+  return `echo ${token} | ${process.env.SUDO_USER ? 'sudo ' : ''}${command} ${verb} ${joinFlags(address)}`;
 }

@@ -13,7 +13,12 @@ export function deriveFlags(old: ClusterSnapshot): Flags {
   const hasMetalLb = objectsOf(old, pods).some(({ spec }) =>
     spec.containers.some(({ image }) => /metallb[/-]controller|kube-vip-cloud-provider/.test(image ?? '')),
   );
+  const hasPlugins = objectsOf(old, pods).some(({ spec }) =>
+    spec.volumes?.some(({ hostPath }) => /^\/(var\/lib\/kubelet|etc\/cni)/.test(hostPath?.path ?? '')),
+  );
   const flags = {
+    // Uninstallers delete /var/lib/kubelet. With the standard paths, that directory shows the node's volumes.
+    'node-paths': hasPlugins ? 'standard' : 'own',
     'pod-cidr': enclosingRanges(ofNodes, { IPv4: 16, IPv6: 56 }),
     // Servers before Kubernetes 1.33 do not tell their ranges.
     'service-cidr': told?.join() ?? enclosingRanges(addresses, { IPv4: 16, IPv6: 112 }),

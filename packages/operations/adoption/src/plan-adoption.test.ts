@@ -89,7 +89,7 @@ it('leaves out an add-on with its dependents, but never a claim', () => {
 
 it('finds the ranges, retains the volumes, and adds no default class', () => {
   const { flags, objects } = plan([service('s', '10.107.1.1'), service('kubernetes', '10.96.0.1'), volume('v', 'a')]);
-  expect(flags).toEqual({ 'pod-cidr': '10.42.0.0/16', 'service-cidr': '10.96.0.0/12' });
+  expect(flags).toEqual({ 'node-paths': 'own', 'pod-cidr': '10.42.0.0/16', 'service-cidr': '10.96.0.0/12' });
   expect(objectsOf(objects, api.persistentvolumes)[0]?.spec.persistentVolumeReclaimPolicy).toBe('Retain');
   expect(objectsOf(objects, api.storageclasses).map(({ metadata }) => metadata.annotations)).toEqual([
     undefined,

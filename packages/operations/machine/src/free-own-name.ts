@@ -2,6 +2,7 @@ import { isStatus } from '@trireme/api-machinery';
 import { CodedError } from '@trireme/base';
 import { requestJson } from '@trireme/client';
 import { type HttpTransport, sleep, type Time } from '@trireme/ports';
+import { adoptionOf } from '@trireme/rules/nodes';
 import type { Lease } from '@trireme/schema/types/coordination/v1';
 import { getNode } from './readiness.ts';
 
@@ -18,7 +19,10 @@ export async function freeOwnName(
   name: string,
   ownAddresses: readonly string[],
 ): Promise<void> {
-  const addresses = (await getNode(transport, name))?.status?.addresses ?? [];
+  const node = await getNode(transport, name);
+  // A Node of another cluster keeps its pods, and waits for this machine.
+  if (adoptionOf(node) === 'stopped') return;
+  const addresses = node?.status?.addresses ?? [];
   if (!addresses.some(({ type, address }) => type === 'InternalIP' && ownAddresses.includes(address))) return;
   const path = `/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases/${name}`;
   const what = `find out whether the node ${name} still runs`;

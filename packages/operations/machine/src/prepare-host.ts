@@ -5,7 +5,7 @@ import type { AgentOptions } from '@trireme/agent';
 import { CodedError, messageOf, parseIp } from '@trireme/base';
 import { drbdProblem } from '@trireme/replication/linux';
 import { clusterSettingsIn, memberAddresses, type ServerOptions } from '@trireme/server';
-import { formatFindings } from './host-check/finding.ts';
+import { type CheckName, formatFindings } from './host-check/finding.ts';
 import { type HostNeeds, portsOfCopies, portsOfRoles } from './host-check/host-needs.ts';
 import { checkHost } from './host-check/judge-machine.ts';
 import { checkContainerHost, installPackages } from './host-check/system-packages.ts';
@@ -20,6 +20,7 @@ export async function prepareHost(
   server: ServerOptions | undefined,
   agent: AgentOptions,
   { opensPorts }: { readonly opensPorts: boolean },
+  skipped: readonly CheckName[] = [],
 ): Promise<void> {
   await checkGivenAddresses(progress, server, agent);
   const needs = needsOf(server, agent);
@@ -42,7 +43,9 @@ export async function prepareHost(
   if (needs.wireguard && (await runCommand('wg', ['--version'])).code !== 0)
     await progress.stage('install wireguard-tools', (note) => installPackages(['wireguard-tools'], note));
   const warnings = await progress.stage('check this machine', async () => {
-    const found = (await checkHost(needs)).filter(({ status }) => status === 'obstacle' || status === 'warning');
+    const found = (await checkHost(needs)).filter(
+      ({ status, check }) => (status === 'obstacle' || status === 'warning') && !skipped.includes(check),
+    );
     const obstacles = found.filter(({ status, check }) => status === 'obstacle' && check !== 'firewall');
     if (obstacles.length > 0 && !partIn(agent.dataDir))
       throw new CodedError('obstacles', `set up this machine:\n${formatFindings(obstacles)}`);

@@ -41,6 +41,8 @@ import { memberProblem, memberTransport, nodeProblem, using } from './readiness.
 import type { FlagReader, SetupRequest } from './setup-request.ts';
 import { requireAdministrator, type Service, startService, textOf, thisHost, waitForService } from './start-service.ts';
 
+export { planMachine, prepareHost };
+
 interface Setup extends MachinePlan {
   readonly flags: FlagReader;
   readonly progress: Progress;
@@ -62,14 +64,7 @@ export async function runSetup(flags: FlagReader, request: SetupRequest): Promis
   const hadServer = existsSync(serviceFiles('server').unit);
   // Nothing can start a process again that was started by hand.
   let canUndo = !plan.earlier.server?.process && !plan.earlier.agent?.process;
-  const release = await progress.stage('install the program', async (note) => {
-    const own = ownRelease();
-    const { name, directory } = own && !startProblem(own.command) ? own : installRelease({ source: programRoot() });
-    switchRelease(name);
-    recordFirstCommand(programRoot());
-    note(directory);
-    return name;
-  });
+  const release = await installProgram(progress);
   const setup = { ...plan, flags, progress, timeoutMs: request.timeoutMs, release };
   try {
     writeConfig(plan.config);
@@ -78,7 +73,7 @@ export async function runSetup(flags: FlagReader, request: SetupRequest): Promis
     if (server && !hadServer) canUndo = false;
     await setUpAgent(setup, server);
     forgetChange(plan.config.file);
-    await printNextSteps(setup, server);
+    if (!request.isAdoption) await printNextSteps(setup, server);
   } catch (error) {
     if (canUndo && hasCode(error, 'service-fails')) {
       undo();
@@ -86,6 +81,18 @@ export async function runSetup(flags: FlagReader, request: SetupRequest): Promis
     } else progress.line(`The flags of this command stay in ${plan.config.file}.`);
     throw error;
   }
+}
+
+/** Returns the name of the release. */
+export function installProgram(progress: Progress): Promise<string> {
+  return progress.stage('install the program', async (note) => {
+    const own = ownRelease();
+    const { name, directory } = own && !startProblem(own.command) ? own : installRelease({ source: programRoot() });
+    switchRelease(name);
+    recordFirstCommand(programRoot());
+    note(directory);
+    return name;
+  });
 }
 
 /** `--change-setting` is for one start. In the file it would let later mistakes pass. */
@@ -205,7 +212,7 @@ function askServer<T>(server: ServerOptions, work: (transport: HttpTransport) =>
   return using(transport, work);
 }
 
-async function createToken(transport: HttpTransport, body: CreateTokenRequest): Promise<string> {
+export async function createToken(transport: HttpTransport, body: CreateTokenRequest): Promise<string> {
   const request = { what: 'create a token', method: 'POST', path: tokensPath, body } as const;
   return (await requestJson<{ readonly token: string }>(transport, request)).token;
 }

@@ -7,6 +7,8 @@ export interface SetupRequest {
   readonly line: string;
   /** Takes over data that another release has used, without an upgrade. */
   readonly allowsOtherRelease?: boolean | undefined;
+  /** `adopt` calls, and prints the next steps itself. */
+  readonly isAdoption?: boolean;
   /** The flags of the command line, without the token. */
   readonly given: readonly ConfigEntry[];
   /** `given` includes a file of `--config`, which may be the same for servers and nodes. */

@@ -32,6 +32,7 @@ or after you have edited that file.`,
   withShortHelp(command, ['--join', '--token-file', '--tls-san', '--config']);
   const request = withSetupOptions(command);
   command.action(async () => {
+    (await import('@trireme/adoption/record')).refuseDuringAdoption('setup');
     const { runSetup } = await import('@trireme/machine/setup');
     await runSetup(flagReader, request());
   });

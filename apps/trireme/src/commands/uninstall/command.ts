@@ -21,6 +21,7 @@ export function registerUninstall(program: Command): void {
 Without a terminal and without a flag, the data is kept. System packages stay installed.`,
     )
     .action(async (options: UninstallOptions) => {
+      (await import('@trireme/adoption/record')).refuseDuringAdoption('uninstall');
       const { runUninstall } = await import('@trireme/machine/uninstall');
       await runUninstall(flagReader, options);
     });

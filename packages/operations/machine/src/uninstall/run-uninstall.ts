@@ -21,7 +21,7 @@ import {
   readCgroupHierarchies,
   removePodLogs,
 } from '@trireme/adapter-node-os';
-import { createSystemTime, pathsIn } from '@trireme/adapter-system';
+import { createSystemTime, pathsIn, syncDirectory } from '@trireme/adapter-system';
 import { createProgress, type Progress } from '@trireme/adapter-terminal';
 import { readNodeIdentity } from '@trireme/agent';
 import { CodedError, messageOf } from '@trireme/base';
@@ -63,7 +63,9 @@ export async function runUninstall(flags: FlagReader, options: UninstallOptions)
   for (const { text } of copies) progress.line(text);
   const deletesData = await decideOnData(installation, standing, options);
   const failures: string[] = [];
-  const departure = await takeDown(progress, installation, standing, failures);
+  const departure = await takeDown(progress, installation, failures, () =>
+    leaveCluster(createSystemTime(), server, standing, isCopy() ? [] : nodes.map(({ paths }) => paths.node)),
+  );
   for (const note of departure.notes) progress.line(note);
   const left = await findLeftovers(installation);
   if (left.length + failures.length > 0)
@@ -84,6 +86,17 @@ export async function runUninstall(flags: FlagReader, options: UninstallOptions)
       : `Trireme is removed. Its data is kept in ${kept}.${how}`,
   );
   if (inLvm) progress.line(`The logical volumes of its copies are kept. To delete them: lvremove ${inLvm}`);
+}
+
+/** Stops the pods, and removes services and network rules, also for the next boot. Data, program and membership stay. */
+export async function stopInstallation(flags: FlagReader): Promise<void> {
+  const installation = findInstallation(flags, undefined);
+  const failures: string[] = [];
+  await takeDown({ ...createProgress(), stage: (_, work) => work(() => {}) }, installation, failures, async () => {});
+  syncDirectory(dirname(serviceFiles('agent').unit));
+  const left = [...failures, ...(await findLeftovers(installation))];
+  if (left.length > 0)
+    throw new CodedError('leftovers', `stop Trireme: try again, if necessary after a reboot:\n  ${left.join('\n  ')}`);
 }
 
 /** The member and the node of a copied disk belong to the original machine, and must stay in the cluster. */
@@ -115,12 +128,12 @@ function keptText(installation: Installation): string {
 }
 
 /** A failed step adds to `failures` and does not stop the others. */
-async function takeDown(
+async function takeDown<T>(
   progress: Progress,
   { server, agent, nodes }: Installation,
-  standing: Standing,
   failures: string[],
-): Promise<Departure> {
+  leave: () => Promise<T>,
+): Promise<T> {
   const time = createSystemTime();
   const attempt = (work: Promise<unknown>) => work.catch((error: unknown) => void failures.push(messageOf(error)));
   const real = nodes.filter(({ isReal }) => isReal);
@@ -132,7 +145,7 @@ async function takeDown(
     // A pod on a frozen volume cannot be killed. A device that is still busy gets a second attempt below.
     if (real.length > 0) await attempt(releaseDevices());
   });
-  const departure = await leaveCluster(time, server, standing, isCopy() ? [] : nodes.map(({ paths }) => paths.node));
+  const departure = await leave();
   await progress.stage('remove services, containers and rules', async () => {
     await stopPart(time, 'server', server.dataDir);
     await attempt(endChildren(time, 'server', server.dataDir));

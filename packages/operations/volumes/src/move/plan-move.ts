@@ -4,6 +4,7 @@ import { isNodeReady } from '@trireme/rules/nodes';
 import { claimNamesOf, isPodTerminal } from '@trireme/rules/pods';
 import {
   hexHash,
+  formerPathAnnotation,
   isReplicated,
   isUsableOn,
   localPathProvisioner,
@@ -96,6 +97,8 @@ function sourceOf(facts: ClaimFacts, name: string): Omit<MovePart, 'to'> {
   const { claim, volume } = boundClaim(facts, name);
   const node = nodeOfVolume(volume) ?? nodesWithGoodCopy(volume)[0];
   if (node === undefined) throw refusal(`${name} is not of the built-in classes standard and replicated`);
+  if (volume.metadata.annotations?.[formerPathAnnotation])
+    throw refusal(`the old cluster may need ${name} on ${node} again. First run ./trireme adopt --finalize`);
   return { claim, volume, from: { node, volume: volume.metadata.name, isReplicated: isReplicated(volume) } };
 }
 

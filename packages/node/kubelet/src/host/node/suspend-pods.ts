@@ -118,7 +118,9 @@ async function findPods(
       problems.push(`record that ${key} must run again: ${messageOf(error)}`);
     });
     const address = (await runtime.podSandboxStatus(id).catch(() => undefined))?.ips[0] ?? node.address;
-    return { node, key, address, graceSeconds: Number(own[annotations.podTerminationGracePeriod] ?? 30), running };
+    // The sandboxes of Kubernetes' own kubelet lack the annotation.
+    const grace = own[annotations.podTerminationGracePeriod] ?? pod?.spec.terminationGracePeriodSeconds ?? 30;
+    return { node, key, address, graceSeconds: Number(grace), running };
   });
   return Promise.all(found);
 }

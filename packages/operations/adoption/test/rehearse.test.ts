@@ -4,9 +4,9 @@ import { isPodReady } from '@trireme/rules/pods';
 import * as api from '@trireme/schema/resources';
 import { labelOf, mapObjects, objectsOf } from '@trireme/what-if';
 import { expect, it } from 'vitest';
-import { planAdoption } from '../plan-adoption.ts';
-import { readCluster } from './read-cluster.ts';
-import { rehearse } from './rehearse.ts';
+import { planAdoption } from '../src/plan-adoption.ts';
+import { readCluster } from '../src/host/read-cluster.ts';
+import { rehearse } from '../src/host/rehearse.ts';
 
 const manifest = `
 {apiVersion: v1, kind: Secret, metadata: {name: key}, stringData: {a: b}}
@@ -48,4 +48,23 @@ it('only reads the old cluster, and finds each kind of trouble in a copy', async
     'pending default/pod/stale: configmap "gone" not found',
     expect.stringContaining('refused default/secret/key: Secret "key" is invalid'),
   ]);
+});
+
+it('evicts no pod of a node that the old kubelet may still run', async () => {
+  await using cluster = await createCluster({ time: 'virtual' });
+  const mark = (state: string) => {
+    const spec = { taints: [{ key: 'gone', effect: 'NoExecute' }] };
+    const body = { metadata: { annotations: { 'trireme.dev/adoption': state } }, spec };
+    return cluster.client.resource(api.nodes).patch({ name: 'node-1' }, { type: 'merge', body });
+  };
+  const countAfter = async (state: string): Promise<number> => {
+    await mark(state);
+    await cluster.sleep(2000);
+    return (await cluster.client.resource(api.pods).list()).items.filter(({ metadata }) => !metadata.deletionTimestamp)
+      .length;
+  };
+  await cluster.apply(
+    '{apiVersion: v1, kind: Pod, metadata: {name: a}, spec: {nodeName: node-1, containers: [{name: a, image: a}]}}',
+  );
+  expect([await countAfter('waiting'), await countAfter('moved')]).toEqual([1, 0]);
 });
