@@ -29,12 +29,12 @@ export async function followGuide(
   for (const line of lines) {
     const [, name, command] = /^(m\d)\$ (.*)$/.exec(line) ?? [];
     if (name && command) {
-      const { code, stdout, stderr } = await machines.run(name, command.replace('trireme.server.…', token));
+      const { code, stdout, stderr } = await machines.run(name, command.replace(/trireme\.(server|agent)\.…/, token));
       if (process.env.TRIREME_VERBOSE) process.stderr.write(`${line}\n${stderr}${stdout}\n`);
       if (code !== 0) throw new Error(`${line}\nended with ${code}:\n${stderr}${stdout}`);
       printed = stdout;
       outputs.set(line, stdout);
-      token = /trireme\.server\.\S+/.exec(stdout)?.[0] ?? token;
+      token = (/trireme\.server\.\S+/.exec(stdout) ?? /trireme\.agent\.\S+/.exec(stdout))?.[0] ?? token;
     } else if (/^# .* loses? (its|their) disks?$/.test(line)) {
       await Promise.all(line.match(/\bm\d\b/g)?.map((each) => machines.replaceDisk(each)) ?? []);
     } else if (!patternOf(line).test(printed)) throw new Error(`the guide expects "${line}", but got:\n${printed}`);

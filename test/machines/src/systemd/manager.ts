@@ -1,10 +1,10 @@
-import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
+import { existsSync, globSync, mkdirSync, readdirSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { createService, journalDirectory, type Service } from './service.ts';
 import { parseUnit, startOrder, type Unit, unitDirectory } from './unit.ts';
 
 // A stand-in for systemd inside a test machine. It starts the enabled units, and then answers `systemctl`. It knows only units whose
-// names start with "trireme" or "test", because the machine's /etc also shows those of the real machine.
+// names start with "trireme" or "test", and the stand-in for k3s, because the machine's /etc also shows those of the real machine.
 
 export interface Answer {
   readonly code: number;
@@ -17,8 +17,14 @@ let units = readUnits();
 let isStopping = false;
 
 function readUnits(): ReadonlyMap<string, Unit> {
-  const names = readdirSync(unitDirectory).filter((name) => /^(trireme|test).*\.service$/.test(name));
-  return new Map(names.map((name) => [name, parseUnit(readFileSync(`${unitDirectory}/${name}`, 'utf8'))]));
+  const textOf = (name: string): string =>
+    [name, ...globSync(`${name}.d/*.conf`, { cwd: unitDirectory })]
+      .map((file) => readFileSync(`${unitDirectory}/${file}`, 'utf8'))
+      .join('\n');
+  const names = readdirSync(unitDirectory)
+    .filter((name) => /^(trireme|test|k3s).*\.service$/.test(name))
+    .filter((name) => !name.startsWith('k3s') || textOf(name).includes('Description=Stand-in'));
+  return new Map(names.map((name) => [name, parseUnit(textOf(name))]));
 }
 
 function unitNamed(name: string): Unit {
@@ -39,7 +45,8 @@ async function stop(names: readonly string[]): Promise<void> {
 }
 
 function start(names: readonly string[]): void {
-  for (const name of startOrder(names, units)) serviceNamed(name).start();
+  for (const name of startOrder(names, units))
+    if (!unitNamed(name).barredBy.some(existsSync)) serviceNamed(name).start();
 }
 
 async function answer(args: readonly string[]): Promise<Answer> {

@@ -8,6 +8,8 @@ export interface Unit {
   readonly environment: readonly string[];
   readonly environmentFiles: readonly string[];
   readonly after: readonly string[];
+  /** It does not start while one of these files exists. */
+  readonly barredBy: readonly string[];
   readonly restart: string;
   readonly restartMs: number;
   readonly killMode: string;
@@ -23,6 +25,7 @@ export function parseUnit(text: string): Unit {
     environment: all('Environment').flatMap(wordsOf),
     environmentFiles: all('EnvironmentFile').map((path) => path.replaceAll('%%', '%')),
     after: all('After').flatMap(wordsOf),
+    barredBy: all('ConditionPathExists').flatMap((path) => (path.startsWith('!') ? path.slice(1) : [])),
     restart: last('Restart', 'no'),
     restartMs: Number(last('RestartSec', '0.1')) * 1000,
     killMode: last('KillMode', 'control-group'),
