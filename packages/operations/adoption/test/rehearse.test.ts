@@ -4,9 +4,9 @@ import { isPodReady } from '@trireme/rules/pods';
 import * as api from '@trireme/schema/resources';
 import { labelOf, mapObjects, objectsOf } from '@trireme/what-if';
 import { expect, it } from 'vitest';
-import { planAdoption } from '../src/plan-adoption.ts';
 import { readCluster } from '../src/host/read-cluster.ts';
 import { rehearse } from '../src/host/rehearse.ts';
+import { planAdoption } from '../src/plan-adoption.ts';
 
 const manifest = `
 {apiVersion: v1, kind: Secret, metadata: {name: key}, stringData: {a: b}}

@@ -1,16 +1,16 @@
 import { resolve } from 'node:path';
-import { withCommandName } from '@trireme/adapter-terminal';
-import { checkUndo, finalize, findOldInstallation, moveIn, undo } from '@trireme/adoption/node';
-import { type AdoptionRecord, readRecord, refusal, withLock } from '@trireme/adoption/record';
-import { confirm } from '../../terminal/confirm.ts';
 import { createSystemTime } from '@trireme/adapter-system';
+import { withCommandName } from '@trireme/adapter-terminal';
 import { flagsOf, formatReport, planAdoption, type Report } from '@trireme/adoption';
 import { readCluster, rehearse } from '@trireme/adoption/host';
+import { checkUndo, finalize, findOldInstallation, moveIn, undo } from '@trireme/adoption/node';
+import { type AdoptionRecord, readRecord, refusal, withLock } from '@trireme/adoption/record';
 import { escapeControls } from '@trireme/base';
 import { createCluster } from '@trireme/cluster/node';
 import type { FlagReader, SetupRequest } from '@trireme/machine';
 import { formatJson } from '@trireme/schema';
 import { contextTarget, withTransport } from '@trireme/target';
+import { confirm } from '../../terminal/confirm.ts';
 
 export interface AdoptOptions {
   readonly from?: string;

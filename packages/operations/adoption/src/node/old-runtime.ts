@@ -81,10 +81,10 @@ async function withOldRuntime(
 export async function copyImages(record: AdoptionRecord): Promise<void> {
   const paths = pathsOf(record);
   for (const directory of [paths.state, paths.containerdRoot, paths.kubelet]) {
- mkdirSync(directory, { recursive: true, mode: 0o700 });
- // As an agent creates them: pods with a user namespace must pass through.
- chmodSync(directory, 0o711);
-}
+    mkdirSync(directory, { recursive: true, mode: 0o700 });
+    // As an agent creates them: pods with a user namespace must pass through.
+    chmodSync(directory, 0o711);
+  }
   const config = `${paths.state}/config.toml`;
   writeFileSync(
     config,

@@ -3,8 +3,8 @@ import { getOwn } from '@trireme/base';
 import { isNodeReady } from '@trireme/rules/nodes';
 import { claimNamesOf, isPodTerminal } from '@trireme/rules/pods';
 import {
-  hexHash,
   formerPathAnnotation,
+  hexHash,
   isReplicated,
   isUsableOn,
   localPathProvisioner,
