@@ -27,7 +27,8 @@ export async function finalize(record: AdoptionRecord): Promise<void> {
   const unused = [...old.directories, ...record.displaced.map(savedPath)].filter(existsSync);
   line(`The move of this machine is final.${record.from ? ' Repeat the command on each other machine.' : ''}`);
   if (strays.length > 0) line(`These directories have not moved, and may have data that you need: ${strays.join(' ')}`);
-  line(`Unless a pod names them as a hostPath, you can delete the files of ${old.name}: ${unused.join(' ')}`);
+  if (unused.length > 0)
+    line(`Unless a pod names them as a hostPath, you can delete the files of ${old.name}: ${unused.join(' ')}`);
 }
 
 async function finalizeCluster(client: ApiClient, record: AdoptionRecord): Promise<void> {
