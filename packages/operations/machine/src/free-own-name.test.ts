@@ -19,7 +19,7 @@ it.each([
       if (path.includes('/leases/') && leaseStatus !== 200) return { status: leaseStatus, headers: {}, body: utf8('') };
       if (method === 'DELETE') state = 'deleted';
       const renewTime = new Date(runs && time.now() >= startMs + 10_000 ? time.now() : startMs).toISOString();
-      const object = { spec: { renewTime }, status: { addresses: [{ type: 'InternalIP', address }] } };
+      const object = { metadata: {}, spec: { renewTime }, status: { addresses: [{ type: 'InternalIP', address }] } };
       return { status: 200, headers: {}, body: utf8(JSON.stringify(object)) };
     },
   };
