@@ -9,6 +9,7 @@
  * await startContainerd(paths);
  * await removeNode(paths);
  */
+export { removeTornCniResults } from './cni-results.ts';
 export { type ConfigAddition, readConfigAdditions } from './config-additions.ts';
 export { closedPullEnvironment, defaultSandboxImage } from './containerd-config.ts';
 export { detectHost, type HostFacts, unpackedBusyboxPath } from './detect-host.ts';

@@ -90,7 +90,7 @@ function stepsOf({ old, from }: AdoptionRecord, clusterName = '', timeoutMs = 0)
 
 /** Reading and stopping are one step: after an interruption between them, the old cluster may have run on for days. */
 async function stopOldServer(record: AdoptionRecord, from: string, timeoutMs: number): Promise<void> {
-  startOldService(record.old);
+  await startOldService(record.old);
   const { plan, ...share } = await until(timeoutMs, () => readOldCluster(from, record.given));
   const volumes = await planVolumes(share, record.agentDir);
   const { resources } = mapObjects(plan.objects, (each) =>

@@ -1,5 +1,6 @@
 import { existsSync, rmSync } from 'node:fs';
 import { dirname } from 'node:path';
+import { removeTornCniResults } from '@trireme/adapter-containerd';
 import { systemctl, unitState } from '@trireme/adapter-installation';
 import { mustRun, runCommand, syncDirectory, writeFileDurably } from '@trireme/adapter-system';
 import { cidrsOverlap, isCidr, parseCidr, splitRanges } from '@trireme/base';
@@ -43,7 +44,9 @@ export function stopOldService({ units, scripts }: OldInstallation): void {
   systemctl('stop', ...units);
 }
 
-export function startOldService({ units, scripts }: OldInstallation): void {
+export async function startOldService({ units, scripts }: OldInstallation): Promise<void> {
+  // After a power cut, these would keep the old pods from starting. The networks are those of flannel and kube-router.
+  for (const cniNetwork of ['cbr0', 'mynet']) await removeTornCniResults({ cniNetwork });
   for (const script of scripts) putBack(script);
   for (const file of units.map(fenceOf).filter(existsSync)) {
     rmSync(file);
