@@ -1,6 +1,12 @@
 import { isStatus, statusErrors } from '@trireme/api-machinery';
 import { CodedError, splitRanges } from '@trireme/base';
-import { adoptionOf, type CloudNode, cloudNodeSpec, nodeKeyAnnotation, providedNodeIpAnnotation } from '@trireme/rules/nodes';
+import {
+  adoptionOf,
+  type CloudNode,
+  cloudNodeSpec,
+  nodeKeyAnnotation,
+  providedNodeIpAnnotation,
+} from '@trireme/rules/nodes';
 import type { Node, Taint } from '@trireme/schema/types/core/v1';
 
 export { nodeKeyAnnotation };
