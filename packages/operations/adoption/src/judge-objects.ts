@@ -1,4 +1,5 @@
 import { cidrContains, parseCidr, parseIp, splitRanges } from '@trireme/base';
+import { traefikResources } from '@trireme/http-routing';
 import { isNodeReady } from '@trireme/rules/nodes';
 import { mirrorPodAnnotation } from '@trireme/rules/pods';
 import { bindingAnnotations } from '@trireme/rules/volumes';
@@ -165,6 +166,11 @@ function* judgeLeftOut({ leftOut, flags }: Facts): Generator<Finding> {
 
 const keepTraefik = 'To keep Traefik, give --ingress off';
 
+export function needsTraefik({ apiVersion, kind }: ApiObject): boolean {
+  const isServed = traefikResources.some((ref) => apiVersion.startsWith(`${ref.group}/`) && ref.kind === kind);
+  return apiVersion.startsWith('traefik.') && !isServed;
+}
+
 function* judgeKinds({ kept, leftOut }: Facts): Generator<Finding> {
   for (const ref of kept.unread)
     yield {
@@ -175,7 +181,7 @@ function* judgeKinds({ kept, leftOut }: Facts): Generator<Finding> {
     };
   const losesTraefik = [...leftOut.values()].includes('Traefik');
   for (const object of kept.resources.flatMap(({ objects }) => objects)) {
-    if (losesTraefik && object.apiVersion.startsWith('traefik.') && object.kind !== 'Middleware')
+    if (losesTraefik && needsTraefik(object))
       yield finding('different', object, 'only Traefik acts on this kind', keepTraefik);
     if (losesTraefik && labelOf(object) === 'gatewayclass/traefik')
       yield finding('different', object, 'its Gateways lose their controller', `Use the class trireme. ${keepTraefik}`);

@@ -64,6 +64,13 @@ it.each<[string, readonly Item[], Flags, string]>([
   ['a volume without a node', [volume('v', 'z')], {}, 'different persistentvolume/v'],
   ['the socket of k3s', [podAt('/run/k3s/containerd')], {}, 'different x/pod/p'],
   ['an IngressRoute', [chart, traefik, route], {}, 'different x/ingressroute/r'],
+  ['a TLSStore', [chart, traefik, [custom('traefik.io', 'TLSStore'), 'x/s']], {}, ''],
+  [
+    'the old group',
+    [chart, traefik, [custom('traefik.containo.us', 'Middleware'), 'x/m']],
+    {},
+    'different x/middleware/m',
+  ],
   ['an IngressRoute that keeps Traefik', [chart, traefik, route], { ingress: 'off' }, ''],
   ["an IngressRoute of the user's Traefik", [traefik, route], {}, ''],
 ])('judges %s', (_, items, flags, expected) => {

@@ -10,6 +10,7 @@ import type { Ingress } from '@trireme/schema/types/networking/v1';
 import { type ClusterSnapshot, labelOf, mapObjects, objectsOf, withoutSchedule } from '@trireme/what-if';
 import { observeCopy } from '@trireme/what-if/host';
 import { type Finding, finding } from '../finding.ts';
+import { needsTraefik } from '../judge-objects.ts';
 import type { AdoptionPlan } from '../plan-adoption.ts';
 
 /** `createCluster` of `@trireme/cluster/node`. */
@@ -112,10 +113,11 @@ function* compareAddresses({ objects, flags, leftOut }: AdoptionPlan, after: Clu
 }
 
 /** The template of a workload already shows the faults of its pods. The copy always has the built-in Ingress. */
-function isWrittenByUser({ apiVersion, kind, metadata }: ApiObject, { flags }: AdoptionPlan): boolean {
+function isWrittenByUser(object: ApiObject, { flags }: AdoptionPlan): boolean {
+  const { kind, metadata } = object;
   if (['Endpoints', 'Node', 'FlowSchema', 'PriorityLevelConfiguration'].includes(kind)) return false;
   // The plan has judged these.
-  if (apiVersion.startsWith('traefik.') && kind !== 'Middleware') return false;
+  if (needsTraefik(object)) return false;
   if (kind === 'Ingress' && flags.ingress === 'off') return false;
   return !metadata.ownerReferences?.some((owner) => /^(apps\/|batch\/)?v1$/.test(owner.apiVersion));
 }
