@@ -130,10 +130,10 @@ async function compare(
 
 const median = (values: readonly number[]): number => values.toSorted((a, b) => a - b)[values.length >> 1] ?? 0;
 
-/** The median anonymous memory of an agent, in the second minute after its restart. */
+/** The median anonymous memory of an agent, in the fifth minute after its restart. V8 returns the memory of the start in the fourth. */
 async function agentMegabytes(guest: Guest): Promise<string> {
   await guest.type('sudo systemctl restart trireme-agent');
-  await sleep(60_000);
+  await sleep(240_000);
   const kibibytes = await guest.type(
     "p=$(systemctl show -P MainPID trireme-agent); for i in $(seq 11); do sleep 5; awk '/RssAnon/ { print $2 }' /proc/$p/status; done",
   );
