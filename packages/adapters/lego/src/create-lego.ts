@@ -42,6 +42,7 @@ export function createLego(options: LegoOptions): AcmeClient {
   return {
     directory,
     dnsProvider,
+    hostsOf,
     // lego 4 registers a given key with the first order. lego 5 registers only its own keys, and looks up given ones.
     createAccount: (signal) =>
       withLego(options, signal, async ({ isVersion4, run }) => {
@@ -69,6 +70,15 @@ export function createLego(options: LegoOptions): AcmeClient {
         return { certificate, key: read('tls.key'), expiresMs: new X509Certificate(certificate).validToDate.getTime() };
       }),
   };
+}
+
+function hostsOf(certificate: string): readonly string[] {
+  try {
+    const names = new X509Certificate(certificate).subjectAltName?.toLowerCase().split(', ') ?? [];
+    return names.flatMap((name) => /^dns:(.+)/.exec(name)?.[1] ?? []);
+  } catch {
+    return [];
+  }
 }
 
 /** lego 4 reads only keys in the form SEC 1. */

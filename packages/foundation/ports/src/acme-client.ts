@@ -6,6 +6,8 @@ export interface AcmeClient {
   readonly directory: string;
   /** Absent: the CA checks hosts by HTTP-01, and the caller must answer each token with 'TOKEN.THUMBPRINT'. */
   readonly dnsProvider?: string | undefined;
+  /** The DNS names of the first certificate in this PEM text, in lower case. None for a malformed text. */
+  hostsOf(certificate: string): readonly string[];
   createAccount(signal: CancelSignal): Promise<AcmeAccount | AcmeFailure>;
   order(accountKey: string, hosts: readonly string[], signal: CancelSignal): Promise<IssuedCertificate | AcmeFailure>;
 }

@@ -1,5 +1,6 @@
 import { acmeStateMap, readAcmeState } from '@trireme/rules/acme';
 import { configmaps } from '@trireme/schema/resources';
+import { acmePath, isChallengePath } from './challenge-path.ts';
 import type { AcmeChallenges, HttpRouting } from './routing.ts';
 import type { RoutingView } from './routing-source.ts';
 
@@ -18,6 +19,6 @@ export function withAcmeChallenges(routing: HttpRouting, view: RoutingView): Htt
 
 /** The answer follows from the token and the account (RFC 8555, 8.1), so no node needs to learn the token. */
 export function challengeAnswer({ thumbprint, hosts }: AcmeChallenges, host: string, path: string): string | undefined {
-  const token = /^\/\.well-known\/acme-challenge\/([\w-]{1,255})$/.exec(path)?.[1];
+  const token = isChallengePath(path) ? path.slice(acmePath.length + 1) : '';
   return token && hosts.includes(host) ? `${token}.${thumbprint}` : undefined;
 }

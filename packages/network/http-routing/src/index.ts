@@ -43,7 +43,8 @@ export { ingressSource } from './ingress/ingress-routing.ts';
 export { classNameOf, ingressController, isOurs, triremeIngressClass } from './ingress/our-class.ts';
 export { type IngressProblem, ingressRemedies } from './ingress/problem.ts';
 export { aliasedService, servicePortOf } from './ingress/service-port-of.ts';
-export { traefikDefinitions, traefikResources } from './ingress/traefik/kinds.ts';
+export { defaultCertificate } from './ingress/traefik/default-certificate.ts';
+export { tlsstores, traefikDefinitions, traefikResources } from './ingress/traefik/kinds.ts';
 export { traefikWarnings } from './ingress/traefik/traefik-warnings.ts';
 export { mergeRoutings } from './merge-routings.ts';
 export {

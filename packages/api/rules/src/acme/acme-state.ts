@@ -54,6 +54,18 @@ export function acmeProblemOf({ obstacle, attempts, queuedMs }: AcmeCertificate)
   return [obstacle, attempts?.error && attempts.error + next].filter(Boolean).join('; ');
 }
 
+/** Those of `spec.tls`. With Traefik's annotation for a resolver, one more entry has the remaining hosts of the rules. */
+export function tlsEntriesOf({ metadata, spec: { tls = [], rules = [] } }: Ingress): readonly IngressTLS[] {
+  if (!metadata.annotations?.['traefik.ingress.kubernetes.io/router.tls.certresolver']?.trim()) return tls;
+  const isListed = (host: string): boolean =>
+    tls.some(({ hosts = [] }) => hosts.length === 0 || hosts.includes(host) || hosts.includes(wildcardOf(host)));
+  const hosts = [...new Set(rules.flatMap(({ host }) => (host && !isListed(host) ? host : [])))];
+  return hosts.length > 0 ? [...tls, { hosts }] : tls;
+}
+
+/** The wildcard of a certificate that covers the host. */
+export const wildcardOf = (host: string): string => host.replace(/^[^.]+/, '*');
+
 /** The entries of an Ingress that name no Secret share one. */
 export function tlsSecretName({ metadata }: Ingress, { secretName }: IngressTLS): string {
   return secretName || `${metadata.name.slice(0, 240).replace(/\.$/, '')}-acme-tls`;

@@ -13,5 +13,7 @@ export {
   acmeRetryCommand,
   acmeStateMap,
   readAcmeState,
+  tlsEntriesOf,
   tlsSecretName,
+  wildcardOf,
 } from './acme-state.ts';

@@ -1,4 +1,5 @@
 import type { ApiObject } from '@trireme/schema';
+import { ingresses } from '@trireme/schema/resources';
 import { expect, it } from 'vitest';
 import { objectKey } from '../store/keys.ts';
 import type { ObjectFeed } from '../store/object-feed.ts';
@@ -11,7 +12,12 @@ const object = (resource: string, namespace: string, spec: object) => {
   return { key: objectKey({ group, resource }, namespace, 'a'), object: { metadata, spec } as unknown as ApiObject };
 };
 const certificateRefs = [{ name: 'near' }, { name: 'far', namespace: 'certs' }, { name: 'other', namespace: 'certs' }];
+const annotations = { 'traefik.ingress.kubernetes.io/router.tls.certresolver': 'le' };
 const stored = [
+  {
+    key: objectKey(ingresses, 'shop', 'a'),
+    object: { metadata: { name: 'a', annotations }, spec: { rules: [{ host: 'a.test' }] } },
+  },
   object('listenersets', 'shop', {
     listeners: [{ tls: { certificateRefs: [{ name: 'of-set' }, { name: 'far', namespace: 'more' }] } }],
   }),
@@ -38,6 +44,7 @@ it.each<[string, string, string, string, boolean, string?]>([
   ['no Secret of a ListenerSet by a grant for Gateways', 'system:kube-proxy', 'more', 'far', false],
   ['a ConfigMap of a policy', 'system:kube-proxy', 'shop', 'ca', true, 'configmaps'],
   ['no Secret with the name of that ConfigMap', 'system:kube-proxy', 'shop', 'ca', false],
+  ['the automatic certificate of a resolver', 'system:kube-proxy', 'shop', 'a-acme-tls', true],
   ['no other Secret', 'system:kube-proxy', 'shop', 'password', false],
   ['nothing as another user', 'ann', 'shop', 'near', false],
 ])('the proxy of a node reads %s', (_, user, namespace, name, expected, plural = 'secrets') => {

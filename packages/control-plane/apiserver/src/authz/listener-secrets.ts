@@ -1,5 +1,5 @@
 import { getOwn } from '@trireme/base';
-import { tlsSecretName } from '@trireme/rules/acme';
+import { tlsEntriesOf, tlsSecretName } from '@trireme/rules/acme';
 import type { ApiObject } from '@trireme/schema';
 import { ingresses } from '@trireme/schema/resources';
 import type { Ingress } from '@trireme/schema/types/networking/v1';
@@ -36,10 +36,10 @@ const secretAnnotations = ['auth-secret', 'auth-tls-secret', 'proxy-ssl-secret']
 function isOfIngress(feed: ObjectFeed, { namespace, name }: SecretName): boolean {
   const inNamespace = feed.cache(ingresses).list(`${resourcePrefix(ingresses)}${namespace}/`);
   return inNamespace.some(({ object }) => {
-    const { metadata, spec } = object as Ingress;
-    const annotated = secretAnnotations.map((key) => metadata.annotations?.[key]?.trim());
+    const ingress = object as Ingress;
+    const annotated = secretAnnotations.map((key) => ingress.metadata.annotations?.[key]?.trim());
     return (
-      spec.tls?.some((tls) => tlsSecretName(object as Ingress, tls) === name) ||
+      tlsEntriesOf(ingress).some((tls) => tlsSecretName(ingress, tls) === name) ||
       annotated.includes(name) ||
       annotated.includes(`${namespace}/${name}`)
     );

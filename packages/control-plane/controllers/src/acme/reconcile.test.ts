@@ -37,11 +37,23 @@ const issuer = { 'cert-manager.io/cluster-issuer': 'x' };
 const certificate = objectOf('cert-manager.io/v1', 'Certificate', 'x', { spec: { secretName: 'tls' } });
 const wildcard = ingress({ hosts: ['*.shop.org', 'a.shop.org'] });
 const unnamed = ingress({ secretName: undefined });
+const resolver = { 'traefik.ingress.kubernetes.io/router.tls.certresolver': 'le' };
+const resolved = { ...ingress({}, resolver), spec: { ingressClassName: 'traefik', rules: [{ host: 'a.shop.org' }] } };
+const store = [
+  objectOf('traefik.io/v1alpha1', 'TLSStore', 'default', { spec: { defaultCertificate: { secretName: 'all' } } }),
+  objectOf('v1', 'Secret', 'all', { data: { 'tls.crt': toBase64(utf8('*.shop.org')), 'tls.key': 'bWluZQ==' } }),
+];
+const hostsOf = (text: string) => [text];
 
 it.each<[string, readonly ApiObject[], RegExp, string?]>([
   ['all hosts that share a Secret', [ingress(), gateway(80)], /^default\/tls a.shop.org,g.shop.org$/],
   ['an entry without a Secret', [unnamed], /^default\/shop-acme-tls a.shop.org$/],
   ['none for such an entry under a wildcard', [unnamed, ingress({ hosts: ['*.shop.org'] }), ownSecret], /^$/],
+  ["for Traefik's resolver", [resolved], /^default\/shop-acme-tls a.shop.org$/],
+  ['only the named Secret beside a resolver', [ingress({}, resolver)], /^default\/tls a.shop.org$/],
+  ['none under the default certificate', [resolved, ingress(), ...store], /^$/],
+  ['all hosts if the default lacks one', [ingress({ hosts: ['a.shop.org', 'b.org'] }), ...store], /a.shop.org,b.org$/],
+  ['for a Gateway under the default', [gateway(80), ...store], /tls g.shop.org$/],
   ["none for a user's Secret", [ingress(), ownSecret], /^$/],
   ['none for another class', [ingress({}, {}, 'other')], /^$/],
   ['none if any user names an issuer', [ingress(), ingress({}, issuer, 'other')], /^$/],
@@ -53,7 +65,7 @@ it.each<[string, readonly ApiObject[], RegExp, string?]>([
   ['no private name', [ingress({ hosts: ['nas.lan', 'shop.org'] })], /tls shop.org nas.lan is no public/],
   ['no host without port 80', [gateway(81)], /tls {2}g.shop.org needs a listener/],
 ])('orders %s', (_, objects, expected, dnsProvider) => {
-  const ca = { directory: 'https://ca.test/.letsencrypt.org/', dnsProvider };
+  const ca = { directory: 'https://ca.test/.letsencrypt.org/', dnsProvider, hostsOf };
   const wanted = wantedCertificates(createView([...classes, ...objects]), ca);
   expect(wanted.map(({ key, hosts, obstacles }) => `${key} ${hosts} ${obstacles}`.trim()).join()).toMatch(expected);
 });
@@ -69,6 +81,7 @@ function createWorld(answer: () => AcmeFailure | undefined = () => undefined) {
   const facts = { nowMs: startMs, accounts: 0, refusesSecret: false, minutes: [] as number[] };
   const client: AcmeClient = {
     directory: 'https://ca.test/',
+    hostsOf,
     createAccount: async () => ({ key: `k${++facts.accounts}`, thumbprint: `k${facts.accounts}` }),
     async order(key) {
       expect(state().thumbprint).toBe(key);

@@ -1,6 +1,7 @@
 import { timeText } from '@trireme/api-machinery';
 import { hourMs, minuteMs } from '@trireme/base';
 import { gatewayclasses, gateways, listenersets, referencegrants } from '@trireme/gateway-api';
+import { tlsstores } from '@trireme/http-routing';
 import type { AcmeClient, AcmeFailure, IssuedCertificate } from '@trireme/ports';
 import { type AcmeCertificate, type AcmeState, acmeProblemOf, acmeStateMap, readAcmeState } from '@trireme/rules/acme';
 import { secretField } from '@trireme/rules/tokens';
@@ -42,7 +43,7 @@ export function createAcmeController(client: AcmeClient | 'off'): Controller {
     const reconcile = (_: string, view: View): Plan => ({ actions: saveState(view, { certificates: [] }) });
     return { name: 'acme', reads: [configmaps], watches: [ofState], reconcile };
   }
-  const optionalReads = [gateways, gatewayclasses, listenersets, referencegrants, certManagerCertificates];
+  const optionalReads = [gateways, gatewayclasses, listenersets, referencegrants, tlsstores, certManagerCertificates];
   const inputs = [ingresses, ingressclasses, secrets, namespaces, ...optionalReads];
   const unsaved: Unsaved = new Map();
   return {

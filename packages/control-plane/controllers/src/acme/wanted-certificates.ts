@@ -1,9 +1,9 @@
 import { joinObjectKey } from '@trireme/api-machinery';
 import { compareText } from '@trireme/base';
 import { createListenerLookup, type Gateway, gateways, isManaged } from '@trireme/gateway-api';
-import { isOurs } from '@trireme/http-routing';
+import { defaultCertificate, isOurs } from '@trireme/http-routing';
 import type { AcmeClient } from '@trireme/ports';
-import { tlsSecretName } from '@trireme/rules/acme';
+import { tlsEntriesOf, tlsSecretName, wildcardOf } from '@trireme/rules/acme';
 import type { ApiObject, ResourceRef } from '@trireme/schema';
 import { ingresses, secrets } from '@trireme/schema/resources';
 import type { Secret } from '@trireme/schema/types/core/v1';
@@ -44,14 +44,20 @@ interface Use {
 
 export type Ca = Pick<AcmeClient, 'directory' | 'dnsProvider'>;
 
-export function wantedCertificates(view: View, ca: Ca): readonly Wanted[] {
+export function wantedCertificates(view: View, ca: Ca & Pick<AcmeClient, 'hostsOf'>): readonly Wanted[] {
   const all = [
     ...view.list(ingresses).flatMap((ingress) => usesOfIngress(ingress, view)),
     ...view.list(gateways).flatMap((gateway) => usesOfGateway(gateway, view)),
   ].filter(({ user }) => !user.metadata.deletionTimestamp);
   const named = new Set(all.flatMap(({ isServed, isUnnamed, hosts }) => (isServed && !isUnnamed ? hosts : [])));
-  const borrows = ({ isUnnamed, hosts }: Use) =>
-    isUnnamed && hosts.every((host) => named.has(host) || named.has(wildcardOf(host)));
+  const fallback = defaultCertificate(view);
+  const ofDefault = new Set(fallback && ca.hostsOf(fallback.certificate));
+  const has = (names: ReadonlySet<string>, host: string) => names.has(host) || names.has(wildcardOf(host));
+  // A listener of a Gateway does not work without its Secret.
+  const borrows = ({ user, isUnnamed, hosts }: Use) =>
+    user.kind === ingresses.kind &&
+    (isUnnamed || hosts.length > 0) &&
+    hosts.every((host) => has(ofDefault, host) || (isUnnamed && has(named, host)));
   const groups = Map.groupBy(all, ({ user, name }) => joinObjectKey(user.metadata.namespace, name));
   const wanted = [...groups].flatMap(([key, group]) => {
     const uses = group.filter(({ isServed }) => isServed);
@@ -68,8 +74,8 @@ export function wantedCertificates(view: View, ca: Ca): readonly Wanted[] {
 }
 
 function usesOfIngress(ingress: Ingress, view: View): readonly Use[] {
-  const { tls = [], rules = [] } = ingress.spec;
-  return tls.map((entry) => ({
+  const { rules = [] } = ingress.spec;
+  return tlsEntriesOf(ingress).map((entry) => ({
     user: ingress,
     name: tlsSecretName(ingress, entry),
     hosts: entry.hosts?.length ? entry.hosts : rules.flatMap(({ host }) => host || []),
@@ -103,7 +109,6 @@ function namesIssuer({ metadata: { annotations = {} } }: ApiObject): boolean {
   return keys.some((key) => Object.hasOwn(annotations, key)) || (annotations['trireme.dev/acme'] ?? 'on') !== 'on';
 }
 
-const wildcardOf = (host: string): string => host.replace(/^[^.]+/, '*');
 const privateName = /^[^.]+$|\.(arpa|corp|example|home|internal|invalid|lan|local|localdomain|localhost|svc|test|\d+)$/;
 
 /** One impossible host would fail the order for all. */

@@ -11,6 +11,7 @@ import {
   traefikResources,
   triremeIngressClass,
 } from '@trireme/http-routing';
+import { tlsEntriesOf, tlsSecretName } from '@trireme/rules/acme';
 import { endpointslices, ingressclasses, ingresses, namespaces, secrets, services } from '@trireme/schema/resources';
 import type { Secret, Service } from '@trireme/schema/types/core/v1';
 import type { Ingress } from '@trireme/schema/types/networking/v1';
@@ -96,7 +97,10 @@ const keysOf = (found: readonly Ingress[]): readonly string[] => found.map(objec
 
 function usesSecret(ingress: Ingress, secret: Secret, view: View): boolean {
   const { name, namespace } = secret.metadata;
-  if (ingress.metadata.namespace === namespace && ingress.spec.tls?.some(({ secretName }) => secretName === name))
+  if (
+    ingress.metadata.namespace === namespace &&
+    tlsEntriesOf(ingress).some((tls) => tlsSecretName(ingress, tls) === name)
+  )
     return true;
   return dependenciesOf(ingress, view).includes(`${secrets.resource} ${objectKey(secret)}`);
 }

@@ -5,6 +5,7 @@ import {
   acmeRetryCommand,
   acmeStateMap,
   readAcmeState,
+  tlsEntriesOf,
 } from '@trireme/rules/acme';
 import { type ApiObject, isKind } from '@trireme/schema';
 import { configmaps, ingresses, secrets } from '@trireme/schema/resources';
@@ -15,7 +16,9 @@ import { listed, present } from '../wording.ts';
 
 /** Adds the automatic certificates that are missing or fail. They replace the advice to create their Secrets. */
 export function* withAcmeCertificates(object: ApiObject, finding: Finding): Reading<Finding> {
-  const hasTls = isKind(object, ingresses) ? object.spec.tls : ['Gateway', 'ListenerSet'].includes(object.kind);
+  const hasTls = isKind(object, ingresses)
+    ? tlsEntriesOf(object).length > 0
+    : ['Gateway', 'ListenerSet'].includes(object.kind);
   const map = hasTls ? yield* get(configmaps, acmeStateMap.name, acmeStateMap.namespace) : 'absent';
   if (map === 'absent') return finding;
   if (!map) {

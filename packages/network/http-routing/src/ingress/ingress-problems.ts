@@ -1,5 +1,5 @@
 import { objectKey } from '@trireme/api-machinery';
-import { tlsSecretName } from '@trireme/rules/acme';
+import { tlsEntriesOf, tlsSecretName } from '@trireme/rules/acme';
 import type { ApiObject, ResourceRef } from '@trireme/schema';
 import { ingressclasses, ingresses, secrets } from '@trireme/schema/resources';
 import type { Ingress, IngressTLS } from '@trireme/schema/types/networking/v1';
@@ -30,7 +30,7 @@ export function ingressProblems(ingress: Ingress, view: RoutingView): readonly I
   const all = [
     ...planned.flatMap(({ problems }) => problems),
     ...settingProblems(ingress, view),
-    ...(ingress.spec.tls ?? []).flatMap((tls) => certificateProblems(tls, ingress, others, view)),
+    ...tlsEntriesOf(ingress).flatMap((tls) => certificateProblems(tls, ingress, others, view)),
   ];
   const isRefusal = ({ reason }: IngressProblem): number => Number(reason === 'ProtectionUnavailable');
   return [...new Map(all.map((each) => [each.message, each])).values()].sort((a, b) => isRefusal(b) - isRefusal(a));
@@ -103,7 +103,12 @@ function certificateProblems(
   if (!tls.secretName) {
     return givers.length > 0 || hasDefault || view.get(secrets, tlsSecretName(ingress, tls), namespace)
       ? []
-      : [{ reason: 'CertificateNotFound', message: `spec.tls names no secret; ${fallback}` }];
+      : [
+          {
+            reason: 'CertificateNotFound',
+            message: `spec.tls names no secret, and --acme-email has provided none; ${fallback}`,
+          },
+        ];
   }
   const name = `secret "${namespace}/${tls.secretName}"`;
   const secret = view.get(secrets, tls.secretName, namespace);

@@ -316,6 +316,21 @@ describe('the problems of an Ingress', () => {
   const pair = (text: string) => ({ 'tls.crt': btoa(`${text} CERTIFICATE-----`), 'tls.key': btoa('PRIVATE KEY-----') });
   const tls = (name: string, secretName?: string): Ingress =>
     ingress(name, { tls: [{ hosts: ['a.example'], secretName }] });
+  const resolver = traefik('router.tls.certresolver', 'le');
+  it.each([
+    ['a resolver', ingress('z', { rules: [host('a.example')] }, resolver)],
+    ['an entry without hosts', ingress('z', { rules: [host('a.example')], tls: [{}] })],
+  ])('serves the automatic certificate of %s, and the default one to other hosts', (_, given) => {
+    const store = ofTraefik('TLSStore', { defaultCertificate: { secretName: 's' } });
+    const view = viewOf([given, store, secret('s', pair('default')), secret('z-acme-tls', pair('own'))]);
+    const certificates = ingressSource.route(view).listeners.flatMap((each) => each.certificates ?? []);
+    const table = createHostTable(
+      certificates.map((each) => [each.host, each.pair?.certificate.split(' ')[0]] as const),
+    );
+    expect([table.find('a.example'), table.find('b.example')]).toEqual(['own', 'default']);
+    expect(ingressProblems(given, view)).toEqual([]);
+  });
+
   it.each<[string, Ingress, readonly ApiObject[], readonly string[]]>([
     [
       'followed annotations',
@@ -355,6 +370,13 @@ describe('the problems of an Ingress', () => {
       [ofTraefik('TLSOption', { clientAuth: { secretNames: ['ca'] } })],
       ['ProtectionUnavailable'],
     ],
+    [
+      'such options for a router of the class trireme',
+      at('z', '/', traefik('router.entrypoints', 'websecure')),
+      [ofTraefik('TLSOption', { clientAuth: { secretNames: ['ca'] } })],
+      ['ProtectionUnavailable'],
+    ],
+    ['a resolver without a certificate', at('z', '/', resolver), [], ['CertificateNotFound']],
     ['default TLS options that are met', forTraefik(), [ofTraefik('TLSOption', { minVersion: 'VersionTLS12' })], []],
     [
       'an ambiguous Middleware',

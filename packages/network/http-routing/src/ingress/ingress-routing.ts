@@ -1,4 +1,4 @@
-import { tlsSecretName } from '@trireme/rules/acme';
+import { tlsEntriesOf, tlsSecretName, wildcardOf } from '@trireme/rules/acme';
 import { ingressclasses, ingresses, secrets, services } from '@trireme/schema/resources';
 import type { Ingress, IngressTLS } from '@trireme/schema/types/networking/v1';
 import { createHostTable } from '../host-table.ts';
@@ -42,7 +42,7 @@ function byHost(planned: readonly PlannedPath[]): PathsByHost {
 /** The host of a request decides about the redirect, whichever Ingress has TLS for it and whichever rule matches it. */
 function plainListener(ours: readonly Ingress[], paths: PathsByHost): HttpListener {
   const withTls = new Set(ours.flatMap((ingress) => (ingress.spec.tls ?? []).flatMap((tls) => hostsOf(tls, ingress))));
-  const hasTls = (host: string): boolean => withTls.has(host) || withTls.has(host.replace(/^[^.]+/, '*'));
+  const hasTls = (host: string): boolean => withTls.has(host) || withTls.has(wildcardOf(host));
   const serving = createHostTable([...paths].map(([host, own]) => [hostPattern(host), own] as const));
   const hosts = [...new Set([...paths.keys(), ...withTls])].flatMap((host) => {
     const own = paths.get(host) ?? serving.find(host);
@@ -53,14 +53,13 @@ function plainListener(ours: readonly Ingress[], paths: PathsByHost): HttpListen
 
 function tlsListener(ours: readonly Ingress[], paths: PathsByHost, view: RoutingView): HttpListener {
   const hosts = [...paths].map(([host, own]) => ({ host: hostPattern(host), rules: hostRules(own, 'tls') }));
-  const certificates = ours.flatMap((ingress) =>
-    (ingress.spec.tls ?? []).flatMap((tls) => certificatesOf(tls, ingress, view)),
-  );
-  return {
-    port: 443,
-    hosts,
-    certificates: [...certificates, { host: { type: 'any' }, pair: defaultCertificate(view) }],
-  };
+  const pair = defaultCertificate(view);
+  const certificates = ours.flatMap((ingress) => {
+    const own = tlsEntriesOf(ingress).flatMap((tls) => certificatesOf(tls, ingress, view));
+    // An Ingress for certain hosts must not replace the default certificate of all others.
+    return pair && ingress.spec.rules?.every(({ host }) => host) ? own.filter(({ host }) => host.type !== 'any') : own;
+  });
+  return { port: 443, hosts, certificates: [...certificates, { host: { type: 'any' }, pair }] };
 }
 
 /** Without hosts, the certificate is for all hosts of the Ingress. */

@@ -21,9 +21,12 @@ export interface Router {
 export function readRouter(reader: AnnotationReader, isForTraefik: boolean): Router {
   const listed = readEntryPoints(reader.guarding('certain entry points only'));
   const hasTls = reader.guarding('HTTPS only').read('router.tls', onOrOff);
-  const impliesTls = reader.peek('router.tls.options') ?? (isForTraefik && reader.peek('router.tls.certresolver'));
+  const resolver = reader.read('router.tls.certresolver', anyText);
+  const impliesTls = reader.peek('router.tls.options') ?? (isForTraefik && resolver);
   const schemes = hasTls || impliesTls ? (['https'] as const) : listed;
-  if (schemes?.includes('https') ?? true) readTlsOptions(reader.guarding('TLS options', 'host'), isForTraefik);
+  // A file from k3s often names no class, and so gets the class trireme.
+  const usesDefault = isForTraefik || schemes?.includes('http') === false;
+  if (schemes?.includes('https') ?? true) readTlsOptions(reader.guarding('TLS options', 'host'), usesDefault);
   return {
     schemes,
     priority: Number(reader.read('router.priority', matching(/^-?\d{1,18}$/, 'a number'))) || undefined,
@@ -80,9 +83,9 @@ function readEntryPoints(reader: AnnotationReader): readonly Scheme[] | undefine
   return schemes;
 }
 
-function readTlsOptions(reader: AnnotationReader, isForTraefik: boolean): void {
+function readTlsOptions(reader: AnnotationReader, usesDefault: boolean): void {
   const reports = reportsFor(reader, 'router.tls.options');
-  const reference = reader.read('router.tls.options', anyText) ?? (isForTraefik ? 'default' : undefined);
+  const reference = reader.read('router.tls.options', anyText) ?? (usesDefault ? 'default' : undefined);
   if (reference === undefined) return;
   const all =
     reference === 'default'
