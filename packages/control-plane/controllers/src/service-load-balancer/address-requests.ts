@@ -35,12 +35,13 @@ export function unmetRequest(service: Service, given: readonly string[]): string
   return pool && `${pool.key} has no effect, because pools have no names. Name an address in ${addressKeys[0]}`;
 }
 
-/** Services with the same key agree to share an address. Cilium's key counts within a namespace, and kube-vip needs none. */
+/** Services with the same key agree to share an address. Within a namespace, Cilium's key counts too, and kube-vip needs none. */
 export function sharingKeyOf(service: Service): string | undefined {
   const metalLb = firstOf(service, ofMetalLb('allow-shared-ip'));
   if (metalLb) return `metallb ${metalLb.value}`;
   const cilium = firstOf(service, ['lbipam.cilium.io/sharing-key', 'io.cilium/lb-ipam-sharing-key']);
-  return cilium ? `cilium ${service.metadata.namespace} ${cilium.value}` : firstOf(service, [kubeVipKey])?.key;
+  const { namespace } = service.metadata;
+  return cilium ? `cilium ${namespace} ${cilium.value}` : firstOf(service, [kubeVipKey]) && `kube-vip ${namespace}`;
 }
 
 /** What the user must change before `service` can have an address of `owner`. Undefined if they can share it. */

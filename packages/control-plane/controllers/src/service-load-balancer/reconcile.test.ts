@@ -371,6 +371,11 @@ describe('the annotations of other load balancers', () => {
       /^a: 10.1.0.1,b: 10.1.0.1,c: 10.1.0.2$/,
     ],
     ['share without a key for kube-vip', [noted(a, kubeVip), noted(b, kubeVip)], /^a: 10.1.0.7,b: 10.1.0.7$/],
+    [
+      'share with another namespace only by a key',
+      [noted(a, kubeVip), noted({ ...b, metadata: { ...b.metadata, namespace: 'z' } }, kubeVip)],
+      /b! .*give both the same/,
+    ],
     ['share only with consent', [noted(a, asks('10.1.0.5')), noted(b, both)], /b! .*give both the same/],
     ['share no port', [noted(a, both), noted(service('b'), both)], /b! .*another port than 80.TCP/],
     [
