@@ -12,7 +12,7 @@ import {
   helmcharts,
   removalFinalizer,
 } from '../src/helm/helm-kinds.ts';
-import { followCharts, type Helm } from '../src/host/follow-charts.ts';
+import { ensureHelmKinds, followCharts, type Helm } from '../src/host/follow-charts.ts';
 
 const cluster = await createCluster({ time: 'virtual', nodes: 0, controllers: 'off' });
 const { client, time } = cluster;
@@ -159,4 +159,13 @@ it('leaves the releases when the kind is deleted', async () => {
   await client.resource(customresourcedefinitions).delete(chartDefinition.metadata);
   await until('the removal', () => charts.list().then(({ items }) => items.length === 0, Boolean));
   expect(runs).toEqual([]);
+});
+
+it('leaves the definitions of another controller alone', async () => {
+  await using other = await createCluster({ time: 'virtual', nodes: 0, controllers: 'off' });
+  const definitions = other.client.resource(customresourcedefinitions);
+  const metadata = { name: chartDefinition.metadata.name };
+  await definitions.create({ ...chartDefinition, metadata });
+  await ensureHelmKinds(other.client);
+  expect((await definitions.get(metadata)).metadata.labels).toBeUndefined();
 });

@@ -59,8 +59,14 @@ export async function followCharts(
   informers.stop();
 }
 
+/** Leaves the definitions of another controller alone, so that two never act on one chart. */
+export async function ensureHelmKinds(client: ApiClient): Promise<void> {
+  const present = await client.resource(customresourcedefinitions).get(chartDefinition.metadata).catch(unlessMissing);
+  if (!present || isOwnDefinition(present)) await defineHelmKinds(client);
+}
+
 /** Also replaces the definitions of k3s, whose status has other fields. */
-export async function defineHelmKinds(client: ApiClient): Promise<void> {
+async function defineHelmKinds(client: ApiClient): Promise<void> {
   for (const body of [configDefinition, chartDefinition])
     await client
       .resource(customresourcedefinitions)

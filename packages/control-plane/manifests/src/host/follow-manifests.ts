@@ -12,7 +12,7 @@ import { type CancelSignal, sleep, type World } from '@trireme/ports';
 import { type ApiObject, apiVersionOf } from '@trireme/schema';
 import { helmcharts } from '../helm/helm-kinds.ts';
 import { type Ledger, noteFiles, noteWrites } from '../ledger.ts';
-import { defineHelmKinds } from './follow-charts.ts';
+import { ensureHelmKinds } from './follow-charts.ts';
 import { changeLedger, ledgerReference } from './ledger-store.ts';
 import { type LocalFile, type ManifestDirectory, readFiles } from './local-files.ts';
 
@@ -164,7 +164,7 @@ async function applyFiles(
     const { apiVersion, kind, metadata } = object;
     const find = () => resources.find(({ ref }) => ref.kind === kind && apiVersionOf(ref) === apiVersion)?.ref;
     try {
-      if (servesCharts && apiVersion === apiVersionOf(helmcharts)) await defineHelmKinds(client);
+      if (servesCharts && apiVersion === apiVersionOf(helmcharts)) await ensureHelmKinds(client);
       if (!find()) resources = await discovery.read();
       const ref = find();
       if (!ref) throw new Error(`the cluster does not serve this kind in ${apiVersion}`);
