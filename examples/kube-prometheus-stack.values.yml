@@ -39,7 +39,11 @@ prometheus:
         relabel_configs:
           - { action: keep, source_labels: [__meta_kubernetes_service_name], regex: kubernetes }
         metric_relabel_configs:
-          - { action: keep, source_labels: [__name__], regex: "etcd_(server|disk|mvcc|network)_.*|process_resident_memory_bytes" }
+          - {
+              action: keep,
+              source_labels: [__name__],
+              regex: "etcd_(server|disk|mvcc|network)_.*|process_resident_memory_bytes",
+            }
 
 prometheus-node-exporter:
   # The mounts of pods also appear below Trireme's own directories.
