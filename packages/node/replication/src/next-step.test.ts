@@ -49,3 +49,9 @@ it.each<[string, Partial<DeviceState>, Partial<CopyFacts>, string | undefined]>(
   const link = first?.type === 'connect' ? first.link : undefined;
   expect(nextStep({ ...started, ...facts, link, device: { ...paired, ...device } }, false)?.type).toBe(expected);
 });
+
+it('thaws a device that froze during its demotion by a promotion', () => {
+  const device = { ...paired, connection: 'standalone', peerDisk: 'DUnknown', isFrozen: true } as const;
+  const steps = [true, false].map((mayWriteAlone) => nextStep({ ...started, device }, mayWriteAlone)?.type);
+  expect(steps).toEqual(['promote', 'connect']);
+});

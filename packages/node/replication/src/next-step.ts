@@ -97,7 +97,8 @@ function confirm(facts: CopyFacts, { connection, isPeerPrimary }: DeviceState): 
 }
 
 function changeRole(facts: CopyFacts, device: DeviceState, mayWriteAlone: boolean): Step | undefined {
-  if (device.isFrozen) return mayWriteAlone ? { type: 'resume' } : undefined;
+  // A device can freeze during its demotion. DRBD asks no secondary for the mark, so only a promotion thaws that.
+  if (device.isFrozen && device.isPrimary) return mayWriteAlone ? { type: 'resume' } : undefined;
   if (device.isPrimary) {
     const isNeeded = facts.mounts.length > 0 || (facts.isWanted && isGood(facts));
     return isNeeded ? undefined : { type: 'demote' };

@@ -175,7 +175,7 @@ export class Device {
     if (!hasData && !usesForce && !(disk === 'Consistent' && isGranted)) throw new Error('no disk is UpToDate');
     if (isAlone && !isBehind(peerDisk)) {
       if (!isGranted && !isForced) throw new Error('the peer is not outdated');
-      this.change({ peerDisk: 'Outdated' });
+      this.change({ peerDisk: 'Outdated', isFrozen: false });
     }
     const owner = this.hasDisk ? this : this.peer;
     const hasOneDisk = isAlone || peerDisk === 'Diskless' || !this.hasDisk;
