@@ -165,7 +165,7 @@ it('leaves the definitions of another controller alone', async () => {
   await using other = await createCluster({ time: 'virtual', nodes: 0, controllers: 'off' });
   const definitions = other.client.resource(customresourcedefinitions);
   const metadata = { name: chartDefinition.metadata.name };
-  await definitions.create({ ...chartDefinition, metadata });
+  await other.apply(JSON.stringify({ ...chartDefinition, metadata }));
   await ensureHelmKinds(other.client);
   expect((await definitions.get(metadata)).metadata.labels).toBeUndefined();
 });
