@@ -75,8 +75,13 @@ describe.skipIf(!canRun)(title, { timeout: 12 * hangMs }, () => {
     const token = (await kubectl('create token default --duration 2h')).trim();
 
     await follow('Rehearse');
+    await m1.type('install -o nobody /etc/rancher/k3s/k3s.yaml /tmp/old.yaml');
+    const asNobody = 'setpriv --reuid nobody --regid nogroup --clear-groups env HOME=/tmp';
+    expect(await m1.type(`${asNobody} ./trireme adopt --from /tmp/old.yaml --dry-run`)).toContain('No object prevents');
     await follow('Move');
     await checkRows('adopted');
+    await m1.type('touch /etc/rancher/k3s/registries.yaml');
+    expect((await m1.run('trireme adopt')).stderr).toContain('registries set /etc/rancher/k3s/registries.yaml');
     const volume = '/var/lib/trireme/agent/nodes/m2/kubelet/persistent-volumes/pvc-db';
     expect([await identities(), await inode(volume)]).toEqual(before);
     expect(linesOf('hooks').sort()).toEqual(['db', 'operator', 'writer']);

@@ -6,6 +6,7 @@ export interface OldInstallation {
   /** A machine has one of these units. */
   readonly units: readonly string[];
   readonly kubeconfig: string;
+  readonly registries?: string;
   readonly socket: string;
   /** Starts its containerd, if that ends with the unit. */
   readonly containerd?: readonly string[];
@@ -33,6 +34,7 @@ export function oldInstallations(node?: Node): readonly OldInstallation[] {
       name: 'k3s',
       units: ['k3s.service', 'k3s-agent.service', 'k3s-node.service'],
       kubeconfig: '/etc/rancher/k3s/k3s.yaml',
+      registries: '/etc/rancher/k3s/registries.yaml',
       socket: '/run/k3s/containerd/containerd.sock',
       containerd: [
         `${k3s}/data/current/bin/containerd`,

@@ -1,7 +1,7 @@
 /** The next step for each reason of a problem. */
 export const ingressRemedies = {
   ClassNotServed:
-    'Install the controller of the class. If all clients of the nodes may reach the Ingress, use the class trireme.',
+    'Install the controller of the class. If all clients of the nodes may reach the Ingress, use the class trireme, or create the class with the controller trireme.dev/ingress.',
   ProtectionUnavailable:
     'Correct the annotation or the object that it names. If Trireme cannot provide the protection, install its controller and name that class in spec.ingressClassName.',
   CanaryIgnored: 'Give the canary the namespace, host, path and protection of its main Ingress.',

@@ -1,4 +1,4 @@
-import { rmSync } from 'node:fs';
+import { existsSync, rmSync } from 'node:fs';
 import { setupLine, withChanges } from '@trireme/adapter-installation';
 import { createProgress } from '@trireme/adapter-terminal';
 import { withAnnotations } from '@trireme/api-machinery';
@@ -118,6 +118,9 @@ function releaseNode(record: AdoptionRecord): Promise<void> {
 async function printNextSteps(record: AdoptionRecord): Promise<void> {
   const { line } = createProgress();
   line(`\nThis machine has moved. ./trireme adopt --undo returns to ${record.old.name}, until --finalize.`);
+  const { registries } = record.old;
+  if (registries && existsSync(registries))
+    line(`Its mirrors and logins have not moved. On the server, run: ./trireme registries set ${registries}`);
   if (!record.from) return;
   await askNewCluster(record, async (client, transport) => {
     const waiting = (await client.resource(nodes).listAll()).items.filter((node) =>
