@@ -37,6 +37,8 @@ export interface BackupCommands {
   /** Makes this cluster the repository's writer. */
   resume(): Promise<void>;
   check(): Promise<Rehearsed>;
+  /** Saves this member's next scheduled backup at once. The schedule copies it to the repository. */
+  saveNow(): Promise<void>;
   /** Gives the cluster new keys. The former ones still open the repository. If a rotation is unfinished, returns its passphrase. */
   beginRotation(given?: string): Promise<Passphrase>;
   /** Call it once a person has the new passphrase. */
@@ -68,6 +70,14 @@ export function backupCommands(backups: MemberBackups, signal: AbortSignal): Bac
         if (!hasBackup && copiedMs(backups, backups.inForce()) === undefined) await saveAndCopy(backups, signal);
       };
       return backups.inTurn(() => rehearse(backups, signal, prepare));
+    },
+    async saveNow() {
+      if (backups.intervalMs === 0)
+        throw new CodedError(
+          'bad-flag',
+          `${backups.member} keeps no backups. Set --backup-interval, or run: ./trireme backup save FILE`,
+        );
+      await backups.inTurn(() => save(backups, signal));
     },
     beginRotation: (given) => backups.inTurn(() => beginRotation(backups, given, signal)),
     finishRotation: () => backups.inTurn(() => finishRotation(backups, signal)),

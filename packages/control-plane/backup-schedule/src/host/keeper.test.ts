@@ -144,6 +144,15 @@ describe('the repository of a cluster', () => {
     expect(world.copies().map(({ tags }) => tags.member)).toEqual(['m1', 'm2']);
   });
 
+  it('gets a backup that a person asks for at once, but none without a majority', async () => {
+    const { world, m1 } = await running();
+    await m1.saveNow();
+    await world.pass(1);
+    expect([m1.files.size, world.copies().length]).toEqual([2, 2]);
+    m1.isCutOff = true;
+    await expect(m1.saveNow()).rejects.toThrow('no majority');
+  });
+
   it('gets nothing from a server without a majority, which says so', async () => {
     const { world, cluster } = await running();
     const m2 = world.start(cluster, 'm2');

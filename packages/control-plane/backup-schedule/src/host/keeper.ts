@@ -73,6 +73,7 @@ export function createBackupKeeper(ports: KeeperPorts, options: KeeperOptions): 
       notBeforeMs.save = 0;
       waiting.abort();
     },
+    saveNow: () => commands.saveNow().then(() => waiting.abort()),
     wake: () => waiting.abort(),
     async run(signal) {
       const end = (): void => {

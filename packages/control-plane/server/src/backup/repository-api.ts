@@ -12,6 +12,7 @@ export const repositoryPaths = {
   set: `${backupPath}/repository/set`,
   remove: `${backupPath}/repository/remove`,
   resume: `${backupPath}/repository/resume`,
+  save: `${backupPath}/save`,
   /** `Rehearsed`. */
   check: `${backupPath}/check`,
   /** Takes a `passphrase`, or generates one. Answers with the `Passphrase`. */
@@ -62,6 +63,7 @@ export function repositoryRoutes(keeper: BackupKeeper): readonly MemberRoute[] {
     }),
     post(repositoryPaths.remove, keeper.removeRepository),
     post(repositoryPaths.resume, keeper.resume),
+    post(repositoryPaths.save, keeper.saveNow),
     post(repositoryPaths.check, keeper.check),
     post(repositoryPaths.beginRotation, async (request) =>
       keeper.beginRotation(checkedPassphrase((await readJson<{ passphrase?: unknown }>(request)).passphrase)),
