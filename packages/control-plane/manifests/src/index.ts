@@ -8,4 +8,4 @@
  * const [namespace] = readManifest('apiVersion: v1\nkind: Namespace\nmetadata: {name: shop}\n');
  */
 
-export { readManifest } from './read-manifest.ts';
+export { readManifest, readNewObjects } from './read-manifest.ts';

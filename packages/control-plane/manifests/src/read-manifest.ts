@@ -3,21 +3,38 @@ import { type ApiObject, formatJson } from '@trireme/schema';
 import { readFileDocuments } from '@trireme/schema/yaml';
 
 type Refuse = (path: readonly string[], problem: string) => never;
+type CheckName = (object: JsonObject) => string | undefined;
 
 /**
  * The objects of a manifest in any form that `kubectl apply` reads, with the items of lists in their place. Only their kinds and
  * names are checked. Throws `bad-yaml` or `bad-manifest` with the document, the line and the cause.
  */
 export function readManifest(manifest: string | Bytes): readonly ApiObject[] {
+  return readObjects(manifest, nameProblemOf);
+}
+
+/** As `readManifest`, for objects that are created and not applied: they may have a `generateName` in place of a name. */
+export function readNewObjects(manifest: string): readonly ApiObject[] {
+  return readObjects(manifest, (object) =>
+    isJsonObject(object.metadata) && object.metadata.generateName ? undefined : nameProblemOf(object),
+  );
+}
+
+function readObjects(manifest: string | Bytes, checkName: CheckName): readonly ApiObject[] {
   return readFileDocuments(manifest).flatMap(({ value, place, explain }) =>
-    objectsOf(value, [], (path, problem) => {
+    objectsOf(value, [], checkName, (path, problem) => {
       const where = path.length > 0 ? `${place}, ${path.join('.')}` : place;
       throw new CodedError('bad-manifest', `${where}: ${explain(problem)}`);
     }),
   );
 }
 
-function objectsOf(value: JsonValue, path: readonly string[], refuse: Refuse): readonly ApiObject[] {
+function objectsOf(
+  value: JsonValue,
+  path: readonly string[],
+  checkName: CheckName,
+  refuse: Refuse,
+): readonly ApiObject[] {
   if (value === null) return [];
   if (Array.isArray(value))
     return refuse(
@@ -27,9 +44,9 @@ function objectsOf(value: JsonValue, path: readonly string[], refuse: Refuse): r
   if (!isJsonObject(value)) return refuse(path, `it is a ${typeof value}, not an object with apiVersion and kind`);
   if (isList(value)) {
     const items = (value.items ?? []) as readonly JsonValue[];
-    return items.flatMap((item, i) => objectsOf(withTypeOf(value, item), [...path, `items[${i}]`], refuse));
+    return items.flatMap((item, i) => objectsOf(withTypeOf(value, item), [...path, `items[${i}]`], checkName, refuse));
   }
-  const problem = otherFormatOf(value) ?? typeProblemOf(value) ?? nameProblemOf(value);
+  const problem = otherFormatOf(value) ?? typeProblemOf(value) ?? checkName(value);
   if (problem !== undefined) return refuse(path, problem);
   // Templates render a namespace that is not set as an empty value.
   const { namespace, ...metadata } = value.metadata as JsonObject;
