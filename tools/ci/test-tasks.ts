@@ -38,7 +38,7 @@ export const longFiles: readonly string[] = [
   'test/bench/src/**/{bench-store,grpc-oracle,run,run-api}.test.ts',
   'test/clients/src/*.test.ts',
   'test/dashboard/src/*.test.ts',
-  'test/e2e/src/{02-controllers,02-what-if,03-tutorials,06-node-crash,08-*}.test.ts',
+  'test/e2e/src/{02-controllers,02-what-if,03-tutorials,04-dashboard-tools,06-node-crash,08-*}.test.ts',
   'test/ecosystem/src/helm-charts.test.ts',
   'test/ecosystem/src/{pod-traffic,programs/traefik}.test.ts',
   'test/etcd-compatibility/src/*.test.ts',

@@ -10,7 +10,7 @@ export interface BuiltDashboard {
 }
 
 const sources = join(import.meta.dirname, '../../apps/dashboard/src');
-const entries = { script: 'main.tsx', style: 'styles/index.css', icon: 'icon.svg' } as const;
+const entries = { script: 'main.tsx', style: 'styles/index.css', later: 'styles/later.css', icon: 'icon.svg' } as const;
 
 /** Builds the web app into `directory`: `index.html`, and files with a hash in their names. Removes the files of other builds. */
 export async function buildDashboard(directory: string): Promise<BuiltDashboard> {
@@ -38,7 +38,7 @@ export async function buildDashboard(directory: string): Promise<BuiltDashboard>
   const [style, icon] = [basename(outputOf(entries.style)), basename(outputOf(entries.icon))];
   const files = new Map<string, Uint8Array | string>(outputFiles.map((file) => [basename(file.path), file.contents]));
   // The page is written last, and each file atomically, because a host may be serving the directory.
-  files.set('index.html', pageOf(scripts, style, icon));
+  files.set('index.html', pageOf(scripts, style, basename(outputOf(entries.later)), icon));
   mkdirSync(directory, { recursive: true });
   for (const [name, contents] of files) {
     const unfinished = join(directory, `.${name}.${process.pid}`);
@@ -60,13 +60,14 @@ function withImports(metafile: Metafile, path: string, found = new Set<string>()
 }
 
 /** The host fills in the nonce, which lets the editor and the terminal add their styles. */
-function pageOf([main, ...imported]: readonly string[], style: string, icon: string): string {
+function pageOf([main, ...imported]: readonly string[], style: string, later: string, icon: string): string {
   return `<!doctype html>
 <html lang="en">
 <head>
 <meta charset="utf-8">
 <meta name="viewport" content="width=device-width, initial-scale=1">
 <meta name="csp-nonce" content="">
+<meta name="later-styles" content="./${later}">
 <title>Trireme</title>
 <link rel="icon" href="./${icon}">
 <link rel="stylesheet" href="./${style}">

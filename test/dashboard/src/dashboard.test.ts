@@ -1,14 +1,14 @@
 import { configmaps, deployments, nodes, pods } from '@trireme/cluster/resources';
 import { type ChangeList, changesPath } from '@trireme/history-client/wire';
 import { hasPrograms } from '@trireme/programs';
-import axe from 'axe-core';
-import type { Browser, Locator, Page } from 'playwright-core';
+import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { launchBrowser, type Visit, visit } from './browser.ts';
 import { buildApp } from './built-app.ts';
 import { createAs, type Demo, startDemo } from './demo.ts';
 import { escapes, markup, registry } from './demo-images.ts';
 import { core, password, workload } from './demo-objects.ts';
+import { confirm, findingsOfAxe, press, textOf } from './page-steps.ts';
 import { enter, scenesOfDemo, scenesOfViewer } from './scenes.ts';
 import { administrator, clientOf, tokenOf, withoutExtensions } from './served-cluster.ts';
 
@@ -58,30 +58,7 @@ describe.skipIf(!hasPrograms('the dashboard in a browser', 'chromium'))('the das
   }
 
   const api = () => clientOf(demo.cluster, administrator('test'));
-  const textOf = (locator: Locator) => expect.poll(async () => (await locator.allTextContents()).join('\n'));
   const namesIn = (page: Page) => expect.poll(() => page.locator('tbody th').allTextContents());
-  const press = (scope: Page | Locator, name: string) => scope.getByRole('button', { name, exact: true }).click();
-  const confirm = async (page: Page, verb: string): Promise<void> => {
-    await press(page.getByRole('dialog'), verb);
-    await page.getByRole('dialog').waitFor({ state: 'detached' });
-  };
-
-  /** Checks all rules in the present theme. Then it switches the theme, and checks the colours again. */
-  async function findingsOfAxe(page: Page, exclude: readonly string[] = []): Promise<readonly string[]> {
-    if (!(await page.evaluate('"axe" in window'))) await page.evaluate(`${axe.source};0`);
-    const check = async (theme: string, runOnly?: readonly string[]): Promise<readonly string[]> => {
-      const options = { preload: false, resultTypes: ['violations'], runOnly };
-      const violations = await page.evaluate<axe.Result[]>(
-        `axe.run(${JSON.stringify({ exclude })}, ${JSON.stringify(options)}).then((all) => all.violations)`,
-      );
-      return violations.map(({ id, nodes: [first] }) => `${theme} ${id}: ${first?.html} ${first?.failureSummary}`);
-    };
-    const isDark = await page.evaluate('matchMedia("(prefers-color-scheme: dark)").matches');
-    const [theme, other] = isDark ? (['dark', 'light'] as const) : (['light', 'dark'] as const);
-    const found = await check(theme);
-    await page.emulateMedia({ colorScheme: other });
-    return [...found, ...(await check(other, ['color-contrast']))];
-  }
 
   it('has no finding of axe in any view, in either theme', async () => {
     const findings: string[] = [];

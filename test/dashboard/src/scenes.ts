@@ -68,6 +68,36 @@ export function scenesOfDemo(fromMs: number): readonly Scene[] {
   ];
 }
 
+/** The route to the object of a kind in the cluster of `startEveryKind`. */
+export const sample = (kind: string): string => `${kind}?namespace=sample&open=${kind}/sample/sample`;
+
+/** For a dashboard that has a second cluster. */
+export const scenesOfEveryKind: readonly Scene[] = [
+  { name: 'pod', route: sample('pods'), ready: ['.notes li', button('Debug')] },
+  { name: 'node', route: 'nodes?open=nodes//node-1', clicks: ['text=For each pod'], ready: ['.fold .portion'] },
+  { name: 'ingress', route: sample('ingresses.networking.k8s.io'), ready: ['text=Valid for', '.records .chip'] },
+  { name: 'policy', route: sample('networkpolicies.networking.k8s.io'), ready: ['.records >> text=sample-0'] },
+  { name: 'role', route: sample('roles.rbac.authorization.k8s.io'), ready: ['text=Given to'] },
+  { name: 'custom', route: sample('samples.example.com'), ready: ['.records >> text=ReplicaLags'] },
+  { name: 'permissions', route: 'permissions?filter=system:serviceaccount:sample:sample', ready: ['.page .records'] },
+  { name: 'run-job', route: sample('cronjobs.batch'), clicks: [button('Run now')], ready: ['text=The dry run passed'] },
+  { name: 'debug', route: sample('pods'), clicks: [button('Debug')], ready: tried },
+  { name: 'service', route: sample('services'), ready: ['h3:text-is("Endpoints")'] },
+  { name: 'forward', route: sample('services'), clicks: [button('Forward a port')], ready: ['#port'] },
+  {
+    name: 'forwarded',
+    route: sample('services'),
+    clicks: [button('Forward a port'), button('Forward')],
+    ready: [button('Stop')],
+  },
+  {
+    name: 'clusters',
+    route: sample('services'),
+    clicks: [':is([aria-label="Show the pages"], .logo):visible', '[aria-label="Switch the cluster"]'],
+    ready: ['.choice'],
+  },
+];
+
 export const scenesOfEmptyCluster: readonly Scene[] = [
   { name: 'empty-home', route: '', ready: ['text=Deploy an example'] },
   { name: 'empty-list', route: 'deployments.apps', ready: ['text=Create from YAML'] },

@@ -5,7 +5,16 @@ import type { BrowserContextOptions } from 'playwright-core';
 import { launchBrowser, visit } from './browser.ts';
 import { buildApp } from './built-app.ts';
 import { startDemo, startEmpty } from './demo.ts';
-import { enter, loginScene, type Scene, scenesOfDemo, scenesOfEmptyCluster, scenesOfViewer } from './scenes.ts';
+import { startEveryKind } from './every-kind.ts';
+import {
+  enter,
+  loginScene,
+  type Scene,
+  scenesOfDemo,
+  scenesOfEmptyCluster,
+  scenesOfEveryKind,
+  scenesOfViewer,
+} from './scenes.ts';
 import { administrator } from './served-cluster.ts';
 
 // Takes a picture of every view into dist/screenshots, and the pictures of the docs into docs/images.
@@ -69,6 +78,13 @@ try {
   await takePictures(await demo.dashboard({ commonName: 'viewer', organizations: [] }), scenesOfViewer);
 } finally {
   await demo.close();
+}
+const everyKind = await startEveryKind(app.directory);
+try {
+  const others = [await everyKind.target(administrator('admin'), 'staging')];
+  await takePictures(await everyKind.dashboard(administrator('admin'), undefined, others), scenesOfEveryKind);
+} finally {
+  await everyKind.close();
 }
 const empty = await startEmpty(app.directory);
 try {

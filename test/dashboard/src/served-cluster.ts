@@ -9,7 +9,7 @@ import { serviceaccounts } from '@trireme/cluster/resources';
 import { serveDashboard, startDashboard } from '@trireme/dashboard-host';
 import { createCa, issue, kubeconfig } from '@trireme/pki';
 import { type HttpHandler, silentLogger } from '@trireme/ports';
-import { contextTarget } from '@trireme/target';
+import { contextTarget, type Target } from '@trireme/target';
 import type { VirtualTime } from '@trireme/testkit';
 
 export interface User {
@@ -38,7 +38,9 @@ export async function tokenOf(cluster: SimulatedCluster, namespace: string, name
 
 export interface ServedCluster {
   /** Starts a dashboard for a user, and returns its address. `wrap` changes the answers of the API. */
-  dashboard(user: User, wrap?: (handler: HttpHandler) => HttpHandler): Promise<string>;
+  dashboard(user: User, wrap?: (handler: HttpHandler) => HttpHandler, others?: readonly Target[]): Promise<string>;
+  /** Writes a kubeconfig for a user. */
+  target(user: User, clusterName?: string, wrap?: (handler: HttpHandler) => HttpHandler): Promise<Target>;
   /** Starts the dashboard that runs inside a cluster, where users sign in, and returns its address. */
   dashboardWithLogin(): Promise<string>;
   close(): Promise<void>;
@@ -74,22 +76,20 @@ export async function serveCluster(cluster: SimulatedCluster, time: VirtualTime,
     closers.push(() => server.close(0));
     return `https://127.0.0.1:${server.addresses[0]?.port}`;
   };
+  const target: ServedCluster['target'] = async (user, clusterName = 'production', wrap = (handler) => handler) => {
+    const server = await serveApi(wrap(cluster.handler));
+    const credentials = await issue(ca, { subject: user, usages: ['client'], ...validity });
+    const file = join(directory, `${new URL(server).port}.yaml`);
+    writeFileSync(
+      file,
+      kubeconfig({ clusterName, userName: user.commonName, server, caPem: ca.certificatePem, credentials }),
+    );
+    return contextTarget([file]);
+  };
   return {
-    async dashboard(user, wrap = (handler) => handler) {
-      const server = await serveApi(wrap(cluster.handler));
-      const credentials = await issue(ca, { subject: user, usages: ['client'], ...validity });
-      const file = join(directory, `${new URL(server).port}.yaml`);
-      writeFileSync(
-        file,
-        kubeconfig({
-          clusterName: 'production',
-          userName: user.commonName,
-          server,
-          caPem: ca.certificatePem,
-          credentials,
-        }),
-      );
-      const host = await startDashboard(contextTarget([file]), { directory: app });
+    target,
+    async dashboard(user, wrap, others) {
+      const host = await startDashboard(await target(user, 'production', wrap), { directory: app, others });
       closers.push(host.close);
       return host.url;
     },

@@ -1,26 +1,36 @@
 import type { ApiObject } from '@trireme/schema';
+import type { CronJob } from '@trireme/schema/types/batch/v1';
 import type { Node, Pod } from '@trireme/schema/types/core/v1';
 import {
   ArchiveRestore,
   Ban,
+  Bug,
+  Cable,
+  CalendarClock,
   Ellipsis,
   type IconNode,
   LogOut,
+  Pause,
   Pencil,
+  Play,
   RotateCw,
   Scaling,
   SquareTerminal,
   Trash,
   Undo2,
 } from 'lucide';
+import { Debug, mayConnect, mayDebug } from '../dialogs/debug.tsx';
 import { Drain } from '../dialogs/drain.tsx';
+import { Forward } from '../dialogs/forward.tsx';
 import { Restore } from '../dialogs/restore.tsx';
 import { Review } from '../dialogs/review.tsx';
 import { RollBack } from '../dialogs/roll-back.tsx';
+import { RunJob } from '../dialogs/run-job.tsx';
 import { Scale } from '../dialogs/scale.tsx';
 import { Several } from '../dialogs/several.tsx';
 import type { Kind } from '../model/kinds.ts';
 import { cordon, hasRollouts, restart } from '../model/operations.ts';
+import { suspend } from '../model/pod-operations.ts';
 import { podsOf } from '../model/pods-of.ts';
 import { Icon } from '../parts/icon.tsx';
 import { Menu } from '../parts/menu.tsx';
@@ -37,34 +47,82 @@ export interface Action {
   readonly isInMenu?: boolean;
 }
 
-/** A shell in each container that runs, of the pod itself or of one pod of the workload. */
-function useShells(object: ApiObject | undefined): readonly Action[] {
+type Offer = Action | false | undefined;
+
+const running = ({ status = {} }: Pod) =>
+  [status.containerStatuses, status.initContainerStatuses, status.ephemeralContainerStatuses]
+    .flatMap((each) => each ?? [])
+    .filter(({ state }) => state?.running);
+
+/** The pod itself, or the best pod of a workload or a Service. It has started and has not ended. */
+function usePod(object: ApiObject | undefined): Pod | undefined {
   const { namespace } = object?.metadata ?? {};
   const labelSelector = object && podsOf(object)?.labelSelector;
   const { rows } = useLists(labelSelector ? ['pods'] : [], { namespace, labelSelector });
-  const running = (pod: Pod) => (pod.status?.containerStatuses ?? []).filter(({ state }) => state?.running);
-  const candidates =
-    object?.kind === 'Pod'
-      ? [object]
-      : rows
-          .toSorted((a, b) => Number(b.health?.level === 'ok') - Number(a.health?.level === 'ok'))
-          .map((row) => row.object);
-  const pod = (candidates as Pod[]).find((each) => running(each).length > 0);
-  const scope = { namespace, name: pod?.metadata.name, subresource: 'exec' };
-  // A WebSocket starts as a GET, and newer servers ask for `create` too.
-  if (!pod || !['get', 'create'].every((verb) => can(verb, kinds.value.get('pods'), scope))) return [];
-  const main = pod.metadata.annotations?.['kubectl.kubernetes.io/default-container'] ?? pod.spec?.containers[0]?.name;
-  return running(pod)
-    .toSorted((a, b) => Number(b.name === main) - Number(a.name === main))
-    .map(({ name }, at) => ({
-      label: at === 0 ? 'Shell' : `Shell in ${name}`,
-      icon: SquareTerminal,
-      isInMenu: at > 0,
-      run: () => openInDock({ type: 'shell', object: pod, container: name }),
-    }));
+  const healthyFirst = rows.toSorted((a, b) => Number(b.health?.level === 'ok') - Number(a.health?.level === 'ok'));
+  const pods = (object?.kind === 'Pod' ? [object] : healthyFirst.map((row) => row.object)) as Pod[];
+  return pods.find((pod) => running(pod).length > 0) ?? pods.find(({ status }) => status?.phase === 'Running');
 }
 
-function nodeActions(kind: Kind, node: Node): readonly (Action | false | undefined)[] {
+function podActions(kind: Kind, object: ApiObject, pod: Pod): readonly Offer[] {
+  const { namespace, name, annotations } = pod.metadata;
+  const main = annotations?.['kubectl.kubernetes.io/default-container'] ?? pod.spec.containers[0]?.name ?? '';
+  const shells = (mayConnect(pod, 'exec') ? running(pod) : [])
+    .toSorted((a, b) => Number(b.name === main) - Number(a.name === main))
+    .map(({ name: container }, at) => ({
+      label: at === 0 ? 'Shell' : `Shell in ${container}`,
+      icon: SquareTerminal,
+      isInMenu: at > 0,
+      run: () => openInDock({ type: 'shell', object: pod, container }),
+    }));
+  return [
+    ...shells,
+    can('create', kinds.value.get('pods'), { namespace, name, subresource: 'portforward' }) && {
+      label: 'Forward a port',
+      icon: Cable,
+      isInMenu: !['pods', 'services'].includes(kind.key),
+      run: () => showDialog(<Forward kind={kind} object={object} pod={pod} />),
+    },
+    mayDebug(pod) && {
+      label: 'Debug',
+      icon: Bug,
+      isInMenu: kind.key !== 'pods',
+      run: () => showDialog(<Debug pod={pod} container={main} />),
+    },
+  ];
+}
+
+function cronJobActions(kind: Kind, cronJob: CronJob): readonly Offer[] {
+  const { namespace, name } = cronJob.metadata;
+  const [verb, done, note] = cronJob.spec.suspend
+    ? ['Resume', 'Resumed', 'The last run that was missed starts at once, unless its starting deadline has passed.']
+    : ['Suspend', 'Suspended', 'Jobs that have started keep running.'];
+  const operation = suspend(kind, cronJob, !cronJob.spec.suspend);
+  return [
+    can('create', kinds.value.get('jobs.batch'), { namespace }) && {
+      label: 'Run now',
+      icon: Play,
+      run: () => showDialog(<RunJob cronJob={cronJob} />),
+    },
+    can('patch', kind, { namespace, name }) && {
+      label: verb,
+      icon: cronJob.spec.suspend ? CalendarClock : Pause,
+      run: () =>
+        showDialog(
+          <Review
+            title={`${verb} ${name}`}
+            verb={verb}
+            done={`${done} ${name}`}
+            before={cronJob}
+            operation={operation}
+            note={note}
+          />,
+        ),
+    },
+  ];
+}
+
+function nodeActions(kind: Kind, node: Node): readonly Offer[] {
   const { name } = node.metadata;
   const verb = node.spec?.unschedulable ? 'Uncordon' : 'Cordon';
   const operation = cordon(kind, node, verb === 'Cordon');
@@ -96,7 +154,7 @@ function nodeActions(kind: Kind, node: Node): readonly (Action | false | undefin
 /** What the user may do with an object. In the past, that is only to restore it. */
 export function useActions(kind: Kind, object: ApiObject | undefined): readonly Action[] {
   const at = atMs.value;
-  const shells = useShells(at === undefined ? object : undefined);
+  const pod = usePod(at === undefined ? object : undefined);
   if (!object) return [];
   const { namespace, name } = object.metadata;
   const may = (verb: string, subresource?: string) =>
@@ -114,7 +172,7 @@ export function useActions(kind: Kind, object: ApiObject | undefined): readonly 
       : [];
   const isRolled = hasRollouts(kind) && may('patch');
   const revisions = kinds.value.get(kind.kind === 'Deployment' ? 'replicasets.apps' : 'controllerrevisions.apps');
-  const actions: readonly (Action | false | undefined)[] = [
+  const actions: readonly Offer[] = [
     kind.isScalable &&
       may('get', 'scale') &&
       may('patch', 'scale') && {
@@ -144,7 +202,8 @@ export function useActions(kind: Kind, object: ApiObject | undefined): readonly 
         run: () => showDialog(<RollBack kind={kind} revisionKind={revisions} object={object} />),
       },
     ...(kind.key === 'nodes' && may('patch') ? nodeActions(kind, object as Node) : []),
-    ...shells,
+    ...(kind.key === 'cronjobs.batch' ? cronJobActions(kind, object as CronJob) : []),
+    ...(pod ? podActions(kind, object, pod) : []),
     may('update') && { label: 'Edit YAML', icon: Pencil, isInMenu: true, run: () => go({ tab: 'edit' }, 'replace') },
     may('delete') && {
       label: 'Delete',

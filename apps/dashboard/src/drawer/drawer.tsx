@@ -24,7 +24,7 @@ import { useLoad } from '../state/use-load.ts';
 import { askWhy } from '../state/use-overview.ts';
 import { maySeeUsage } from '../state/use-usage.ts';
 import { ActionButtons, ActionMenu, useActions } from './actions.tsx';
-import { Conditions, ContainerList, Data, Events, Facts } from './details.tsx';
+import { Details, Facts } from './details.tsx';
 import { Absent, History, LastChange } from './history.tsx';
 import { Logs } from './logs.tsx';
 import { Relations } from './relations.tsx';
@@ -126,11 +126,9 @@ function OpenObject({ kind, target }: { readonly kind: Kind; readonly target: Ta
         )}
         {['persistentvolumes', 'persistentvolumeclaims'].includes(kind.key) && <Copies object={object} />}
         <Relations object={object} />
-        <Data object={object} />
-        <ContainerList object={object} />
         <Facts row={row} definitions={list.definitions} />
-        <Conditions object={object} />
-        <Events object={object} />
+        {whole.error && <p class="notice waiting">Some details may be missing: {whole.error.message}</p>}
+        <Details object={object} />
       </div>
     );
   };

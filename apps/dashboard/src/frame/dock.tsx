@@ -1,3 +1,4 @@
+import type { Pod } from '@trireme/schema/types/core/v1';
 import { ChevronDown, ChevronUp, Maximize2, Minimize2, ScrollText, SquareTerminal, X } from 'lucide';
 import { useState } from 'preact/hooks';
 import { Logs } from '../drawer/logs.tsx';
@@ -22,7 +23,7 @@ export function Dock() {
   return (
     <section class={`dock ${active === undefined ? 'folded' : isTall ? 'tall' : ''}`} aria-label="Dock">
       <div class="dock-tabs">
-        {tabs.map(({ id, type, object }) => (
+        {tabs.map(({ id, type, object, container }) => (
           <span key={id} class={`dock-tab ${id === active ? 'active' : ''}`}>
             <button
               type="button"
@@ -31,7 +32,7 @@ export function Dock() {
               onClick={() => show(id)}
             >
               <Icon of={type === 'shell' ? SquareTerminal : ScrollText} />
-              <Name text={object.metadata.name ?? ''} />
+              <Name text={[object.metadata.name, container].filter(Boolean).join(' · ')} />
             </button>
             <IconButton of={X} label={`Close the ${type} of ${object.metadata.name}`} onClick={() => close(id)} />
           </span>
@@ -51,7 +52,7 @@ export function Dock() {
       </div>
       {tabs.map(({ id, type, object, container }) => (
         <div key={id} class="fill" hidden={id !== active}>
-          {type === 'shell' ? <Shell pod={object} container={container} /> : <Logs object={object} isDocked />}
+          {type === 'shell' ? <Shell pod={object as Pod} container={container} /> : <Logs object={object} isDocked />}
         </div>
       ))}
     </section>

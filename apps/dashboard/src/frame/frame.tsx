@@ -26,6 +26,7 @@ import { TopBar } from './top-bar.tsx';
 const Drawer = lazy(async () => (await import('../drawer/drawer.tsx')).Drawer);
 const Dock = lazy(async () => (await import('./dock.tsx')).Dock);
 const Timeline = lazy(async () => (await import('../views/timeline.tsx')).Timeline);
+const Permissions = lazy(async () => (await import('../views/permissions.tsx')).Permissions);
 const Compare = lazy(async () => (await import('../views/compare.tsx')).Compare);
 const ControlPlane = lazy(async () => (await import('../views/control-plane.tsx')).ControlPlane);
 const AllKinds = lazy(async () => (await import('../views/all-kinds.tsx')).AllKinds);
@@ -50,6 +51,7 @@ function View({ overview, status }: { readonly overview: Overview; readonly stat
   if (view === 'kinds') return <AllKinds />;
   if (view === 'control-plane') return <ControlPlane status={status} />;
   if (view === 'timeline' && hasHistory.value) return <Timeline />;
+  if (view === 'permissions') return <Permissions />;
   if (view === 'compare' && hasHistory.value) return <Compare />;
   return (
     <Empty icon={Compass} title={`This cluster has no "${view}"`}>

@@ -1,14 +1,17 @@
-import { ChartNoAxesGantt, Cpu, House, type IconNode, LayoutGrid } from 'lucide';
+import { ChartNoAxesGantt, Cpu, House, type IconNode, KeyRound, LayoutGrid } from 'lucide';
 import { useMemo } from 'preact/hooks';
 import { isTrouble } from '../model/health.ts';
 import { isCustom, type Kind, sections, titleOf } from '../model/kinds.ts';
 import { Icon } from '../parts/icon.tsx';
 import { iconOfKind } from '../parts/kind-icon.tsx';
+import { lazy } from '../parts/lazy.tsx';
 import { hasHistory, kinds, session } from '../state/cluster.ts';
 import { href, namespace, route, toView } from '../state/location.ts';
 import { can } from '../state/rights.ts';
 import type { Overview } from '../state/use-overview.ts';
 import { maySeeControlPlane } from '../state/use-status.ts';
+
+const Clusters = lazy(async () => (await import('./clusters.tsx')).Clusters);
 
 interface EntryProps {
   readonly view: string;
@@ -78,11 +81,13 @@ export function Navigation({ overview }: { readonly overview: Overview }) {
         <span class="clip" title="Cluster">
           {session.value?.cluster}
         </span>
+        {session.value?.clusters && <Clusters />}
       </div>
       <div class="entries">
         <Entry view="home" title="Home" icon={House} troubles={overview.problems?.length} />
         {hasHistory.value && <Entry view="timeline" title="Timeline" icon={ChartNoAxesGantt} />}
         {maySeeControlPlane() && <Entry view="control-plane" title="Control plane" icon={Cpu} />}
+        <Entry view="permissions" title="Permissions" icon={KeyRound} />
         <Entry view="kinds" title="All kinds" icon={LayoutGrid} />
         {groups.flatMap(([name, entries]) => (entries.length === 0 ? [] : [<p key={name}>{name}</p>, ...entries]))}
       </div>

@@ -16,6 +16,7 @@ import { useState } from 'preact/hooks';
 import { write, writeHost } from '../api/request.ts';
 import { showCreate, showKeys, showPalette } from '../dialogs/show.tsx';
 import { Icon, IconButton } from '../parts/icon.tsx';
+import { lazy } from '../parts/lazy.tsx';
 import { Menu } from '../parts/menu.tsx';
 import { kinds, session } from '../state/cluster.ts';
 import { atMs, go, namespace, route } from '../state/location.ts';
@@ -23,6 +24,8 @@ import { theme } from '../state/preferences.ts';
 import { can } from '../state/rights.ts';
 import { useLists } from '../state/use-lists.ts';
 import { useLoad } from '../state/use-load.ts';
+
+const ForwardsButton = lazy(async () => (await import('./forwards.tsx')).ForwardsButton);
 
 function NamespaceChoices() {
   const [typed, setTyped] = useState('');
@@ -132,6 +135,7 @@ export function TopBar({ onToggleNavigation }: { readonly onToggleNavigation: ()
         <kbd class="wide-only">{/Mac|iPhone/.test(navigator.userAgent) ? '⌘' : 'Ctrl'} K</kbd>
       </button>
       <div class="end">
+        {session.value?.login === 'none' && <ForwardsButton />}
         {mayCreate && (
           <button type="button" class="button" onClick={showCreate}>
             <Icon of={Plus} />

@@ -45,11 +45,11 @@ export function memberHealth({ state, leader, isLearner }: Member): Health {
   return { level: 'ok', word: leader ? 'Leader' : isLearner ? 'Learner' : 'Follower' };
 }
 
-/** Undefined if no member reports on backups. */
-export function backupHealth({ members, findings }: ClusterStatus, nowMs: number): Health | undefined {
+/** Undefined if no member reports on backups. `savedMs`: the time of a backup that may be newer than the status. */
+export function backupHealth({ members, findings }: ClusterStatus, nowMs: number, savedMs = 0): Health | undefined {
   const backups = members.flatMap(({ health }) => health?.backup ?? []);
   if (backups.length === 0) return undefined;
-  const lastMs = Math.max(...backups.map((backup) => backup.lastMs));
+  const lastMs = Math.max(savedMs, ...backups.map((backup) => backup.lastMs));
   const isLate = findings.some(({ topic, level }) => topic === 'backup' && (level === 'warning' || level === 'error'));
   if (lastMs > 0) return { level: isLate ? 'waiting' : 'ok', word: `Saved ${spanText(nowMs - lastMs)} ago` };
   return {

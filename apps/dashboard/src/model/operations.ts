@@ -35,7 +35,7 @@ export const nameForKubectl = (kind: Kind, { metadata }: Pick<ApiObject, 'metada
 export const pathOf = (kind: Kind, { metadata }: ApiObject, subresource?: string): string =>
   resourcePath(kind, metadata.namespace, metadata.name, subresource);
 
-const patch = (type: string, path: string, body: unknown): Write => ({
+export const patch = (type: string, path: string, body: unknown): Write => ({
   method: 'PATCH',
   path,
   contentType: `application/${type}-patch+json`,
@@ -153,9 +153,9 @@ export function revert(kind: Kind, current: ApiObject, former: ApiObject, atMs: 
   };
 }
 
-export const create = (kind: Kind, object: ApiObject, defaultNamespace: string): Write => ({
+export const create = (kind: Kind, object: ApiObject): Write => ({
   method: 'POST',
-  path: `${resourcePath(kind, object.metadata.namespace ?? defaultNamespace)}?fieldValidation=Strict`,
+  path: `${resourcePath(kind, object.metadata.namespace)}?fieldValidation=Strict`,
   body: object,
 });
 

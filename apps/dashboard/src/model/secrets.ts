@@ -1,5 +1,6 @@
 import type { ApiObject } from '@trireme/schema';
 import type { Secret } from '@trireme/schema/types/core/v1';
+import { countText } from './format.ts';
 
 export const isSecret = ({ apiVersion, kind }: ApiObject): boolean => apiVersion === 'v1' && kind === 'Secret';
 
@@ -37,3 +38,6 @@ export function decodeValue(base64: string): string {
     return base64;
   }
 }
+
+export const sizeText = (base64: string): string =>
+  countText(Math.floor((base64.replace(/=+$/, '').length * 3) / 4), 'byte');

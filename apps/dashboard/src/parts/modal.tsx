@@ -1,6 +1,7 @@
 import { X } from 'lucide';
 import type { ComponentChildren } from 'preact';
 import { useLayoutEffect, useRef } from 'preact/hooks';
+import { session } from '../state/cluster.ts';
 import { closeDialog } from '../state/overlays.ts';
 import { IconButton } from './icon.tsx';
 
@@ -18,7 +19,7 @@ export function Modal({ title, shape, children }: Props) {
     const opener = document.activeElement as HTMLElement | null;
     if (shape === 'palette') element?.setAttribute('closedby', 'any');
     element?.showModal();
-    element?.querySelector<HTMLElement>('input')?.focus();
+    element?.querySelector<HTMLElement>('input:not([hidden], [type=checkbox])')?.focus();
     return () => {
       element?.close();
       opener?.focus();
@@ -29,6 +30,7 @@ export function Modal({ title, shape, children }: Props) {
       {shape !== 'palette' && (
         <div class="modal-head">
           <h2>{title}</h2>
+          {session.value?.clusters && <span class="muted grow clip">on {session.value.cluster}</span>}
           <IconButton of={X} label="Close" onClick={closeDialog} />
         </div>
       )}

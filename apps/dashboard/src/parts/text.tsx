@@ -1,7 +1,7 @@
 import { Check, Copy } from 'lucide';
 import { useState } from 'preact/hooks';
 import { clockText, dateText, spanText, visibleText } from '../model/format.ts';
-import { shownMs } from '../state/cluster.ts';
+import { session, shownMs } from '../state/cluster.ts';
 import { IconButton } from './icon.tsx';
 
 /** A long name loses its middle, because names differ at their ends. */
@@ -41,7 +41,10 @@ export function Command({ text }: { readonly text: string }) {
     );
   return (
     <div class="command">
-      <code>{visibleText(text)}</code>
+      <code>
+        {visibleText(text)}
+        {session.value?.flags && <b>{`\nFor this cluster, add: ${session.value.flags}`}</b>}
+      </code>
       <IconButton of={copied === text ? Check : Copy} label="Copy the command" onClick={copy} />
     </div>
   );

@@ -13,6 +13,10 @@ export interface Session {
   readonly namespace: string;
   readonly login: 'none' | 'token' | 'openid';
   readonly isSignedIn: boolean;
+  /** Absent if there is only one. The shown cluster has no `href`. */
+  readonly clusters?: readonly { readonly name: string; readonly server: string; readonly href?: string }[];
+  /** After a switch: the flags with which a command reaches this cluster. */
+  readonly flags?: string;
 }
 
 export const session = signal<Session | undefined>(undefined);

@@ -15,6 +15,7 @@ import { Command } from '../parts/text.tsx';
 import { historyStatus, nowMs } from '../state/cluster.ts';
 import { atMs } from '../state/location.ts';
 import type { Loaded } from '../state/use-load.ts';
+import { BackupLists, useBackupFiles } from './backups.tsx';
 
 function Members({ members }: Pick<ClusterStatus, 'members'>) {
   return (
@@ -48,7 +49,7 @@ function Members({ members }: Pick<ClusterStatus, 'members'>) {
   );
 }
 
-function Backups({ status }: { readonly status: ClusterStatus }) {
+function Backups({ status, savedMs }: { readonly status: ClusterStatus; readonly savedMs: number | undefined }) {
   const backup = status.members.flatMap(({ health }) => health?.backup ?? []).sort((a, b) => b.lastMs - a.lastMs)[0];
   const history = historyStatus.value;
   const facts = [
@@ -68,7 +69,7 @@ function Backups({ status }: { readonly status: ClusterStatus }) {
             <Icon of={Archive} />
             Last backup
           </span>
-          <Status health={backupHealth(status, nowMs.value) ?? { level: 'idle', word: 'Not measured' }} />
+          <Status health={backupHealth(status, nowMs.value, savedMs) ?? { level: 'idle', word: 'Not measured' }} />
         </li>
         {facts.map(
           ([name, text]) =>
@@ -86,6 +87,7 @@ function Backups({ status }: { readonly status: ClusterStatus }) {
 
 /** Members, backups and certificates, as `trireme status` reports them. */
 export function ControlPlane({ status: { value: status, error } }: { readonly status: Loaded<ClusterStatus> }) {
+  const files = useBackupFiles();
   if (!status) return error ? <Failure error={error} /> : <Loading />;
   const certificates = certificatesOf(status);
   return (
@@ -102,6 +104,7 @@ export function ControlPlane({ status: { value: status, error } }: { readonly st
         ))}
       </div>
       <Members members={status.members} />
+      <BackupLists files={files} />
       <div class="columns">
         <Card title="Certificates">
           <ul class="lines">
@@ -122,7 +125,7 @@ export function ControlPlane({ status: { value: status, error } }: { readonly st
           </ul>
         </Card>
         <div class="stack">
-          <Backups status={status} />
+          <Backups status={status} savedMs={files.value?.[0]?.takenAtMs} />
           <Command text="trireme status" />
         </div>
       </div>

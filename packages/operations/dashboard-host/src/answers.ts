@@ -40,12 +40,14 @@ export function failureOf(error: unknown): HttpResponse {
 const maxBodyBytes = 32 * 1024;
 
 /** A text field of a small JSON body. Undefined if the body is something else. */
-export async function readField({ body }: HttpRequest, name: string): Promise<string | undefined> {
-  const value = objectIn(fromUtf8((await readBody(body, maxBodyBytes)) ?? emptyBytes))?.[name];
+export async function readField(request: HttpRequest, name: string): Promise<string | undefined> {
+  const value = (await readObject(request))?.[name];
   return typeof value === 'string' && value.trim() !== '' ? value.trim() : undefined;
 }
 
-function objectIn(source: string): JsonObject | undefined {
+/** Undefined unless the body is a small JSON object. */
+export async function readObject({ body }: HttpRequest): Promise<JsonObject | undefined> {
+  const source = fromUtf8((await readBody(body, maxBodyBytes)) ?? emptyBytes);
   try {
     const value: unknown = JSON.parse(source);
     return isJsonObject(value) ? value : undefined;

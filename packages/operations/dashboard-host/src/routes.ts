@@ -1,7 +1,9 @@
 import type { HttpHandler, HttpRequest, HttpResponse, HttpTransport, Time } from '@trireme/ports';
 import { failure, failureOf, json } from './answers.ts';
 import { proxyApi, streamApi } from './api-proxy.ts';
+import { readCertificate } from './certificates.ts';
 import { createTrials, explainObject } from './diagnoses.ts';
+import type { PortForwards } from './port-forwards.ts';
 import type { StaticFiles } from './static-files.ts';
 
 interface Session {
@@ -9,11 +11,17 @@ interface Session {
   /** The namespace to open first. */
   readonly namespace: string;
   readonly login: 'none' | 'token' | 'openid';
+  /** The clusters that the user can switch to. `href` is relative to the page, and absent for this one. */
+  readonly clusters?: readonly { readonly name: string; readonly server: string; readonly href: string | undefined }[];
+  /** After a switch: the flags with which a command reaches this cluster. */
+  readonly flags?: string | undefined;
 }
 
 export interface RouteDeps {
   readonly files: StaticFiles;
   readonly time: Time;
+  /** Absent in a pod, where anybody in the cluster could use a forwarded port. */
+  readonly forwards?: PortForwards;
   sessionOf(request: HttpRequest): Session;
   /** Reaches the API as the user of the request. Undefined if nobody has signed in. */
   transportOf(request: HttpRequest): HttpTransport | undefined;
@@ -34,6 +42,8 @@ export interface RouteDeps {
  * | `POST /what-if/drain` | the outcome of draining `{node}` |
  * | `POST /what-if/resilience` | what the loss of each node would do |
  * | `GET /status` | the state of members and nodes |
+ * | `GET /certificate/PATH` | subject, names and validity of the certificate in an object |
+ * | `/forwards` | lists, starts and stops forwarded ports |
  */
 export function createRoutes(deps: RouteDeps): HttpHandler {
   const { time } = deps;
@@ -55,6 +65,8 @@ export function createRoutes(deps: RouteDeps): HttpHandler {
     if (action === 'POST /what-if/drain') return await trials.drain({ transport, time }, request);
     if (action === 'POST /what-if/resilience') return await trials.resilience({ transport, time });
     if (action === 'GET /status') return json(await deps.status(transport));
+    if (action.startsWith('GET /certificate/')) return await readCertificate(transport, below.path);
+    if (deps.forwards && /^\/forwards(\/\d+)?$/.test(path)) return await deps.forwards.answer(request);
     return failure(404, `${action}: the dashboard has no such route`);
   };
   return (request) => route(request).catch(failureOf);

@@ -3,20 +3,25 @@ import { createHttpServer } from '@trireme/adapter-http';
 import { programRoot } from '@trireme/adapter-supervisor';
 import { createSystemTime } from '@trireme/adapter-system';
 import { StatusError } from '@trireme/api-machinery';
+import { messageOf } from '@trireme/base';
 import { requestJson } from '@trireme/client';
 import { membersPath } from '@trireme/membership';
 import { type HttpTransport, silentLogger } from '@trireme/ports';
 import { collectStatus } from '@trireme/status';
-import { accessOf, connect, type Target } from '@trireme/target';
+import { accessOf, connect, serverOf, type Target } from '@trireme/target';
+import { text } from './answers.ts';
 import { guardLoopback } from './loopback-guard.ts';
+import { createPortForwards } from './port-forwards.ts';
 import { createRoutes } from './routes.ts';
-import { readStaticFiles } from './static-files.ts';
+import { readStaticFiles, type StaticFiles } from './static-files.ts';
 
 export interface DashboardOptions {
   /** Default: a free one. */
   readonly port?: number | undefined;
   /** The built app. Default: `dist/dashboard` of the program. */
   readonly directory?: string | undefined;
+  /** The clusters that the user can switch to. Each is contacted only when it is opened. */
+  readonly others?: readonly Target[] | undefined;
 }
 
 export interface Dashboard {
@@ -30,16 +35,21 @@ export interface Dashboard {
 /** Serves the dashboard on 127.0.0.1, as the user of a kubeconfig. */
 export async function startDashboard(target: Target, options: DashboardOptions): Promise<Dashboard> {
   const files = readStaticFiles(options.directory ?? join(programRoot(), 'dist/dashboard'));
-  const transport = connect(target);
-  const { name: context, namespace = 'default' } = accessOf(target);
-  const routes = createRoutes({
-    files,
-    time: createSystemTime(),
-    sessionOf: () => ({ cluster: context, namespace, login: 'none' }),
-    transportOf: () => transport,
-    status: () => requireMembers(transport).then(() => collectStatus(target)),
+  const targets = [target, ...(options.others ?? [])];
+  const opened = new Map([[target, openCluster(target, targets, files)]]);
+  // There is no current cluster. The app's requests are relative to its page, so the address of a tab decides alone.
+  const guard = guardLoopback(async (request, peer) => {
+    const [prefix = '', at = 0] = /^\/clusters\/([1-9]\d*)(?=\/)/.exec(request.path) ?? [];
+    const wanted = targets[Number(at)];
+    if (!wanted) return text(404, 'The dashboard has no such cluster.');
+    try {
+      const cluster = opened.get(wanted) ?? openCluster(wanted, targets, files);
+      opened.set(wanted, cluster);
+      return cluster.routes({ ...request, path: request.path.slice(prefix.length) }, peer);
+    } catch (error) {
+      return text(502, `Cannot open the cluster ${wanted.name}: ${messageOf(error)}`);
+    }
   });
-  const guard = guardLoopback(routes);
   const address = { host: '127.0.0.1', port: options.port ?? 0 };
   const server = await createHttpServer({ handler: guard.handler, logger: silentLogger }, address);
   const origin = `http://${address.host}:${server.addresses[0]?.port}`;
@@ -48,9 +58,37 @@ export async function startDashboard(target: Target, options: DashboardOptions):
     singleUseUrl: () => `${origin}${guard.singleEntrance()}`,
     async close() {
       await server.close(0);
-      await transport.close?.();
+      for (const { forwards, transport } of opened.values()) {
+        forwards.close();
+        await transport.close?.();
+      }
     },
   };
+}
+
+const nameOf = ({ login, name }: Target): string => login?.name ?? name;
+
+/** Runs the cluster's credential plugin, if it has one. */
+function openCluster(target: Target, targets: readonly Target[], files: StaticFiles) {
+  const transport = connect(target);
+  const forwards = createPortForwards(transport);
+  const { name: context, namespace = 'default' } = accessOf(target);
+  const isFirst = target === targets[0];
+  const clusters = targets.map((each, at) => ({
+    name: nameOf(each),
+    server: serverOf(each),
+    href: each === target ? undefined : `${isFirst ? './' : '../../'}${at === 0 ? '' : `clusters/${at}/`}`,
+  }));
+  const flags = isFirst ? undefined : `--kubeconfig ${target.kubeconfig} --context ${context}`;
+  const routes = createRoutes({
+    files,
+    forwards,
+    time: createSystemTime(),
+    sessionOf: () => ({ cluster: context, namespace, login: 'none', ...(targets.length > 1 && { clusters, flags }) }),
+    transportOf: () => transport,
+    status: () => requireMembers(transport).then(() => collectStatus(target)),
+  });
+  return { routes, forwards, transport };
 }
 
 /** Throws a StatusError if the server is not Trireme, or if the user may not see its members. */

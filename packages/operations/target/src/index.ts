@@ -12,7 +12,7 @@ export { accessOf, askCluster, connect, serverOf, withTransport } from './connec
 export { diskWarning, freeDiskBytes } from './disk-space.ts';
 export { createMemberSurvey, type SurveyedMember } from './member-survey.ts';
 export { keeperStatus, processesOf, processStatus } from './process-status.ts';
-export { certificatesOf, contextTarget, likelyUrl, readSources, serverTarget } from './read-sources.ts';
+export { certificatesOf, contextTarget, likelyUrl, otherTargets, readSources, serverTarget } from './read-sources.ts';
 export {
   defaultClusterName,
   type Keeper,

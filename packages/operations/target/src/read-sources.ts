@@ -12,11 +12,16 @@ import { defaultClusterName, type KeptClusters, type Target } from './target.ts'
 
 const noParts = { members: [], nodes: [], knownMembers: [] };
 
+const homeFile = (): string => join(homedir(), '.kube', 'config');
+
+function filesOfKubectl(): readonly string[] {
+  const listed = (process.env.KUBECONFIG ?? '').split(delimiter).filter(Boolean);
+  return listed.length > 0 ? listed : [homeFile()];
+}
+
 /** Reads kubeconfigs and the directories of this machine. Runs no credential plugin, and connects to nothing. */
 export function readSources({ dataDir, kubeconfig, context }: TargetRequest, clusters: KeptClusters): Sources {
   const inFiles = (files: readonly string[], name = context): Found => attempt(() => contextTarget(files, name));
-  const home = [join(homedir(), '.kube', 'config')];
-  const listed = (process.env.KUBECONFIG ?? '').split(delimiter).filter(Boolean);
   const names = attempt(() => clusters.names());
   const kept = new Map((names instanceof Error ? [] : names).map((name) => [name, attempt(() => clusters.read(name))]));
   const found = dataDir === undefined ? attempt(() => serverTarget(dataDirectoryOf('server'))) : serverTarget(dataDir);
@@ -27,14 +32,31 @@ export function readSources({ dataDir, kubeconfig, context }: TargetRequest, clu
   const own = [...kept.values(), server].flatMap((each) => (each instanceof Error ? [] : [each]));
   return {
     flag: kubeconfig === undefined ? undefined : inFiles([kubeconfig]),
-    variable: process.env.KUBECONFIG ? inFiles(listed.length > 0 ? listed : home) : undefined,
-    home: inFiles(home),
+    variable: process.env.KUBECONFIG ? inFiles(filesOfKubectl()) : undefined,
+    home: inFiles([homeFile()]),
     kept,
     server,
     lacksServerData: server.members.length === 0 && Boolean(unlessFailed(() => readDataRecord('server'))?.id),
     node: nodeTarget(dataDir),
     ownContexts: new Map(own.map((each) => [each.kubeconfig, inFiles([each.kubeconfig], context ?? each.name)])),
   };
+}
+
+/**
+ * The readable clusters beside `chosen` that a user can switch to: those of this machine, and the contexts that kubectl knows.
+ * `--kubeconfig` limits them to that file, and a flag that names one cluster leaves none.
+ */
+export function otherTargets(request: TargetRequest, clusters: KeptClusters, chosen: Target): readonly Target[] {
+  const { name, dataDir, context, kubeconfig } = request;
+  if ((name ?? dataDir ?? context) !== undefined) return [];
+  const files = kubeconfig === undefined ? filesOfKubectl() : [kubeconfig];
+  const contexts = files.flatMap((file) => unlessFailed(() => openKubeconfig(file))?.config.contexts ?? []);
+  const found = [
+    ...(kubeconfig === undefined ? readSources(request, clusters).ownContexts.values() : []),
+    ...contexts.map((each) => attempt(() => contextTarget(files, String(each.name)))),
+  ].flatMap((each) => (each instanceof Error ? [] : [each]));
+  const keyOf = (target: Target): string => `${target.login?.name ?? target.name} ${target.urls[0]}`;
+  return [...Map.groupBy([chosen, ...found], keyOf).values()].flatMap((same) => same.slice(0, 1)).slice(1);
 }
 
 /** As in kubectl, the first file with a current context chooses it, and the first file that defines a context wins. */

@@ -14,7 +14,11 @@ export async function runServe(settingsFile: string): Promise<void> {
 
 /** Serves until the process is ended. Only the address goes to standard output, for scripts. */
 export async function runDashboard(options: DashboardOptions): Promise<void> {
-  const dashboard = await startDashboard(options.target(), options);
+  const target = options.target();
+  const others = options.otherTargets(target);
+  const dashboard = await startDashboard(target, { port: options.port, others });
+  if (others.length > 0)
+    console.error('The dashboard can switch to your other clusters. --context or --name limits it to one.');
   console.error('The dashboard acts with your credentials, so keep this address to yourself. Ctrl-C ends it.');
   console.log(dashboard.url);
   if (options.open) openBrowser(dashboard.singleUseUrl());

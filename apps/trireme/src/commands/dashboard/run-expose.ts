@@ -9,12 +9,13 @@ import { readBody } from '@trireme/ports';
 import type { ApiObject, ResourceRef } from '@trireme/schema';
 import { deployments, ingresses, namespaces, secrets, services } from '@trireme/schema/resources';
 import { formatYaml } from '@trireme/schema/yaml';
-import { accessOf, connect } from '@trireme/target';
+import { accessOf, connect, type Target } from '@trireme/target';
 import type { ClusterOptions } from '../options/index.ts';
 
 export interface DashboardOptions extends ClusterOptions {
   readonly open: boolean;
   readonly port?: number;
+  otherTargets(chosen: Target): readonly Target[];
 }
 
 export interface ExposeOptions extends ClusterOptions {

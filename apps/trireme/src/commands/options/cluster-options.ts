@@ -16,17 +16,20 @@ export interface ClusterOptions extends Pick<TargetRequest, 'dataDir' | 'kubecon
   target(more?: Omit<TargetRequest, keyof Declaration>): Target;
 }
 
-/** Gives the options of a command their `target`. */
+/** Gives the options of a command their `target` and `otherTargets`. */
 export function withTarget(command: Command, declare: (options: OptionValues) => Declaration): Command {
   return command.hook('preAction', async (_, acting) => {
     if (acting !== command) return;
-    const { findTarget } = await import('./find-target.ts');
+    const { findOtherTargets, findTarget } = await import('./find-target.ts');
     const options = withParentOptions<OptionValues>(command);
     const isNamed = [command, command.parent].some((each) => each?.getOptionValueSource('name') === 'cli');
     const { dataDir, kubeconfig, context } = options;
     const flags = { name: isNamed ? options.name : undefined, dataDir, kubeconfig, context };
     const target: ClusterOptions['target'] = (more) => findTarget({ ...declare(options), ...flags, ...more });
     command.setOptionValue('target', target);
+    command.setOptionValue('otherTargets', (chosen: Target) =>
+      findOtherTargets({ ...declare(options), ...flags }, chosen),
+    );
   });
 }
 
