@@ -1,6 +1,7 @@
 import { render } from 'preact';
 import { asRequestError, readHost, signedOutEvent } from './api/request.ts';
 import { Frame } from './frame/frame.tsx';
+import { Clusters } from './frame/navigation.tsx';
 import { Failure } from './parts/empty.tsx';
 import { discover, keepTime, kinds, readHistoryStatus, type Session, session } from './state/cluster.ts';
 import { go, namespace } from './state/location.ts';
@@ -30,6 +31,12 @@ function startUntilItWorks(): void {
     render(
       <main class="login">
         <Failure error={asRequestError(error)} />
+        {session.value?.clusters && (
+          <div class="brand">
+            {session.value.cluster}
+            <Clusters />
+          </div>
+        )}
       </main>,
       document.body,
     );

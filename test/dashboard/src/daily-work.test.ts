@@ -154,15 +154,13 @@ describe.skipIf(!hasPrograms('the dashboard in a browser', 'chromium'))('daily w
 
   it('creates from files and Lists, and changes what exists only if asked', async () => {
     const choose = (...files: readonly object[]) =>
-      page
-        .locator('input[type=file]')
-        .setInputFiles(
-          files.map((file, at) => ({
-            name: `${at}.json`,
-            mimeType: 'application/json',
-            buffer: Buffer.from(JSON.stringify(file)),
-          })),
-        );
+      page.locator('input[type=file]').setInputFiles(
+        files.map((file, at) => ({
+          name: `${at}.json`,
+          mimeType: 'application/json',
+          buffer: Buffer.from(JSON.stringify(file)),
+        })),
+      );
     const exported = await api().resource(configmaps).get(named);
     const changed = { ...exported, data: { size: 'large' } };
     const versions = [{ name: 'v1', served: true, storage: true, schema: { openAPIV3Schema: { type: 'object' } } }];

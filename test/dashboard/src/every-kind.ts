@@ -8,7 +8,7 @@ import { createAs, type Demo } from './demo.ts';
 import { core, password } from './demo-objects.ts';
 import { serveCluster } from './served-cluster.ts';
 
-const images: CreateClusterOptions['images'] = {
+const images: NonNullable<CreateClusterOptions['images']> = {
   // It has no shell.
   'web:1': {
     serve: (port, _, { podName }) =>

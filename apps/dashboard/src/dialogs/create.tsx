@@ -92,14 +92,19 @@ export function Create() {
   const change = (next: Partial<typeof input>): void => setInput((last) => ({ ...last, failure: '', ...next }));
   const fail = (error: unknown): void => change({ failure: asRequestError(error).message });
   const defaultNamespace = namespace.value || session.value?.namespace || 'default';
-  const { value, error } = useLoad(
+  const { value } = useLoad(
     defaultNamespace,
-    async () => {
+    async (): Promise<{ input: object; plan?: readonly Planned[]; problem?: string }> => {
       await pause(300);
-      return { input, plan: await planSteps(stepsOf(input.text, kinds.value, defaultNamespace), input.updates) };
+      try {
+        return { input, plan: await planSteps(stepsOf(input.text, kinds.value, defaultNamespace), input.updates) };
+      } catch (error) {
+        return { input, problem: asRequestError(error).message };
+      }
     },
     input,
   );
+  const tried = value?.input === input ? value : undefined;
   const plan = value?.plan ?? [];
   const steps = plan.filter(({ action }) => action !== 'keep');
   const append = (texts: readonly string[]): void => {
@@ -117,9 +122,9 @@ export function Create() {
       verb={input.updates ? 'Apply' : 'Create'}
       command={kubectl(defaultNamespace, input.updates ? 'apply' : 'create', '-f', 'FILE')}
       trial={{
-        isPassed: value?.input === input && steps.length > 0,
-        problem: input.failure || error?.message,
-        ...(value?.input === input && steps.length === 0 && { text: 'All of them exist' }),
+        isPassed: tried !== undefined && steps.length > 0,
+        problem: input.failure || tried?.problem,
+        ...(tried?.plan && steps.length === 0 && { text: 'All of them exist' }),
       }}
       run={run}
     >

@@ -6,6 +6,7 @@ import { cellText } from '../model/columns.ts';
 import { describe } from '../model/details/describe.ts';
 import { fields, type Lookup, link, type Value } from '../model/details/value.ts';
 import { spanText, visibleText } from '../model/format.ts';
+import { isTrouble } from '../model/health.ts';
 import type { Row } from '../model/rows.ts';
 import { decodeValue, isSecret, mask, sizeText } from '../model/secrets.ts';
 import { Icon } from '../parts/icon.tsx';
@@ -21,7 +22,7 @@ interface Props {
 }
 
 const shownElsewhere = ['Name', 'Age', 'Created At', 'Containers', 'Images'];
-const firstEvents = 5;
+const firstEvents = 3;
 
 /** The columns of `kubectl get -o wide`, so every kind has its main facts. */
 export function Facts({ row, definitions }: { readonly row: Row; readonly definitions: ListState['definitions'] }) {
@@ -42,17 +43,16 @@ function Part({ title, content }: { readonly title: string; readonly content: Va
   );
 }
 
-/** All that `kubectl describe` shows. Events come before the fields that people seldom read. */
+/** All that `kubectl describe` shows. */
 export function Details({ object }: Props) {
-  const { main, others } = useMemo(() => describe(object), [object]);
-  const parts = (sections: typeof main) =>
-    Object.entries(sections).map(([title, content]) => <Part key={title} title={title} content={content} />);
+  const sections = useMemo(() => Object.entries(describe(object)), [object]);
   return (
     <LinkNamespace.Provider value={object.metadata.namespace}>
-      <Data object={object} />
-      {parts(main)}
       <Events object={object} />
-      {parts(others)}
+      <Data object={object} />
+      {sections.map(([title, content]) => (
+        <Part key={title} title={title} content={content} />
+      ))}
     </LinkNamespace.Provider>
   );
 }
@@ -82,6 +82,7 @@ function Data({ object }: Props) {
   );
 }
 
+/** At first only a few, and warnings before others. */
 function Events({ object: { metadata, kind } }: Props) {
   const { rows } = useLists(kind === 'Event' ? [] : ['events'], {
     namespace: metadata.namespace,
@@ -98,7 +99,9 @@ function Events({ object: { metadata, kind } }: Props) {
     <Section title="Events" aside={more}>
       <ul class="notes">
         {rows
-          .toSorted((a, b) => b.timeMs - a.timeMs)
+          .toSorted(
+            (a, b) => (showsAll ? 0 : Number(isTrouble(b.health)) - Number(isTrouble(a.health))) || b.timeMs - a.timeMs,
+          )
           .slice(0, showsAll ? undefined : firstEvents)
           .map(({ id, object, health, timeMs }) => {
             const { message = '', series, reason, source, involvedObject, ...event } = object as Event;

@@ -11,7 +11,7 @@ import { can } from '../state/rights.ts';
 import type { Overview } from '../state/use-overview.ts';
 import { maySeeControlPlane } from '../state/use-status.ts';
 
-const Clusters = lazy(async () => (await import('./clusters.tsx')).Clusters);
+export const Clusters = lazy(async () => (await import('./clusters.tsx')).Clusters);
 
 interface EntryProps {
   readonly view: string;

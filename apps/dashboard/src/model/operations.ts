@@ -3,6 +3,7 @@ import type { ApiObject } from '@trireme/schema';
 import type { ControllerRevision, Deployment, ReplicaSet } from '@trireme/schema/types/apps/v1';
 import type { PodSpec } from '@trireme/schema/types/core/v1';
 import { formatExact } from './exact-json.ts';
+import { quoted } from './format.ts';
 import type { Kind } from './kinds.ts';
 
 /** One request that changes the cluster. */
@@ -19,8 +20,6 @@ export interface Operation {
   readonly command: string;
   readonly undo?: Write | undefined;
 }
-
-const quoted = (word: string): string => (/^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`);
 
 /** A command line that a shell reads as these words. */
 export const commandLine = (program: string, namespace: string | undefined, ...words: readonly string[]): string =>

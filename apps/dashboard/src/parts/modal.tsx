@@ -29,8 +29,9 @@ export function Modal({ title, shape, children }: Props) {
     <dialog ref={ref} class={`modal ${shape ?? ''}`} aria-label={title} onCancel={closeDialog}>
       {shape !== 'palette' && (
         <div class="modal-head">
-          <h2>{title}</h2>
-          {session.value?.clusters && <span class="muted grow clip">on {session.value.cluster}</span>}
+          <h2>
+            {title} {session.value?.clusters && <span class="faint">on {session.value.cluster}</span>}
+          </h2>
           <IconButton of={X} label="Close" onClick={closeDialog} />
         </div>
       )}

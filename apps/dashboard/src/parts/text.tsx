@@ -1,6 +1,6 @@
 import { Check, Copy } from 'lucide';
 import { useState } from 'preact/hooks';
-import { clockText, dateText, spanText, visibleText } from '../model/format.ts';
+import { clockText, dateText, quoted, spanText, visibleText } from '../model/format.ts';
 import { session, shownMs } from '../state/cluster.ts';
 import { IconButton } from './icon.tsx';
 
@@ -32,7 +32,10 @@ export const Unknown = () => (
   </span>
 );
 
-export function Command({ text }: { readonly text: string }) {
+/** After a switch, a command without flags would reach another cluster than the page shows. */
+export function Command({ text: plain }: { readonly text: string }) {
+  const flags = session.value?.flags?.map(quoted).join(' ');
+  const text = flags ? plain.replace(/^kubectl /gm, () => `kubectl ${flags} `) : plain;
   const [copied, setCopied] = useState<string>();
   const copy = (): void =>
     void navigator.clipboard?.writeText(text).then(
@@ -43,7 +46,7 @@ export function Command({ text }: { readonly text: string }) {
     <div class="command">
       <code>
         {visibleText(text)}
-        {session.value?.flags && <b>{`\nFor this cluster, add: ${session.value.flags}`}</b>}
+        {flags && !text.startsWith('kubectl ') && <b>{`\nName this cluster: ${flags}`}</b>}
       </code>
       <IconButton of={copied === text ? Check : Copy} label="Copy the command" onClick={copy} />
     </div>

@@ -136,7 +136,7 @@ export function Drawn({ value }: { readonly value: Value }): ComponentChildren {
   if (value.type === 'share')
     return (
       <span class={`portion ${value.percent >= 90 ? 'waiting' : ''}`} style={{ '--percent': `${value.percent}%` }}>
-        {value.text} <span class="faint">{value.percent}%</span>
+        {value.text} <span class="faint">({value.percent}%)</span>
       </span>
     );
   return (

@@ -16,7 +16,7 @@ export interface Session {
   /** Absent if there is only one. The shown cluster has no `href`. */
   readonly clusters?: readonly { readonly name: string; readonly server: string; readonly href?: string }[];
   /** After a switch: the flags with which a command reaches this cluster. */
-  readonly flags?: string;
+  readonly flags?: readonly string[];
 }
 
 export const session = signal<Session | undefined>(undefined);

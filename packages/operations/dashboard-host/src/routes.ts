@@ -14,7 +14,7 @@ interface Session {
   /** The clusters that the user can switch to. `href` is relative to the page, and absent for this one. */
   readonly clusters?: readonly { readonly name: string; readonly server: string; readonly href: string | undefined }[];
   /** After a switch: the flags with which a command reaches this cluster. */
-  readonly flags?: string | undefined;
+  readonly flags?: readonly string[] | undefined;
 }
 
 export interface RouteDeps {

@@ -79,7 +79,7 @@ function openCluster(target: Target, targets: readonly Target[], files: StaticFi
     server: serverOf(each),
     href: each === target ? undefined : `${isFirst ? './' : '../../'}${at === 0 ? '' : `clusters/${at}/`}`,
   }));
-  const flags = isFirst ? undefined : `--kubeconfig ${target.kubeconfig} --context ${context}`;
+  const flags = isFirst ? undefined : ['--kubeconfig', target.kubeconfig, '--context', context];
   const routes = createRoutes({
     files,
     forwards,

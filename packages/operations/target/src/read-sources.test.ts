@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { afterAll, expect, it, vi } from 'vitest';
 import { chooseTarget } from './choose-target.ts';
-import { certificatesOf, contextTarget, readSources } from './read-sources.ts';
+import { certificatesOf, contextTarget, otherTargets, readSources } from './read-sources.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'read-sources-'));
 afterAll(() => rmSync(directory, { recursive: true }));
@@ -45,4 +45,17 @@ it('fails for a home that it cannot read only the commands that would take its c
   };
   expect(choose('user')).toBe('shop');
   expect(() => choose('administrator')).toThrow('permission denied');
+});
+
+it.each([
+  [{}, ['lab']],
+  [{ kubeconfig: files[2] }, []],
+  [{ context: 'shop' }, []],
+  [{ name: 'shop' }, []],
+])('offers other clusters only within the flags %j', (flags, names) => {
+  vi.stubEnv('KUBECONFIG', [...files, files[1]].join(delimiter));
+  const none = { names: () => [], read: () => expect.unreachable() };
+  const others = otherTargets({ as: 'user', effect: 'reads', ...flags }, none, contextTarget(files));
+  // This machine may have a server of its own.
+  expect(others.filter(({ kubeconfig }) => files.includes(kubeconfig)).map(({ name }) => name)).toEqual(names);
 });

@@ -28,14 +28,19 @@ it.each<[unknown, string]>([
   [{ list: [`${'x'.repeat(3000)}end`] }, 'xend'],
 ])('shows any status of a custom resource: %#', (status, part) => {
   expect(
-    unfolded(describe({ apiVersion: 'example.com/v1', kind: 'Pod', metadata: {}, status } as ApiObject)),
+    unfolded(describe({ apiVersion: 'example.com/v1', kind: 'Pod', metadata: { name: 'a' }, status } as ApiObject)),
   ).toContain(part);
   expect(unfolded(general(status))).toContain(part);
 });
 
 it('has no value of a Secret', () => {
   const annotations = { 'kubectl.kubernetes.io/last-applied-configuration': 'hidden' };
-  const secret = { apiVersion: 'v1', kind: 'Secret', metadata: { annotations }, data: { 'tls.crt': 'hidden' } };
+  const secret = {
+    apiVersion: 'v1',
+    kind: 'Secret',
+    metadata: { name: 'a', annotations },
+    data: { 'tls.crt': 'hidden' },
+  };
   expect(unfolded(describe(secret))).not.toContain('hidden');
 });
 

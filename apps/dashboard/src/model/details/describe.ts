@@ -80,20 +80,19 @@ function metadataOf({ apiVersion, metadata }: ApiObject): Value {
 }
 
 /** All of an object, by the titles of its sections. A field that no section of its kind takes is drawn as it is. */
-export function describe(object: ApiObject): Readonly<Record<'main' | 'others', Description['sections']>> {
+export function describe(object: ApiObject): Description['sections'] {
   const { sections, rest = object } = getOwn(byType, `${object.apiVersion} ${object.kind}`)?.(object as never) ?? {};
   const { apiVersion, kind, metadata, spec, status, ...others } = rest as Record<string, unknown>;
   const known = new Set<unknown>(conditionsOf(object));
   const reported = status as { readonly conditions: readonly unknown[] };
   return {
-    main: { ...sections, Conditions: conditionTable(object) },
-    others: {
-      Fields: general(others),
-      Spec: general(spec),
-      Status: general(
-        known.size > 0 ? { ...reported, conditions: reported.conditions.filter((each) => !known.has(each)) } : status,
-      ),
-      Metadata: metadataOf(object),
-    },
+    ...sections,
+    Conditions: conditionTable(object),
+    Fields: general(others),
+    Spec: general(spec),
+    Status: general(
+      known.size > 0 ? { ...reported, conditions: reported.conditions.filter((each) => !known.has(each)) } : status,
+    ),
+    Metadata: metadataOf(object),
   };
 }

@@ -12,7 +12,19 @@ import type {
 } from '@trireme/schema/types/core/v1';
 import type { ResourceSlice } from '@trireme/schema/types/resource/v1';
 import { healthOf } from '../health.ts';
-import { type Description, fold, general, lines, link, linkTo, lookup, state, table, type Value } from './value.ts';
+import {
+  type Description,
+  fold,
+  general,
+  lines,
+  link,
+  linkTo,
+  lookup,
+  state,
+  table,
+  type Value,
+  words,
+} from './value.ts';
 
 export const podTable = (pods: readonly Pod[]): Value =>
   table(
@@ -41,7 +53,7 @@ function allocationOf(all: readonly Pod[], allocatable: Resources): Value {
     Allocatable: shareOf(name, allocatable, new Map()),
   }));
   const byPod = pods.map(({ pod, requests, limits }) => ({
-    Pod: lines([linkTo(pod), pod.metadata.namespace]),
+    Pod: words([linkTo(pod), `in ${pod.metadata.namespace}`]),
     'CPU request': shareOf('cpu', requests, allocatable),
     'CPU limit': shareOf('cpu', limits, allocatable),
     'Memory request': shareOf('memory', requests, allocatable),

@@ -17,6 +17,7 @@ import {
   boxes,
   chips,
   type Description,
+  type Field,
   fields,
   fold,
   general,
@@ -96,6 +97,8 @@ function containerOf(container: Container, status: ContainerStatus | undefined, 
           .join(' '),
       ),
     ),
+    Requests: general(resources?.requests, 'requests'),
+    Limits: general(resources?.limits, 'limits'),
     Startup: probeOf(startupProbe),
     Readiness: probeOf(readinessProbe),
     Liveness: probeOf(livenessProbe),
@@ -112,20 +115,18 @@ function containerOf(container: Container, status: ContainerStatus | undefined, 
   return lines([
     // An ephemeral container never becomes ready.
     heading([name, image, state(status && containerHealth({ ...status, ready: status.ready || isEphemeral }))]),
-    fields(named, { ...resources, ...rest }),
+    fields(named, { claims: resources?.claims, ...rest }),
     fold('More', general({ imagePullPolicy, terminationMessagePath, terminationMessagePolicy, ...reported })),
   ]);
 }
 
-function volumeOf({ name, ...sources }: Volume): Record<string, Value> {
-  const [type, source] = Object.entries(sources)[0] ?? [];
-  const { configMap, secret, persistentVolumeClaim: claim } = sources;
-  const target =
-    link('ConfigMap', configMap?.name) ??
-    link('Secret', secret?.secretName) ??
-    link('PersistentVolumeClaim', claim?.claimName);
-  const isRare = target || sources.projected;
-  return { Name: name, Type: type, Source: isRare ? lines([target, fold('More', general(source))]) : general(source) };
+function volumeOf({ name, ...sources }: Volume): Field {
+  const { configMap, secret, persistentVolumeClaim } = sources;
+  const [type = '', source = {}] = Object.entries(sources)[0] ?? [];
+  if (Object.values(source).some((each) => typeof each === 'object')) return [name, fold(type, general(source))];
+  const { name: mapName, secretName, claimName, ...rest } = { ...configMap, ...secret, ...persistentVolumeClaim };
+  const target = link('ConfigMap', mapName) ?? link('Secret', secretName) ?? link('PersistentVolumeClaim', claimName);
+  return [name, words([type, target, options(target ? rest : source)])];
 }
 
 function describeSpec(spec: PodSpec | undefined, statuses: readonly ContainerStatus[] = []): Description {
@@ -134,10 +135,10 @@ function describeSpec(spec: PodSpec | undefined, statuses: readonly ContainerSta
   const all = (list: readonly Container[] = [], isEphemeral = false): Value =>
     boxes(list.map((container) => containerOf(container, statusOf(container), isEphemeral)));
   const sections = {
-    'Init containers': all(initContainers),
     Containers: all(containers),
+    'Init containers': all(initContainers),
     'Debug containers': all(ephemeralContainers as readonly Container[] | undefined, true),
-    Volumes: table(volumes?.map(volumeOf)),
+    Volumes: fields(Object.fromEntries(volumes?.map(volumeOf) ?? [])),
   };
   return { sections, rest };
 }
