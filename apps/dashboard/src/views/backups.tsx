@@ -32,9 +32,13 @@ async function readFiles(signal: AbortSignal): Promise<readonly Backup[]> {
 
 /** The newest copy of each member and claim. */
 async function readCopies(signal: AbortSignal): Promise<readonly Backup[]> {
-  type Snapshot = { takenAtMs: number; tags: { member?: string; claim?: string } };
+  type Snapshot = { takenAtMs: number; tags: { member?: string; claim?: string; taken?: string } };
   const { snapshots } = await read<{ snapshots: Snapshot[] }>(`${backupPath}/copies`, { signal });
-  const own = snapshots.filter(({ tags }) => tags.member ?? tags.claim).sort(newestFirst);
+  // A member's backup can be much older than its upload.
+  const own = snapshots
+    .filter(({ tags }) => tags.member ?? tags.claim)
+    .map(({ tags, takenAtMs }) => ({ tags, takenAtMs: Number(tags.taken) || takenAtMs }))
+    .sort(newestFirst);
   const series = Map.groupBy(own, ({ tags }) => (tags.claim ? `Claim ${tags.claim}` : `Member ${tags.member}`));
   return [...series].map(([name, all]) => ({
     name,

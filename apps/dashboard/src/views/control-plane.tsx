@@ -20,7 +20,7 @@ import { BackupLists, useBackupFiles } from './backups.tsx';
 function Members({ members }: Pick<ClusterStatus, 'members'>) {
   return (
     <Card title="Members">
-      <ul class="lines">
+      <ul class="lines members">
         {members.map((member) => {
           const { name, address, version, dataBytes, health, problem } = member;
           const facts = [
@@ -117,7 +117,7 @@ export function ControlPlane({ status: { value: status, error } }: { readonly st
                   <span class="faint">{each.holder}</span>
                 </span>
                 <span class="muted roomy-only">{dateText(each.atMs)}</span>
-                <span class="slot">
+                <span class="slot expiry">
                   <Status health={expiryHealth(each, nowMs.value)} />
                 </span>
               </li>

@@ -70,7 +70,8 @@ const nameOf = ({ login, name }: Target): string => login?.name ?? name;
 
 /** Runs the cluster's credential plugin, if it has one. */
 function openCluster(target: Target, targets: readonly Target[], files: StaticFiles) {
-  const transport = connect(target);
+  // Spare members may be those of a restored copy, and the dashboard also writes.
+  const transport = connect({ ...target, spareUrls: [] });
   const forwards = createPortForwards(transport);
   const { name: context, namespace = 'default' } = accessOf(target);
   const isFirst = target === targets[0];
