@@ -2,7 +2,8 @@ import axe from 'axe-core';
 import type { Locator, Page } from 'playwright-core';
 import { expect } from 'vitest';
 
-export const textOf = (locator: Locator) => expect.poll(async () => (await locator.allTextContents()).join('\n'));
+export const textOf = (locator: Locator): ReturnType<typeof expect.poll<string>> =>
+  expect.poll(async () => (await locator.allTextContents()).join('\n'));
 export const press = (scope: Page | Locator, name: string) => scope.getByRole('button', { name, exact: true }).click();
 export const confirm = async (page: Page, verb: string): Promise<void> => {
   await press(page.getByRole('dialog'), verb);

@@ -1,4 +1,4 @@
-import { read, writeHost } from '../api/request.ts';
+import { read, readHost, writeHost } from '../api/request.ts';
 import { Confirm } from '../dialogs/confirm.tsx';
 import { bytesText, countText, momentText, spanText } from '../model/format.ts';
 import { kubectl } from '../model/operations.ts';
@@ -18,20 +18,29 @@ interface Backup {
   readonly note: string;
 }
 
+interface Listing {
+  readonly backups: readonly Backup[];
+  /** Why some may be missing. */
+  readonly gap?: string | undefined;
+}
+
 const newestFirst = (a: { takenAtMs: number }, b: { takenAtMs: number }): number => b.takenAtMs - a.takenAtMs;
 
-async function readFiles(signal: AbortSignal): Promise<readonly Backup[]> {
+async function readFiles(signal: AbortSignal): Promise<Listing> {
   type File = { path: string; takenAtMs: number; sizeBytes: number };
-  const { files } = await read<{ files: File[] }>(`${backupPath}/files`, { signal });
-  return files.sort(newestFirst).map(({ path, takenAtMs, sizeBytes }) => ({
-    name: path.replace(/.*\//, ''),
+  const { files, unknown } = await readHost<{ files: File[]; unknown: string[] }>('./backups', { signal });
+  // Members can share a directory.
+  const byName = new Map(files.sort(newestFirst).map((file) => [file.path.replace(/.*\//, ''), file]));
+  const backups = [...byName].map(([name, { takenAtMs, sizeBytes }]) => ({
+    name,
     takenAtMs,
     note: bytesText(sizeBytes),
   }));
+  return { backups, gap: unknown.length > 0 ? `no answer from ${unknown.join(', ')}` : undefined };
 }
 
 /** The newest copy of each member and claim. */
-async function readCopies(signal: AbortSignal): Promise<readonly Backup[]> {
+async function readCopies(signal: AbortSignal): Promise<Listing> {
   type Snapshot = { takenAtMs: number; tags: { member?: string; claim?: string; taken?: string } };
   const { snapshots } = await read<{ snapshots: Snapshot[] }>(`${backupPath}/copies`, { signal });
   // A member's backup can be much older than its upload.
@@ -40,22 +49,24 @@ async function readCopies(signal: AbortSignal): Promise<readonly Backup[]> {
     .map(({ tags, takenAtMs }) => ({ tags, takenAtMs: Number(tags.taken) || takenAtMs }))
     .sort(newestFirst);
   const series = Map.groupBy(own, ({ tags }) => (tags.claim ? `Claim ${tags.claim}` : `Member ${tags.member}`));
-  return [...series].map(([name, all]) => ({
+  const backups = [...series].map(([name, all]) => ({
     name,
     takenAtMs: all[0]?.takenAtMs ?? 0,
     note: countText(all.length, 'copy', 'copies'),
   }));
+  return { backups };
 }
 
-/** The backups of the member that answers, the newest first. */
-export const useBackupFiles = (): Loaded<readonly Backup[]> => useLoad('files', readFiles, refreshes.value);
+/** The backups of all members, the newest first. */
+export const useBackupFiles = (): Loaded<Listing> => useLoad('files', readFiles, refreshes.value);
 
-function BackupList({ value, error, none }: Loaded<readonly Backup[]> & { readonly none: string }) {
+function BackupList({ value, error }: Loaded<Listing>) {
   if (!value && !error) return <Loading />;
+  const { backups = [], gap = error?.message } = value ?? {};
   return (
     <ul class="lines">
-      {!value?.length && <li class="muted">{error ? `Unknown: ${error.message}` : none}</li>}
-      {value?.map(({ name, takenAtMs, note }) => (
+      {(gap || backups.length === 0) && <li class="muted">{gap ? `Unknown: ${gap}` : 'None'}</li>}
+      {backups.map(({ name, takenAtMs, note }) => (
         <li key={name}>
           <span class="grow">
             <Name text={name} />
@@ -84,14 +95,14 @@ function Save() {
       run={run}
     >
       <p class="muted">
-        The member that answers saves the cluster's objects and keys, without the data of volumes. As with a scheduled
-        backup, the repository gets a copy, and the oldest file beyond --backup-keep is deleted.
+        One member saves the cluster's objects and keys, without the data of volumes. As with a scheduled backup, the
+        repository gets a copy, and the oldest file beyond --backup-keep is deleted.
       </p>
     </Confirm>
   );
 }
 
-export function BackupLists({ files }: { readonly files: Loaded<readonly Backup[]> }) {
+export function BackupLists({ files }: { readonly files: Loaded<Listing> }) {
   // Each read opens the repository.
   const copies = useLoad('copies', readCopies, Math.floor(refreshes.value / 6));
   const save = atMs.value === undefined && (
@@ -101,11 +112,11 @@ export function BackupLists({ files }: { readonly files: Loaded<readonly Backup[
   );
   return (
     <div class="columns">
-      <Card title="Backups on this member" aside={save}>
-        <BackupList {...files} none="None yet" />
+      <Card title="Backups on the members" aside={save}>
+        <BackupList {...files} />
       </Card>
       <Card title="Newest copies in the repository">
-        <BackupList {...copies} none="None" />
+        <BackupList {...copies} />
       </Card>
     </div>
   );

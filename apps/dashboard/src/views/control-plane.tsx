@@ -125,7 +125,7 @@ export function ControlPlane({ status: { value: status, error } }: { readonly st
           </ul>
         </Card>
         <div class="stack">
-          <Backups status={status} savedMs={files.value?.[0]?.takenAtMs} />
+          <Backups status={status} savedMs={files.value?.backups[0]?.takenAtMs} />
           <Command text="trireme status" />
         </div>
       </div>

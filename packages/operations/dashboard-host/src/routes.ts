@@ -22,6 +22,8 @@ export interface RouteDeps {
   readonly time: Time;
   /** Absent in a pod, where anybody in the cluster could use a forwarded port. */
   readonly forwards?: PortForwards;
+  /** Absent in a pod, which may not reach the members. */
+  backups?(): Promise<object>;
   sessionOf(request: HttpRequest): Session;
   /** Reaches the API as the user of the request. Undefined if nobody has signed in. */
   transportOf(request: HttpRequest): HttpTransport | undefined;
@@ -43,6 +45,7 @@ export interface RouteDeps {
  * | `POST /what-if/resilience` | what the loss of each node would do |
  * | `GET /status` | the state of members and nodes |
  * | `GET /certificate/PATH` | subject, names and validity of the certificate in an object |
+ * | `GET /backups` | the files of all members |
  * | `/forwards` | lists, starts and stops forwarded ports |
  */
 export function createRoutes(deps: RouteDeps): HttpHandler {
@@ -66,6 +69,7 @@ export function createRoutes(deps: RouteDeps): HttpHandler {
     if (action === 'POST /what-if/resilience') return await trials.resilience({ transport, time });
     if (action === 'GET /status') return json(await deps.status(transport));
     if (action.startsWith('GET /certificate/')) return await readCertificate(transport, below.path);
+    if (deps.backups && action === 'GET /backups') return json(await deps.backups());
     if (deps.forwards && /^\/forwards(\/\d+)?$/.test(path)) return await deps.forwards.answer(request);
     return failure(404, `${action}: the dashboard has no such route`);
   };

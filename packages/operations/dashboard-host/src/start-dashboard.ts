@@ -10,6 +10,7 @@ import { type HttpTransport, silentLogger } from '@trireme/ports';
 import { collectStatus } from '@trireme/status';
 import { accessOf, connect, serverOf, type Target } from '@trireme/target';
 import { text } from './answers.ts';
+import { listBackupFiles } from './backup-files.ts';
 import { guardLoopback } from './loopback-guard.ts';
 import { createPortForwards } from './port-forwards.ts';
 import { createRoutes } from './routes.ts';
@@ -84,6 +85,7 @@ function openCluster(target: Target, targets: readonly Target[], files: StaticFi
   const routes = createRoutes({
     files,
     forwards,
+    backups: () => listBackupFiles(target),
     time: createSystemTime(),
     sessionOf: () => ({ cluster: context, namespace, login: 'none', ...(targets.length > 1 && { clusters, flags }) }),
     transportOf: () => transport,
