@@ -16,6 +16,7 @@
 export { applyConfiguration, builtInManager, isBuiltInDefinition } from './apply/apply-configuration.ts';
 export { checkConfiguration, configurationName, gvkText } from './apply/check-configuration.ts';
 export { mergeConfiguration } from './apply/merge-configuration.ts';
+export { isRepairManager, managersAfterRepair } from './apply/return-fields.ts';
 export { managersFromScale, managersOfScale } from './apply/scale-managers.ts';
 export { createShapes, type Shape, untypedShape } from './apply/shape.ts';
 export { trackUpdate } from './apply/track-update.ts';

@@ -1,3 +1,4 @@
+import { isRepairManager } from '@trireme/api-machinery';
 import { isJsonObject, nearNames } from '@trireme/base';
 import { type ApiObject, isKind, type ResourceRef } from '@trireme/schema';
 import { configmaps, daemonsets, deployments, secrets, statefulsets } from '@trireme/schema/resources';
@@ -56,7 +57,7 @@ function* confusedWith({ group, kind }: ResourceRef<ApiObject>): Reading<readonl
 export function keysOf(object: ApiObject): readonly string[] | undefined {
   if (isKind(object, configmaps)) return Object.keys({ ...object.data, ...object.binaryData });
   const { managedFields = [] } = object.metadata;
-  if (managedFields.length === 0) return undefined;
+  if (managedFields.length === 0 || managedFields.some(isRepairManager)) return undefined;
   const fields = managedFields
     .flatMap(({ fieldsV1 }) => (isJsonObject(fieldsV1) ? [fieldsV1['f:data'], fieldsV1['f:stringData']] : []))
     .flatMap((keys) => (isJsonObject(keys) ? Object.keys(keys) : []));

@@ -19,6 +19,8 @@ export interface BlameSubject {
   readonly kind: string;
   readonly name: string;
   readonly namespace: string;
+  /** Blames a connection from the object to this destination, written as for `why --to`. */
+  readonly to?: string | undefined;
 }
 
 const maxWrites = 5000;
@@ -47,6 +49,7 @@ export async function findBlame(deps: BlameDeps, subject: BlameSubject): Promise
     const notes = ['This cluster keeps no history, so only the times in managedFields are known.'];
     return { ...empty, verdict: 'unknown', lastWrites: await lastWritesOf(deps, explanation), notes };
   }
+  deps.onProgress?.('Searching the history for the start of the trouble');
   const writes = await userWrites(transport);
   const all = writes.flatMap((change) => {
     const distance = distanceOf(change, explanation, readPaths.has(objectPath(resourceOf(change), targetOf(change))));

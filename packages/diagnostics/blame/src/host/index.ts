@@ -8,5 +8,5 @@
  * if (write) await revertWrite({ transport, time }, write);
  */
 export { type BlameSubject, findBlame } from './find-blame.ts';
-export type { Trial } from './judge.ts';
+export type { BlameOptions, Trial } from './judge.ts';
 export { revertInCopy, revertWrite } from './revert-write.ts';

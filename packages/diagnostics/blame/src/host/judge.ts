@@ -21,7 +21,12 @@ export interface Trial {
   readonly replacesPods: boolean;
 }
 
-export interface BlameDeps extends PastDeps {
+export interface BlameOptions {
+  /** Called before each step with a line for people: 'Trying a copy without revision 12 (service/web deleted)'. Throw to stop. */
+  readonly onProgress?: ((step: string) => void) | undefined;
+}
+
+export interface BlameDeps extends PastDeps, BlameOptions {
   /** What `why` says in a copy of the present cluster. Undefined if the write cannot be reverted, or if the object is gone then. */
   tryWithout(trial: Trial): Promise<Explanation | undefined>;
 }
@@ -52,6 +57,7 @@ export async function judge(
   if (needsOperator(explanation))
     return await byTime(deps, suspects, onset, 'A copy has no controller for this kind, so the write was not tried.');
   const replacesPods = !isProgram;
+  deps.onProgress?.('Checking that a copy of the cluster has the trouble');
   const control = await deps.tryWithout({ replacesPods }).catch(messageOf);
   if (typeof control === 'string') return await byTime(deps, suspects, onset, `No copy could be made: ${control}`);
   if (!control || !complaintsOf(control).includes(complaint))
@@ -72,6 +78,8 @@ export async function judge(
     if (cure && (complaint !== 'Unschedulable' || distance > 1 || change.revision < cure.revision)) continue;
     const without = await withObjects(deps.transport, change);
     if (!mayMatter(without, explanation)) continue;
+    const { revision, kind, name, type } = change;
+    deps.onProgress?.(`Trying a copy without revision ${revision} (${kind.toLowerCase()}/${name} ${type})`);
     const trial = await deps.tryWithout({ without, replacesPods });
     if (!trial || !isCured(trial, control, complaint))
       others.push({ ...described(without), outcome: trial ? 'cleared' : 'untested' });

@@ -1,7 +1,13 @@
 import { isStatus } from '@trireme/api-machinery';
 import { CodedError, isJsonObject, type JsonObject } from '@trireme/base';
-import { type ApiClient, createApiClient } from '@trireme/client';
-import { type PastDeps, performUndelete, prepareUndelete, transportAt } from '@trireme/history-client/host';
+import { type ApiClient, createApiClient, objectPath } from '@trireme/client';
+import {
+  type PastDeps,
+  performUndelete,
+  prepareUndelete,
+  returnFields,
+  transportAt,
+} from '@trireme/history-client/host';
 import type { Change } from '@trireme/history-client/wire';
 import type { ApiObject, ResourceRef } from '@trireme/schema';
 import { reverted } from '../reverted.ts';
@@ -33,7 +39,9 @@ export async function revertWrite(deps: PastDeps, write: Write): Promise<void> {
   // The list of changes masks the values of Secrets.
   const at = (atRevision: number) =>
     createApiClient(transportAt(transport, { atRevision }), { time }).resource(ref).get(target);
-  await setBack(client, write, await at(write.revision - 1), await at(write.revision));
+  const before = await at(write.revision - 1);
+  await setBack(client, write, before, await at(write.revision));
+  await returnFields(transport, objectPath(ref, target), before);
 }
 
 /** As `revertWrite`, in a copy, which has neither a history nor the values of Secrets. `change` has its objects. */

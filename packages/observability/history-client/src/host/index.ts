@@ -11,3 +11,4 @@
 export { performUndelete, type StepResult } from './perform-undelete.ts';
 export { prepareUndelete } from './prepare-undelete.ts';
 export { type PastDeps, readAt, readChanges, readHistoryStatus, transportAt } from './read-past.ts';
+export { returnFields } from './return-fields.ts';

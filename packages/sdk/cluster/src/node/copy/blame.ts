@@ -1,7 +1,7 @@
 import { isStatus, StatusError, selectorOf } from '@trireme/api-machinery';
 import { hasCode } from '@trireme/base';
 import type { Blame } from '@trireme/blame';
-import { type BlameSubject, findBlame, revertInCopy, type Trial } from '@trireme/blame/host';
+import { type BlameOptions, type BlameSubject, findBlame, revertInCopy, type Trial } from '@trireme/blame/host';
 import { createApiClient, createDiscovery, findResource } from '@trireme/client';
 import { type HttpTransport, silentLogger, sleep, type Time } from '@trireme/ports';
 import { daemonsets, deployments, pods, statefulsets } from '@trireme/schema/resources';
@@ -24,7 +24,7 @@ interface Source {
  * Finds the write that broke an object, as `trireme blame` does: `blame(cluster, { kind: 'deploy', name: 'web', namespace: 'shop' })`.
  * It changes nothing in the source. Each suspect is reverted in a copy of its own.
  */
-export async function blame(source: Source, subject: BlameSubject): Promise<Blame> {
+export async function blame(source: Source, subject: BlameSubject, options: BlameOptions = {}): Promise<Blame> {
   const { time, run = (work) => work } = source;
   const transport: HttpTransport = { request: (request) => run(source.transport.request(request)) };
   let snapshot: Promise<ClusterSnapshot> | undefined;
@@ -42,7 +42,7 @@ export async function blame(source: Source, subject: BlameSubject): Promise<Blam
       throw error;
     });
   };
-  return await findBlame({ transport, time, tryWithout }, subject);
+  return await findBlame({ ...options, transport, time, tryWithout }, subject);
 }
 
 /** False if the copy refuses the revert. */
