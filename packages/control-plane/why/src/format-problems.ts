@@ -1,15 +1,14 @@
 import { counted } from '@trireme/base';
 import type { Finding } from './finding.ts';
 import { nextSteps, printable, treeOf } from './format-explanation.ts';
-import type { Problem, ProblemReport } from './problems.ts';
+import { isFault, type ProblemReport, stepOf } from './problems.ts';
 import { listed, present, titleOf } from './wording.ts';
 
 /** The report as text for a terminal: each fault with its first cause at the top, then a line for each object that only waits. */
-export function formatProblems({ namespace, problems, examined, unread }: ProblemReport): string {
+export function formatProblems({ namespace, problems, examined, unread, unchecked = [] }: ProblemReport): string {
   const place = namespace === undefined ? 'the cluster' : `the namespace ${namespace}`;
   const nameOf = ({ object }: Finding): string =>
     `${object.namespace && object.namespace !== namespace ? `${object.namespace}/` : ''}${titleOf(object)}`;
-  const isFault = ({ affected }: Problem): boolean => affected.some(({ state }) => state === 'failing');
   const faults = problems.filter(isFault).map((problem, at) => {
     const step = stepOf(problem);
     const names = problem.affected.map(nameOf);
@@ -30,23 +29,15 @@ export function formatProblems({ namespace, problems, examined, unread }: Proble
   const kinds = Object.entries(examined).toSorted(([, a], [, b]) => b - a);
   const total = kinds.reduce((sum, [, count]) => sum + count, 0);
   const summary = present(
-    `${faults.length > 0 ? `Found ${counted(faults.length, 'problem')}` : 'No fault was found'} in ${place}.`,
+    `${faults.length > 0 ? `Found ${counted(faults.length, 'problem')}` : 'No fault was found'} in ${unread.length > 0 ? 'the readable part of ' : ''}${place}.`,
     `Checked ${counted(total, 'object')}, with their pods: ${listed(
       kinds.map(([resource, count]) => `${resource} (${count})`),
       12,
     )}`,
     unread.length > 0 && `Could not read: ${listed(unread)}`,
+    unchecked.length > 0 && `Could not check: ${listed(unchecked)}`,
   );
   return [...faults, ...(waits.length > 0 ? [['Waiting, with no certain fault:', ...waits]] : []), summary]
     .map((lines) => `${lines.map(printable).join('\n')}\n`)
     .join('\n');
-}
-
-/** The cause with its evidence, which a finding just above it can have: the log of the pod, or the condition of the resource. */
-function stepOf({ cause, affected: [first] }: Problem): Finding {
-  const parentOf = (finding: Finding): Finding | undefined =>
-    finding.causes?.includes(cause) ? finding : finding.causes?.map(parentOf).find(Boolean);
-  const parent = first && parentOf(first);
-  const isNeeded = parent && (parent.object.kind === 'Pod' ? cause.object.kind === 'Pod' : !cause.next && parent.next);
-  return parent && isNeeded ? { ...parent, causes: [cause] } : cause;
 }

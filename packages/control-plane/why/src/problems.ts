@@ -1,6 +1,8 @@
 // This file imports no schema, so that the dashboard can load it with its first download.
 import type { Finding } from './finding.ts';
 
+export { isErrorLine } from './pod/log-lines.ts';
+
 /** One first cause, and all objects that suffer from it. */
 export interface Problem {
   readonly key: string;
@@ -21,7 +23,12 @@ export interface ProblemReport {
   readonly examined: Readonly<Record<string, number>>;
   /** Reads that failed, so problems may be missing. */
   readonly unread: readonly string[];
+  /** Evidence that the nodes did not give, with the reason. */
+  readonly unchecked?: readonly string[] | undefined;
 }
+
+/** False if the objects only wait. Home, `why` and `status` count only faults as problems. */
+export const isFault = ({ affected }: Problem): boolean => affected.some(({ state }) => state === 'failing');
 
 /** The ends of the chains of causes that are not in order. */
 export const causesOf = (finding: Finding): readonly Finding[] =>
@@ -33,7 +40,7 @@ export function mainCause(finding: Finding): Finding {
   return causes.find(({ state }) => state === 'failing') ?? causes[0] ?? finding;
 }
 
-const keyOf = ({ kind, namespace = '', name }: Finding['object']): string => `${kind}/${namespace}/${name}`;
+export const keyOf = ({ kind, namespace = '', name }: Finding['object']): string => `${kind}/${namespace}/${name}`;
 const isFront = ({ object }: Finding): number =>
   Number(/^(Service|Ingress|Gateway|PodDisruptionBudget)$|Route$/.test(object.kind));
 
@@ -49,8 +56,17 @@ export function groupProblems(explanations: readonly Finding[]): readonly Proble
   const problems = [...groups].flatMap(([key, affected]) =>
     affected[0] ? { key, cause: mainCause(affected[0]), affected } : [],
   );
-  const isFault = ({ cause }: Problem): number => Number(cause.state === 'failing');
+  const isFailing = ({ cause }: Problem): number => Number(cause.state === 'failing');
   return problems.sort(
-    (a, b) => isFault(b) - isFault(a) || b.affected.length - a.affected.length || (a.key < b.key ? -1 : 1),
+    (a, b) => isFailing(b) - isFailing(a) || b.affected.length - a.affected.length || (a.key < b.key ? -1 : 1),
   );
+}
+
+/** The cause with its evidence, which a finding just above it can have: the log of the pod, or the condition of the resource. */
+export function stepOf({ cause, affected: [first] }: Problem): Finding {
+  const parentOf = (finding: Finding): Finding | undefined =>
+    finding.causes?.includes(cause) ? finding : finding.causes?.map(parentOf).find(Boolean);
+  const parent = first && parentOf(first);
+  const isNeeded = parent && (parent.object.kind === 'Pod' ? cause.object.kind === 'Pod' : !cause.next && parent.next);
+  return parent && isNeeded ? { ...parent, causes: [cause] } : cause;
 }

@@ -138,3 +138,10 @@ export const activityPath = (query: ActivityQuery): string => withQuery(`${recor
 /** `DELETE` removes the past of a Secret from the history of every member. */
 export const forgetSecretPath = (namespace: string, name: string): string =>
   `${historyPath}/namespaces/${encodeURIComponent(namespace)}/secrets/${encodeURIComponent(name)}`;
+
+/** The start of the server's text about namespaces that a full history has left out. Warnings have no codes of their own. */
+export const lackingPrefix = 'the history does not have';
+
+/** That text, if the header `Warning` of a list has it. */
+export const lackingIn = (warning: string | null | undefined): string | undefined =>
+  warning?.split('"').find((text) => text.startsWith(lackingPrefix));

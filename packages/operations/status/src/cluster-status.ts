@@ -2,12 +2,21 @@ import type { Egress } from '@trireme/membership';
 import type { AcmeCertificate } from '@trireme/rules/acme';
 import type { PathCounts } from '@trireme/service-proxy';
 import type { ProcessStatus } from '@trireme/target';
+import type { ProblemReport } from '@trireme/why/problems';
 import type { ClaimStatus } from './claim-status.ts';
 import type { MemberHealth } from './member-health.ts';
 import type { ReplicatedStatus } from './replicated-status.ts';
 
 /** What `status -o json` prints. Sizes are bytes, times milliseconds since the epoch. */
-export type ClusterStatus = ClusterFacts & Judgement;
+export type ClusterStatus = ClusterFacts & Judgement & ObjectsStatus;
+
+/** A broken application is no fault of the cluster, so these fields change neither the verdict nor the exit code. */
+export interface ObjectsStatus {
+  /** What `why -A -o json` prints. */
+  readonly objects?: ProblemReport | undefined;
+  /** Why the objects were not checked. */
+  readonly objectsProblem?: string | undefined;
+}
 
 export interface Judgement {
   readonly findings: readonly Finding[];

@@ -24,3 +24,9 @@ it('ends with the findings and the verdict', () => {
     /\n\nWarning: Full.\nVerdict: the cluster works, but needs attention.\n$/,
   );
 });
+
+it('does not call a cluster healthy whose objects were not checked', () => {
+  expect(render({ objectsProblem: 'too many' })).toMatch(
+    /Not checked: the objects \(too many\).*not all objects were checked/s,
+  );
+});

@@ -1,7 +1,11 @@
 import { formatBytes, formatDuration, formatTable } from '@trireme/adapter-terminal';
+import { counted, escapeControls } from '@trireme/base';
 import type { ClusterStatus, Finding, NodeStatus } from '@trireme/status';
+import { isFault } from '@trireme/why/problems';
 import { claimTable } from './claim-table.ts';
 import { replicatedTable } from './replicated-table.ts';
+
+const shownProblems = 5;
 
 const labels: Record<Finding['level'], string> = {
   error: 'Error',
@@ -66,9 +70,40 @@ export function renderStatus(status: ClusterStatus, nowMs: number): string {
     claimTable(status, nowMs),
     replicatedTable(status),
     status.processes.length > 0 && processes,
+    objectLines(status)
+      .map((line) => escapeControls(line))
+      .join('\n'),
   ];
   const heading = `Cluster ${status.name} at ${status.server}\n${simulated || egress}`;
-  return `${heading}\n${tables.filter(Boolean).join('\n\n')}\n\n${findings}Verdict: ${verdicts[status.verdict]}\n`;
+  return `${heading}\n${tables.filter(Boolean).join('\n\n')}\n\n${findings}Verdict: ${verdictText(status)}\n`;
+}
+
+function verdictText({ verdict, objects, objectsProblem }: ClusterStatus): string {
+  if (verdict !== 'healthy') return verdicts[verdict];
+  const faults = objects?.problems.filter(isFault).length;
+  if (faults) return `the cluster works, but its objects have ${counted(faults, 'problem')}.`;
+  return objectsProblem || objects?.unread.length
+    ? 'members and nodes are healthy, but not all objects were checked.'
+    : verdicts.healthy;
+}
+
+function objectLines({ objects, objectsProblem }: ClusterStatus): readonly string[] {
+  const faults = objects?.problems.filter(isFault) ?? [];
+  const missing = objectsProblem ? [`the objects (${objectsProblem})`] : (objects?.unread ?? []);
+  const some = (lines: readonly string[]): readonly string[] =>
+    lines.length > shownProblems
+      ? [...lines.slice(0, shownProblems), `and ${lines.length - shownProblems} more`]
+      : lines;
+  const lines = [
+    ...some(
+      faults.map(({ cause: { object, message, isGuess } }) => {
+        const name = [object.namespace, object.kind.toLowerCase(), object.name].filter(Boolean).join('/');
+        return `Problem: ${name} ${message}${isGuess ? ' (a guess)' : ''}`;
+      }),
+    ),
+    ...some(missing.map((each) => `Not checked: ${each}`)),
+  ];
+  return lines.length > 0 ? [...lines, 'See all problems and their causes with: ./trireme why -A'] : [];
 }
 
 /** For a cluster on an existing etcd, as its first answering server sees it. */

@@ -28,7 +28,8 @@ async function collect(options: StatusOptions): Promise<ClusterStatus> {
   const problems = await dataProblems();
   try {
     const target = options.target();
-    return await collectStatus(target, target.keeper || problems.length === 0 ? undefined : problems);
+    const machineProblems = target.keeper || problems.length === 0 ? undefined : problems;
+    return await collectStatus(target, { machineProblems, hasObjects: true });
   } catch (cause) {
     // A machine without its data has no credentials to ask the cluster.
     throw problems.length > 0 ? new CodedError('data-missing', problems.join('\n'), { cause }) : cause;

@@ -1,6 +1,6 @@
 import { goQuote, parseTime, StatusError, statusErrors } from '@trireme/api-machinery';
 import { hasCode, messageOf } from '@trireme/base';
-import type { HistoryStatus } from '@trireme/history-client/wire';
+import { type HistoryStatus, lackingPrefix } from '@trireme/history-client/wire';
 import type { History } from '@trireme/history-recorder';
 import type { Kind } from '@trireme/kinds';
 import { storageRef } from '../registry/stored-form.ts';
@@ -57,7 +57,7 @@ export function lackingText(namespaces: readonly string[], when: string): string
     namespaces.length === 0
       ? 'all namespaces'
       : `the namespace${namespaces.length > 1 ? 's' : ''} ${namespaces.join(', ')}`;
-  return `the history does not have ${names} ${when}: it was full, and the largest namespace gives way. An administrator can raise --history-max-size`;
+  return `${lackingPrefix} ${names} ${when}: it was full, and the largest namespace gives way. An administrator can raise --history-max-size`;
 }
 
 /** Turns the failures of the history that pass into 503. */

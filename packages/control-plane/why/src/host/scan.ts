@@ -1,6 +1,8 @@
 import { controllerOf, isStatus, statusErrors } from '@trireme/api-machinery';
 import { messageOf } from '@trireme/base';
 import { findResource } from '@trireme/client';
+import { lackingIn } from '@trireme/history-client/wire';
+import type { HttpTransport } from '@trireme/ports';
 import type { ApiObject, ResourceRef } from '@trireme/schema';
 import { namespaces } from '@trireme/schema/resources';
 import { explain } from '../explain.ts';
@@ -18,6 +20,8 @@ export interface ScanScope {
   readonly namespace?: string | undefined;
   /** Only objects of this kind, by any of its names in kubectl. */
   readonly kind?: string | undefined;
+  /** Bounds the cost, for a scan that is part of an overview. `unread` names the kinds that were cut short. */
+  readonly isBrief?: boolean | undefined;
 }
 
 /** Records and plain data. They matter only to the objects that use them. */
@@ -27,17 +31,23 @@ const passive = new Set(
   ),
 );
 const concurrency = 8;
+const brief = { mostTroubledOfKind: 100, maxSchedulingCost: 20_000 };
 
-/** Explains all objects of a namespace or of the cluster, and groups those in trouble by their first cause. */
-export async function scanForProblems(deps: WhyDeps, { namespace, kind }: ScanScope): Promise<ProblemReport> {
-  const reader = withWholeLists(createClusterReader(deps), namespace);
+/**
+ * Explains all objects of a namespace or of the cluster, and groups those in trouble by their first cause. `why`, `status` and the
+ * dashboard take their problems from here. Throw from `pause` to stop.
+ */
+export async function scanForProblems(deps: WhyDeps, { namespace, kind, isBrief }: ScanScope): Promise<ProblemReport> {
+  const [unread, unchecked] = [new Set<string>(), new Set<string>()];
+  const transport = notingGaps(deps.transport, unread);
+  const reader = withWholeLists(createClusterReader({ ...deps, transport }), namespace);
   const served = await reader.resources();
   const refs = kind
     ? [findResource(served, kind)]
     : storedResources(served).filter((ref) => !passive.has(ref.resource) && (ref.namespaced || !namespace));
   const own = namespace && refs.some((ref) => ref.namespaced) ? await namespaceObject(reader, namespace) : [];
-  const unread = new Set<string>();
   const lists = await inTurns(refs, async (ref) => {
+    await deps.pause?.();
     const found = await reader
       .list({ ref, namespace: ref.namespaced ? namespace : undefined })
       .catch((error: unknown) => {
@@ -48,13 +58,25 @@ export async function scanForProblems(deps: WhyDeps, { namespace, kind }: ScanSc
     return [ref.resource, kind ? found : found.filter((object) => !isCovered(object))] as const;
   });
   const run = createAnswers(reader, deps.pause);
-  const options = { nowMs: deps.time.now(), maxSchedulingCost: deps.maxSchedulingCost, isScan: true };
+  const options = {
+    nowMs: deps.time.now(),
+    maxSchedulingCost: (isBrief ? brief : deps).maxSchedulingCost,
+    isScan: true,
+  };
+  const troubled = new Map<string, number>();
   const findings = await inTurns(
     [...(kind ? [] : own), ...lists.flatMap(([, objects]) => objects)],
     async (object): Promise<readonly Finding[]> => {
+      await deps.pause?.();
+      if (isBrief && (troubled.get(object.kind) ?? 0) >= brief.mostTroubledOfKind) {
+        unread.add(`further objects of the kind ${object.kind} (${brief.mostTroubledOfKind} are in trouble already)`);
+        return [];
+      }
       try {
         const answered = await run(explain(object, options));
         for (const each of answered.unread) unread.add(each);
+        for (const each of answered.unchecked) unchecked.add(each);
+        if (answered.value.state !== 'ok') troubled.set(object.kind, (troubled.get(object.kind) ?? 0) + 1);
         return [answered.value];
       } catch (error) {
         // One object of an unexpected shape must not hide the problems of all others.
@@ -70,6 +92,19 @@ export async function scanForProblems(deps: WhyDeps, { namespace, kind }: ScanSc
     problems: groupProblems(findings.flat()),
     examined: Object.fromEntries(lists.flatMap(([resource, { length }]) => (length > 0 ? [[resource, length]] : []))),
     unread: [...unread].sort(),
+    unchecked: [...unchecked].sort(),
+  };
+}
+
+/** A list of the past succeeds even if the history lacks some namespaces. */
+function notingGaps(transport: HttpTransport, unread: Set<string>): HttpTransport {
+  return {
+    async request(request) {
+      const response = await transport.request(request);
+      const lacking = lackingIn(response.headers.warning);
+      if (lacking) unread.add(`some namespaces (${lacking})`);
+      return response;
+    },
   };
 }
 
