@@ -8,3 +8,4 @@
  * const culprit = ({ write }: Blame) => write && `${write.author?.user}: ${write.fields.join(', ')}`;
  */
 export type { Blame, BlamedWrite } from './blame.ts';
+export { reverted } from './reverted.ts';

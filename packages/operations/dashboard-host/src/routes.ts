@@ -2,8 +2,9 @@ import type { HttpHandler, HttpRequest, HttpResponse, HttpTransport, Time } from
 import { failure, failureOf, json } from './answers.ts';
 import { proxyApi, streamApi } from './api-proxy.ts';
 import { readCertificate } from './certificates.ts';
-import { createTrials, explainObject } from './diagnoses.ts';
 import type { PortForwards } from './port-forwards.ts';
+import { createSearches, createTrials, explainObject } from './diagnoses.ts';
+import { withRenewedWatches } from './renewed-watches.ts';
 import type { StaticFiles } from './static-files.ts';
 
 interface Session {
@@ -39,8 +40,10 @@ export interface RouteDeps {
  * | `GET /`, files | the app |
  * | `GET /session` | a `Session` and `isSignedIn` |
  * | `/k8s/PATH` | the API's answer, also for WebSockets |
- * | WebSocket `/stream?path=PATH&accept=TYPE` | the body of a GET, as text messages |
+ * | WebSocket `/stream?path=PATH&accept=TYPE` | the body of a GET, as text messages. A quiet watch has an empty line every five seconds |
  * | `GET /why/PATH` | the explanation of an object |
+ * | `GET /problems?namespace=NAME&at=TIME` | the problems of all objects, as `trireme why` finds them |
+ * | `POST /blame/PATH` | lines of JSON: `{step}` for each step, then `{blame}` or `{problem}` |
  * | `POST /what-if/drain` | the outcome of draining `{node}` |
  * | `POST /what-if/resilience` | what the loss of each node would do |
  * | `GET /status` | the state of members and nodes |
@@ -51,6 +54,7 @@ export interface RouteDeps {
 export function createRoutes(deps: RouteDeps): HttpHandler {
   const { time } = deps;
   const trials = createTrials();
+  const searches = createSearches();
   const route = async (request: HttpRequest): Promise<HttpResponse> => {
     const { method, path, headers } = request;
     const [pathname = ''] = path.split('?', 1);
@@ -63,8 +67,10 @@ export function createRoutes(deps: RouteDeps): HttpHandler {
     const below = { ...request, path: path.slice(path.indexOf('/', 1)) };
     if (pathname.startsWith('/k8s/')) return await proxyApi(transport, time, below);
     if (action.startsWith('GET /why/')) return await explainObject({ transport, time }, below);
+    if (action === 'GET /problems') return await searches.problems({ transport, time }, request);
+    if (action.startsWith('POST /blame/')) return searches.blame({ transport, time }, below);
     if (action === 'GET /stream')
-      return streamApi(transport, request, new URLSearchParams(path.slice(pathname.length)));
+      return streamApi(withRenewedWatches(transport, time), request, new URLSearchParams(path.slice(pathname.length)));
     if (action === 'POST /what-if/drain') return await trials.drain({ transport, time }, request);
     if (action === 'POST /what-if/resilience') return await trials.resilience({ transport, time });
     if (action === 'GET /status') return json(await deps.status(transport));

@@ -96,7 +96,7 @@ function openCluster(target: Target, targets: readonly Target[], files: StaticFi
 
 /** Throws a StatusError if the server is not Trireme, or if the user may not see its members. */
 async function requireMembers(transport: HttpTransport): Promise<void> {
-  await requestJson(transport, { path: membersPath }).catch((error: unknown) => {
+  await requestJson(transport, { path: membersPath, signal: AbortSignal.timeout(5000) }).catch((error: unknown) => {
     if (error instanceof StatusError && [401, 403, 404].includes(error.status.code ?? 0)) throw error;
   });
 }
