@@ -122,7 +122,7 @@ describe.skipIf(!hasPrograms('the dashboard in a browser', 'chromium'))('the das
 
   it('offers a user with the role view nothing that would fail, and no Secret', async () => {
     const { page, show } = await open(await demo.dashboard({ commonName: 'viewer', organizations: [] }));
-    const writing = /^(Create|Scale|Restart|Roll back|Shell|Edit|Delete|Restore|More actions|Reveal)/;
+    const writing = /^(Create|Scale|Restart|Roll back|Shell|Edit|Delete|Restore|Revert|More actions|Reveal)/;
     for (const scene of scenesOfViewer) {
       await enter(opened, scene);
       await page.waitForLoadState('networkidle');
@@ -196,11 +196,12 @@ describe.skipIf(!hasPrograms('the dashboard in a browser', 'chromium'))('the das
     const { page } = await open(asAdmin);
     await page.getByRole('link', { name: /^checkout OOMKilled/ }).click();
     await textOf(page.locator('.why .first-cause')).toContain('ran out of memory');
-    await textOf(page.locator('.last-change')).toMatch(/deploy-bot changed it.*limits\.memory 512Mi → 128Mi/);
+    await textOf(page.locator('.blamed')).toMatch(/deploy-bot updated.*limits\.memory: 512Mi → 128Mi/s);
     await page.getByRole('link', { name: 'See it before' }).click();
     await textOf(page.locator('.drawer .boxed')).toContain('checkout:2.4.1');
     await textOf(page.locator('.drawer-head .status')).toBe('Ready');
     await textOf(page.locator('.drawer .actions')).toBe('Restore');
+    await textOf(page.locator('.problems')).toContain('refunds');
     await textOf(page.locator('.problems')).not.toContain('checkout');
     await press(page, 'Go live');
     await press(page, 'Roll back');

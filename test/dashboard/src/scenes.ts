@@ -21,7 +21,7 @@ export function scenesOfDemo(fromMs: number): readonly Scene[] {
   return [
     { name: 'home', route: '', ready: ['.problem >> nth=1', '.feed li', '.spark'] },
     { name: 'pods', route: 'pods', ready: ['.table .spark'] },
-    { name: 'object', route: checkout, ready: ['.last-change', '.tree ul ul ul ul', button('Roll back')] },
+    { name: 'object', route: checkout, ready: ['.blamed .pill', '.tree ul ul ul ul', button('Roll back')] },
     {
       name: 'past',
       route: checkout,
@@ -37,6 +37,7 @@ export function scenesOfDemo(fromMs: number): readonly Scene[] {
     { name: 'history', route: `${checkout}&tab=history`, ready: ['.difference'] },
     { name: 'yaml', route: `${checkout}&tab=yaml`, ready: ['.cm-line'] },
     { name: 'roll-back', route: checkout, clicks: [button('Roll back')], ready: tried },
+    { name: 'revert', route: checkout, clicks: [button('Revert')], ready: tried },
     { name: 'scale', route: checkout, clicks: [button('Scale'), '[aria-label="One more"]'], ready: tried },
     {
       name: 'deleted',
@@ -108,7 +109,8 @@ export const scenesOfEmptyCluster: readonly Scene[] = [
 
 /** For a user with the role `view`. */
 export const scenesOfViewer: readonly Scene[] = [
-  { name: 'viewer', route: checkout, ready: ['.last-change', '.tree ul ul ul ul'] },
+  { name: 'viewer', route: checkout, ready: ['.blamed .pill', '.tree ul ul ul ul'] },
+  { name: 'viewer-home', route: '', ready: ['text=Not checked'] },
   { name: 'forbidden', route: 'secrets', ready: ['text=You may not see this'] },
 ];
 

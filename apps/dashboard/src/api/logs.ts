@@ -2,7 +2,7 @@ import { withQuery } from '@trireme/client/paths';
 import type { ObjectList } from '@trireme/schema';
 import type { Pod } from '@trireme/schema/types/core/v1';
 import { type LogItem, type LogsQuery, logsPath } from '@trireme/telemetry';
-import { asRequestError, read } from './request.ts';
+import { asRequestError, RequestError, read } from './request.ts';
 import { streamLines } from './stream.ts';
 
 interface Reader {
@@ -32,22 +32,27 @@ async function readEachContainer(namespace: string, query: LogsQuery, { signal, 
         timestamps: true,
         follow: true,
         tailLines: query.tail,
+        sinceTime: query.since,
       });
       const onLine = (line: string): void => {
         const [time = '', text = ''] = line.split(/ (.*)/s);
         onItem({ ...source, stream: 'stdout', time, text });
       };
-      return streamLines(path, onLine, { signal }).catch((error: unknown) =>
-        onItem({ unread: { node: source.node, message: asRequestError(error).message } }),
-      );
+      return streamLines(path, onLine, { signal }).catch((thrown: unknown) => {
+        const error = asRequestError(thrown);
+        // Other codes are answers about this one container.
+        if ([0, 502].includes(error.code)) throw error;
+        onItem({ unread: { node: source.node, message: error.message } });
+      });
     }),
   );
 }
 
-/** Passes on the lines of all selected pods, and resolves at their end. */
+/** Passes on the lines of all selected pods, and resolves at their end. Trireme's followed logs have no end. */
 export async function readLogs(namespace: string, query: LogsQuery, reader: Reader): Promise<void> {
   try {
     await streamLines(logsPath(namespace, query), (line) => reader.onItem(JSON.parse(line)), reader);
+    if (query.follow) throw new RequestError(0, 'The server has ended the stream.');
   } catch (error) {
     if (asRequestError(error).code !== 404 || query.until) throw error;
     await readEachContainer(namespace, query, reader);

@@ -1,5 +1,5 @@
 import { withQuery } from '@trireme/client/paths';
-import { atHeader, pathAt } from '@trireme/history-client/wire';
+import { atHeader, lackingIn, pathAt } from '@trireme/history-client/wire';
 import { formatExact, parseExact } from '../model/exact-json.ts';
 import type { Write } from '../model/operations.ts';
 
@@ -15,11 +15,15 @@ export class RequestError extends Error {
 export const asRequestError = (error: unknown): RequestError =>
   error instanceof RequestError ? error : new RequestError(0, error instanceof Error ? error.message : String(error));
 
+/** True if the server has answered, and would give the same answer again. */
+export const isRefusal = ({ code }: RequestError): boolean => code >= 400 && code < 500 && code !== 429;
+
 /** Is dispatched on `window` when the session has ended. */
 export const signedOutEvent = 'signed-out';
 
-async function send(url: string, init: RequestInit): Promise<Response> {
-  const response = await fetch(url, init).catch(() => {
+export async function send(url: string, init: RequestInit): Promise<Response> {
+  const response = await fetch(url, init).catch((error: Error) => {
+    if (error.name === 'TimeoutError') throw new RequestError(0, 'No answer came.');
     throw new RequestError(0, 'The dashboard cannot reach its host. Check that `trireme dashboard` still runs.');
   });
   if (response.ok) return response;
@@ -38,12 +42,20 @@ export interface ReadOptions {
   readonly atMs?: number | undefined;
   readonly accept?: string;
   readonly signal?: AbortSignal | undefined;
+  /** Default: 30 seconds. */
+  readonly limitMs?: number;
+  /** Gets the server's warning if a list of the past lacks namespaces. */
+  readonly onLacking?: (text: string) => void;
 }
 
 /** Reads from the host; `url` is relative to the page. */
-export async function readHost<T>(url: string, { atMs, accept, signal }: ReadOptions = {}): Promise<T> {
+export async function readHost<T>(url: string, options: ReadOptions = {}): Promise<T> {
+  const { atMs, accept, limitMs = 30_000, onLacking } = options;
+  const signal = AbortSignal.any([AbortSignal.timeout(limitMs), ...(options.signal ? [options.signal] : [])]);
   const full = atMs === undefined ? url : pathAt(url, { at: new Date(atMs).toISOString() });
-  const response = await send(full, { headers: { accept: accept ?? 'application/json' }, signal: signal ?? null });
+  const response = await send(full, { headers: { accept: accept ?? 'application/json' }, signal });
+  const lacking = lackingIn(response.headers.get('warning'));
+  if (lacking) onLacking?.(lacking);
   // Other servers ignore the parameter and answer with the present.
   if (atMs !== undefined && !response.headers.has(atHeader))
     throw new RequestError(410, 'This cluster has no history of these objects.');
@@ -59,7 +71,7 @@ export async function writeHost<T>(url: string, { method, body, contentType }: O
   return (text ? parseExact(text) : undefined) as T;
 }
 
-export function write<T>(request: Write, isDryRun = false): Promise<T> {
+export async function write<T>(request: Write, isDryRun = false): Promise<T> {
   // A deletion with a body takes its options only from there.
   if (request.method === 'DELETE')
     return writeHost(`./k8s${request.path}`, {
@@ -68,5 +80,7 @@ export function write<T>(request: Write, isDryRun = false): Promise<T> {
     });
   const [path = '', query] = request.path.split('?');
   const options = { fieldManager: 'trireme-dashboard', dryRun: isDryRun ? 'All' : undefined };
-  return writeHost(`./k8s${withQuery(path, options)}${query ? `&${query}` : ''}`, request);
+  const perform = () => writeHost<T>(`./k8s${withQuery(path, options)}${query ? `&${query}` : ''}`, request);
+  if (isDryRun || request.method === 'POST') return perform();
+  return (await import('./keep-managers.ts')).keepingManagers(path, request.former, perform);
 }

@@ -7,6 +7,10 @@ export const socketUrl = (relative: string): string =>
 interface StreamOptions {
   readonly signal: AbortSignal;
   readonly accept?: string;
+  /** The stream fails if nothing arrives for this long. */
+  readonly silenceMs?: number;
+  /** Called for each sign of life, also for an empty line. */
+  readonly onHeard?: () => void;
 }
 
 /**
@@ -14,26 +18,43 @@ interface StreamOptions {
  * connections to a host.
  */
 export function streamLines(path: string, onLine: (line: string) => void, options: StreamOptions): Promise<void> {
-  const { signal, accept } = options;
+  const { signal, accept, silenceMs, onHeard } = options;
   return new Promise((resolve, reject) => {
     if (signal.aborted) return resolve();
     const socket = new WebSocket(socketUrl(`./stream?${new URLSearchParams({ path, ...(accept && { accept }) })}`));
-    const close = (): void => {
-      if (socket.readyState === WebSocket.OPEN) socket.close();
-    };
     let unfinished = '';
-    signal.addEventListener('abort', close);
-    socket.onopen = () => signal.aborted && close();
+    let timer: ReturnType<typeof setTimeout> | undefined;
+    // A frozen host does not confirm the close, so nothing waits for that.
+    const end = (error?: RequestError): void => {
+      clearTimeout(timer);
+      signal.removeEventListener('abort', abort);
+      Object.assign(socket, { onmessage: null, onclose: null, onopen: () => socket.close() });
+      if (error || socket.readyState === WebSocket.OPEN) socket.close();
+      if (error) reject(error);
+      else resolve();
+    };
+    const abort = (): void => end();
+    const awaitSign = (): void => {
+      clearTimeout(timer);
+      if (silenceMs) timer = setTimeout(() => end(new RequestError(0, 'No answer came.')), silenceMs);
+    };
+    awaitSign();
+    signal.addEventListener('abort', abort);
+    socket.onopen = awaitSign;
     socket.onmessage = ({ data }) => {
+      awaitSign();
+      onHeard?.();
       const lines = (unfinished + data).split('\n');
       unfinished = lines.pop() ?? '';
-      if (!signal.aborted) for (const line of lines) if (line) onLine(line);
+      for (const line of lines) if (line) onLine(line);
     };
     socket.onclose = ({ code, reason }) => {
-      signal.removeEventListener('abort', close);
-      if (unfinished && code === 1000 && !signal.aborted) onLine(unfinished);
-      if (code === 1000 || signal.aborted) resolve();
-      else reject(new RequestError(code > 4000 ? code - 4000 : 0, reason || 'The connection was lost.'));
+      if (unfinished && code === 1000) onLine(unfinished);
+      end(
+        code === 1000
+          ? undefined
+          : new RequestError(code > 4000 ? code - 4000 : 0, reason || 'The connection was lost.'),
+      );
     };
   });
 }

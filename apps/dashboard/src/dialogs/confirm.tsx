@@ -7,6 +7,7 @@ import { Icon } from '../parts/icon.tsx';
 import { Modal } from '../parts/modal.tsx';
 import { Command } from '../parts/text.tsx';
 import { refreshes } from '../state/cluster.ts';
+import { edits } from '../state/edits.ts';
 import { closeDialog, showToast, type Toast } from '../state/overlays.ts';
 
 interface Props {
@@ -34,6 +35,7 @@ export function Confirm({ title, verb, isDestructive, command, trial, run, child
     setRunning(true);
     try {
       showToast(await run());
+      edits.dialog.value = false;
       closeDialog();
     } catch (error) {
       setFailure(asRequestError(error).message);

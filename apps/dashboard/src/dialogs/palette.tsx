@@ -17,7 +17,7 @@ import { go, namespace, toObject, toView } from '../state/location.ts';
 import { closeDialog } from '../state/overlays.ts';
 import { theme } from '../state/preferences.ts';
 import { can } from '../state/rights.ts';
-import { useLists } from '../state/use-lists.ts';
+import { type Lists, useLists } from '../state/use-lists.ts';
 
 interface Entry extends Searchable {
   readonly icon: IconNode;
@@ -88,16 +88,36 @@ function momentEntries(text: string): readonly Entry[] {
     : [{ title: `Go to ${momentText(atMs, serverNowMs())}`, note: 'Time', icon: History, run: () => go({ atMs }) }];
 }
 
+/** 'pods shop' opens a list in a namespace, and 'pods all' in all. A user who may not list namespaces types the whole name. */
+function scopedEntries(text: string, entries: readonly Entry[], { rows, forbidden }: Lists): readonly Entry[] {
+  const [, word = '', start = ''] = /^(\S+) +(?:-n +)?(\S+)$/.exec(text.trim().toLowerCase()) ?? [];
+  const list = entries.find(({ aliases, needs }) => needs?.namespaced && aliases?.includes(word));
+  const view = list?.needs?.key;
+  if (!view) return [];
+  const known = forbidden.some(({ key }) => key === 'namespaces')
+    ? [start]
+    : rows.filter(({ object, name }) => object.kind === 'Namespace' && name.startsWith(start)).map(({ name }) => name);
+  return (['all', '-a'].includes(start) ? [''] : known.sort().slice(0, 5)).map((namespace) => ({
+    title: `${list.title} in ${namespace || 'all namespaces'}`,
+    note: 'List',
+    icon: list.icon,
+    run: () => go({ ...toView(view), namespace }),
+  }));
+}
+
 /** Finds pages, kinds by any name that kubectl takes, objects, namespaces and moments. */
 export function Palette() {
   const [text, setText] = useState('');
   const [wanted, setWanted] = useState(0);
   const scope = { namespace: namespace.value };
-  const { rows } = useLists(searched, scope);
+  const lists = useLists(searched, scope);
+  const { rows } = lists;
   const entries = useMemo(() => [...pageEntries(), ...objectEntries(rows)], [rows]);
-  const found = [...momentEntries(text), ...search(entries, text).slice(0, mostShown)].filter(
-    ({ needs }) => !needs || can('list', needs, scope) !== false,
-  );
+  const found = [
+    ...momentEntries(text),
+    ...scopedEntries(text, entries, lists),
+    ...search(entries, text).slice(0, mostShown),
+  ].filter(({ needs }) => !needs || can('list', needs, scope) !== false);
   const current = Math.min(wanted, found.length - 1);
   const choose = (entry: Entry | undefined): void => {
     if (!entry) return;
@@ -127,7 +147,7 @@ export function Palette() {
           aria-activedescendant={found.length > 0 ? `found-${current}` : undefined}
           placeholder={`An object, a kind such as deploy, a namespace${hasHistory.value ? ', or a time such as 20m' : ''}`}
           onInput={({ currentTarget }) => {
-            setText(currentTarget.value);
+            setText(currentTarget.value.replace(/^:/, ''));
             setWanted(0);
           }}
           onKeyDown={onKeyDown}

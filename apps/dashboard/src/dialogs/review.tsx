@@ -17,13 +17,15 @@ interface Props {
   readonly before: ApiObject;
   readonly operation: Operation;
   readonly note?: string;
+  /** Makes the change in place of the operation, which is then only tried. */
+  readonly perform?: () => Promise<void>;
   readonly onDone?: () => void;
   /** Fields that change the operation. */
   readonly children?: ComponentChildren;
 }
 
 /** Sends a change as a dry run, and shows what the server would store. */
-export function Review({ title, verb, done, before, operation, note, onDone, children }: Props) {
+export function Review({ title, verb, done, before, operation, note, perform, onDone, children }: Props) {
   const sent = formatExact(operation.write);
   const { value } = useLoad(
     'dry run',
@@ -35,10 +37,11 @@ export function Review({ title, verb, done, before, operation, note, onDone, chi
     sent,
   );
   const run = async (): Promise<Toast> => {
-    await write(operation.write);
+    await (perform ? perform() : write(operation.write));
     onDone?.();
     return { text: done, undo: undoing(operation.undo) };
   };
+  const owner = before.metadata.managedFields?.find((each) => each.operation === 'Apply' && !each.subresource)?.manager;
   return (
     <Confirm
       title={title}
@@ -48,6 +51,11 @@ export function Review({ title, verb, done, before, operation, note, onDone, chi
       run={run}
     >
       {note && <p class="muted">{note}</p>}
+      {owner && (
+        <p class="muted">
+          The next apply by <b>{owner}</b> can undo this, so change its source too.
+        </p>
+      )}
       {children}
       {value?.after && <Difference before={withoutSecrets(before)} after={withoutSecrets(value.after, before)} />}
     </Confirm>

@@ -1,13 +1,12 @@
 import { resourcePath } from '@trireme/client/paths';
 import type { ApiObject } from '@trireme/schema';
-import { causesOf } from '@trireme/why/problems';
 import { CircleHelp, Maximize2, Minimize2, X } from 'lucide';
 import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { read } from '../api/request.ts';
 import { visibleText } from '../model/format.ts';
 import type { Kind } from '../model/kinds.ts';
 import { podsOf } from '../model/pods-of.ts';
-import { causeTitle } from '../model/problems.ts';
+import { verdictOf } from '../model/problems.ts';
 import type { Target } from '../model/route.ts';
 import { Empty, Failure, Loading } from '../parts/empty.tsx';
 import { IconButton } from '../parts/icon.tsx';
@@ -16,6 +15,7 @@ import { lazy } from '../parts/lazy.tsx';
 import { Status } from '../parts/status.tsx';
 import { Age } from '../parts/text.tsx';
 import { freshness, hasHistory, kinds } from '../state/cluster.ts';
+import { edits } from '../state/edits.ts';
 import { atMs, go, href, route } from '../state/location.ts';
 import { can } from '../state/rights.ts';
 import { useKeys } from '../state/use-keys.ts';
@@ -24,11 +24,12 @@ import { useLoad } from '../state/use-load.ts';
 import { askWhy } from '../state/use-overview.ts';
 import { maySeeUsage } from '../state/use-usage.ts';
 import { ActionButtons, ActionMenu, useActions } from './actions.tsx';
+import { Blamed } from './blamed.tsx';
 import { Details, Facts } from './details.tsx';
-import { Absent, History, LastChange } from './history.tsx';
+import { Absent, History } from './history.tsx';
 import { Logs } from './logs.tsx';
 import { Relations } from './relations.tsx';
-import { Why } from './why.tsx';
+import { Unchecked, Why } from './why.tsx';
 
 const Copies = lazy(async () => (await import('./copies.tsx')).Copies);
 const Usage = lazy(async () => (await import('./usage.tsx')).Usage);
@@ -60,7 +61,7 @@ function OpenObject({ kind, target }: { readonly kind: Kind; readonly target: Ta
     (signal) => read<ApiObject>(resourcePath(kind, namespace, name), { atMs: atMs.value, signal }),
     version,
   );
-  const { value: explanation } = useLoad(
+  const { value: explanation, error: whyError } = useLoad(
     row && 'why',
     (signal) => askWhy(kind, target, { atMs: atMs.value, signal }),
     `${version} ${freshness.value}`,
@@ -91,12 +92,13 @@ function OpenObject({ kind, target }: { readonly kind: Kind; readonly target: Ta
     shell.run();
   });
   useLayoutEffect(() => heading.current?.focus(), []);
-  const cause = explanation && causesOf(explanation).find(({ state }) => state === 'failing');
-  const health =
-    cause && !['Pod', 'Node'].includes(kind.kind)
-      ? ({ level: 'failing', word: causeTitle(cause) } as const)
-      : row?.health;
+  const health = (explanation && verdictOf(explanation)) ?? row?.health;
+  const lastWhole = useRef(whole.value);
+  lastWhole.current = whole.value ?? lastWhole.current;
   const content = () => {
+    // An edit outlasts the deletion of its object, and a failure to read it.
+    if (edits.drawer.value && lastWhole.current)
+      return <Yaml kind={kind} object={lastWhole.current} mayEdit isEditing />;
     if (shown === 'History') return <History kind={kind} target={target} version={version} />;
     if (!row || !object)
       return list.error ? (
@@ -122,8 +124,13 @@ function OpenObject({ kind, target }: { readonly kind: Kind; readonly target: Ta
       // biome-ignore lint/a11y/noNoninteractiveTabindex: the keyboard must be able to scroll it.
       <div class="sections" tabIndex={0}>
         {explanation && explanation.state !== 'ok' && (
-          <Why explanation={explanation}>{hasHistory.value && <LastChange kind={kind} object={object} />}</Why>
+          <Why explanation={explanation}>
+            {hasHistory.value && atMs.value === undefined && (
+              <Blamed kind={kind} object={object} explanation={explanation} />
+            )}
+          </Why>
         )}
+        <Unchecked explanation={explanation} error={whyError} />
         {['persistentvolumes', 'persistentvolumeclaims'].includes(kind.key) && <Copies object={object} />}
         <Relations object={object} />
         <Facts row={row} definitions={list.definitions} />

@@ -12,7 +12,6 @@ import { ChangeIcon, Summary } from '../parts/change.tsx';
 import { Difference } from '../parts/difference.tsx';
 import { Empty, Failure, Loading, Warning } from '../parts/empty.tsx';
 import { Icon } from '../parts/icon.tsx';
-import { Age } from '../parts/text.tsx';
 import { freshness, hasHistory, serverNowMs } from '../state/cluster.ts';
 import { atMs, href } from '../state/location.ts';
 import { can } from '../state/rights.ts';
@@ -26,7 +25,7 @@ interface Props {
 function useChanges(
   { kind: { group, resource }, target }: Props,
   most: number,
-  filter: Pick<ChangeQuery, 'hideStatus' | 'hideComponents'>,
+  filter: Pick<ChangeQuery, 'hideStatus'>,
   version?: unknown,
 ) {
   const query = {
@@ -44,7 +43,7 @@ function useChanges(
   );
 }
 
-function SeeBefore({ change, children }: { readonly change: Change; readonly children: string }) {
+export function SeeBefore({ change, children }: { readonly change: Change; readonly children: string }) {
   return (
     <a class="button" href={href({ atMs: Date.parse(change.time) - 1, tab: 'overview' })}>
       <Icon of={HistoryIcon} />
@@ -53,44 +52,22 @@ function SeeBefore({ change, children }: { readonly change: Change; readonly chi
   );
 }
 
-/** The newest change that a person or a pipeline made, which is the usual cause of trouble. */
-export function LastChange({ kind, object: { metadata } }: { readonly kind: Kind; readonly object: ApiObject }) {
-  const { value } = useChanges(
-    { kind, target: { namespace: metadata.namespace ?? '', name: metadata.name ?? '' } },
-    10,
-    { hideStatus: true, hideComponents: true },
-    metadata.generation,
-  );
-  const change = value?.items.find(({ part }) => part === 'spec');
-  if (change?.type !== 'updated') return null;
-  return (
-    <div class="last-change">
-      <div class="grow">
-        <p>
-          <b>{authorText(change.author)}</b> changed it <Age ms={Date.parse(change.time)} suffix=" ago" />
-        </p>
-        <Summary change={change} />
-      </div>
-      <SeeBefore change={change}>See it before</SeeBefore>
-    </div>
-  );
-}
-
 /** Stands for an object that does not exist at the moment shown. */
 export function Absent(props: Props) {
   const { kind, target } = props;
-  const { value } = useChanges(props, 5, { hideStatus: true });
+  const { value, error } = useChanges(props, 5, { hideStatus: true });
   const isDeleted = value?.items[0]?.type === 'deleted';
   const deletion =
     isDeleted &&
     (value.items.find(({ before }) => before && !(before as unknown as ApiObject).metadata.deletionTimestamp) ??
       value.items[0]);
-  if (hasHistory.value && !value) return <Loading />;
+  if (hasHistory.value && !value && !error) return <Loading />;
   if (!deletion)
     return (
       <Empty
         icon={Ghost}
         title={`This ${kind.kind} ${atMs.value === undefined ? 'does not exist' : 'did not exist at that time'}`}
+        text={(error || value?.warning) && `Its past is unknown: ${error?.message ?? value?.warning}`}
       />
     );
   return (

@@ -133,7 +133,12 @@ export function Logs({ object, isDocked }: { readonly object: ApiObject; readonl
           <IconButton of={PanelBottom} label="Keep in the dock" onClick={() => openInDock({ type: 'logs', object })} />
         )}
       </div>
-      {[...gaps, ...(error && lines.length > 0 ? [error.message] : [])].map((gap) => (
+      {[
+        ...gaps,
+        ...(error && lines.length > 0
+          ? [`${error.message}${phase === 'reconnecting' ? ' Connecting again…' : ''}`]
+          : []),
+      ].map((gap) => (
         <p key={gap} class="banner waiting">
           {gap}
         </p>

@@ -4,6 +4,7 @@ import { ArrowRight } from 'lucide';
 import type { ComponentChildren } from 'preact';
 import { visibleText } from '../model/format.ts';
 import { causeTitle } from '../model/problems.ts';
+import { byCause } from '../model/summary.ts';
 import { Icon } from '../parts/icon.tsx';
 import { ObjectLink } from '../parts/object-link.tsx';
 import { Mark } from '../parts/status.tsx';
@@ -29,6 +30,12 @@ function Step({ finding, isSubject }: { readonly finding: Finding; readonly isSu
           </ObjectLink>
         )}{' '}
         {visibleText(message)}
+        {finding.isGuess && (
+          <>
+            {' '}
+            <span class="pill unknown">a guess</span>
+          </>
+        )}
         {alike ? <span class="muted"> (and {alike} alike)</span> : null}
         {evidence.length > 0 && <pre>{visibleText(evidence.join('\n'))}</pre>}
       </li>
@@ -54,7 +61,7 @@ export function Why({
     <section class={`why ${level}`}>
       <h3>
         <Mark level={level} />
-        Why: {causeTitle(cause)}
+        {cause.isGuess ? 'Perhaps' : 'Why'}: {causeTitle(cause)}
       </h3>
       <div class="why-body">
         <ol class="chain">
@@ -67,11 +74,26 @@ export function Why({
           </p>
         )}
         {command && <Command text={command} />}
-        {explanation.unread.length > 0 && (
-          <p class="muted">Not read, so the chain may end early: {explanation.unread.join(', ')}</p>
-        )}
       </div>
       {children}
     </section>
+  );
+}
+
+interface UncheckedProps {
+  readonly explanation: Explanation | undefined;
+  readonly error: Error | undefined;
+}
+
+/** The limits of the search for faults. Without them, an object without a cause would look healthy. */
+export function Unchecked({ explanation, error }: UncheckedProps) {
+  const { unread = [], unchecked = [] } = explanation ?? {};
+  const missing = error ? [`this object for faults (${error.message})`] : byCause([...unread, ...unchecked]);
+  if (missing.length === 0) return null;
+  return (
+    <p class="line muted unknowns">
+      <Mark level="unknown" />
+      Could not check: {visibleText(missing.join('; '))}
+    </p>
   );
 }

@@ -9,6 +9,7 @@ import { replace } from '../model/operations.ts';
 import { isSecret, withoutSecrets } from '../model/secrets.ts';
 import { Editor } from '../parts/editor.tsx';
 import { Icon } from '../parts/icon.tsx';
+import { edits } from '../state/edits.ts';
 import { go } from '../state/location.ts';
 import { showDialog } from '../state/overlays.ts';
 
@@ -43,7 +44,10 @@ function Edit({ kind, object }: { readonly kind: Kind; readonly object: ApiObjec
           done={`Changed ${name}`}
           before={original}
           operation={replace(kind, original, edited, object)}
-          onDone={end}
+          onDone={() => {
+            edits.drawer.value = false;
+            end();
+          }}
         />,
       );
     } catch (error) {

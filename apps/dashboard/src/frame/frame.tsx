@@ -6,12 +6,15 @@ import { showKeys, showPalette } from '../dialogs/show.tsx';
 import { momentText, spanText } from '../model/format.ts';
 import { titleOf } from '../model/kinds.ts';
 import { targetKey } from '../model/route.ts';
+import { type Summary, summarize } from '../model/summary.ts';
 import { Empty, Failure } from '../parts/empty.tsx';
 import { Icon } from '../parts/icon.tsx';
 import { lazy } from '../parts/lazy.tsx';
+import { Since } from '../parts/text.tsx';
 import { discover, hasHistory, kinds, nowMs, refreshes, session } from '../state/cluster.ts';
+import { isLost, lostMs } from '../state/connection.ts';
 import { atMs, href, route, toView } from '../state/location.ts';
-import { dialog, dock, toast } from '../state/overlays.ts';
+import { caution, dialog, dock, toast } from '../state/overlays.ts';
 import { useKeys } from '../state/use-keys.ts';
 import { useLoad } from '../state/use-load.ts';
 import { type Overview, useOverview } from '../state/use-overview.ts';
@@ -37,7 +40,13 @@ function Guarded({ children }: { readonly children: ComponentChildren }) {
   return error ? <Failure error={Object.assign(asRequestError(error), { code: 500 })} /> : children;
 }
 
-function View({ overview, status }: { readonly overview: Overview; readonly status: ReturnType<typeof useStatus> }) {
+interface ViewProps {
+  readonly overview: Overview;
+  readonly status: ReturnType<typeof useStatus>;
+  readonly summary: Summary;
+}
+
+function View({ overview, status, summary }: ViewProps) {
   const { view } = route.value;
   const kind = kinds.value.get(view);
   const title = kind ? titleOf(kind) : view.replace('-', ' ').replace(/^./, (first) => first.toUpperCase());
@@ -45,9 +54,12 @@ function View({ overview, status }: { readonly overview: Overview; readonly stat
     document.title = `${title} · ${session.value?.cluster}`;
   }, [title]);
   // The overview changes far more often than a list needs to be drawn.
-  const list = useMemo(() => kind && <List kind={kind} verdicts={overview.verdicts} />, [kind, overview.verdicts]);
+  const list = useMemo(
+    () => kind && <List kind={kind} verdicts={overview.verdicts} scan={overview.scan} />,
+    [kind, overview.scan],
+  );
   if (list) return list;
-  if (view === 'home') return <Home overview={overview} status={status.value} />;
+  if (view === 'home') return <Home overview={overview} status={status} summary={summary} />;
   if (view === 'kinds') return <AllKinds />;
   if (view === 'control-plane') return <ControlPlane status={status} />;
   if (view === 'timeline' && hasHistory.value) return <Timeline />;
@@ -62,12 +74,14 @@ function View({ overview, status }: { readonly overview: Overview; readonly stat
   );
 }
 
-function Banner({ lostMs }: { readonly lostMs: number | undefined }) {
-  if (lostMs !== undefined)
+function Banner() {
+  if (lostMs.value !== undefined)
     return (
-      <p class="banner waiting" data-now={nowMs.value}>
+      <p class="banner waiting">
         <Icon of={WifiOff} />
-        Disconnected. What you see is {spanText(Date.now() - lostMs)} old. Trying again…
+        <span>
+          Disconnected. What you see is <Since ms={lostMs.value} /> old. Trying again…
+        </span>
       </p>
     );
   if (atMs.value === undefined || route.value.view === 'compare') return null;
@@ -83,6 +97,19 @@ function Toasts() {
   const { text, isFailure, undo } = toast.value ?? {};
   return (
     <div class="toasts" role="status">
+      {caution.value && (
+        <div class="toast failure">
+          Warning: {caution.value}
+          <button
+            type="button"
+            onClick={() => {
+              caution.value = undefined;
+            }}
+          >
+            Close
+          </button>
+        </div>
+      )}
       {text && (
         <div class={`toast ${isFailure ? 'failure' : ''}`}>
           {text}
@@ -100,13 +127,18 @@ function Toasts() {
 export function Frame() {
   const overview = useOverview();
   const status = useStatus();
+  const isPast = atMs.value !== undefined;
+  const summary = summarize({ ...overview, status, isLost: isLost.value, isPast });
   const { view, open } = route.value;
   const [navigationFor, setNavigationFor] = useState<object>();
   const showsNavigation = navigationFor === route.value;
   const drawer = useMemo(() => open && <Drawer target={open} />, [open]);
   const [timeBar, footer] = useMemo(() => [<TimeBar key="time" />, <Footer key="keys" />], []);
   // Each list of the overview reports its progress, which changes neither of these.
-  const navigation = useMemo(() => <Navigation overview={overview} />, [overview.rows, overview.verdicts]);
+  const navigation = useMemo(
+    () => <Navigation overview={overview} summary={summary} />,
+    [overview.rows, overview.scan, summary.sentence],
+  );
   const topBar = useMemo(
     () => <TopBar onToggleNavigation={() => setNavigationFor(showsNavigation ? undefined : route.value)} />,
     [showsNavigation],
@@ -124,16 +156,18 @@ export function Frame() {
     return () => removeEventListener('keydown', onKey);
   }, []);
   return (
-    <div class={`frame ${atMs.value === undefined ? '' : 'in-past'} ${showsNavigation ? 'shows-navigation' : ''}`}>
+    <div
+      class={`frame ${isPast ? 'in-past' : isLost.value ? 'is-stale' : ''} ${showsNavigation ? 'shows-navigation' : ''}`}
+    >
       {navigation}
       {topBar}
       <main class="panel">
         {hasHistory.value && timeBar}
-        <Banner lostMs={overview.lostMs} />
+        <Banner />
         <div class={`split ${open ? 'has-drawer' : ''}`}>
           <div class="view">
             <Guarded key={view}>
-              <View overview={overview} status={status} />
+              <View overview={overview} status={status} summary={summary} />
             </Guarded>
           </div>
           {open && (

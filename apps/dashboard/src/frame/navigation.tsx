@@ -2,6 +2,8 @@ import { ChartNoAxesGantt, Cpu, House, type IconNode, KeyRound, LayoutGrid } fro
 import { useMemo } from 'preact/hooks';
 import { isTrouble } from '../model/health.ts';
 import { isCustom, type Kind, sections, titleOf } from '../model/kinds.ts';
+import { keyOfRow } from '../model/problems.ts';
+import type { Summary } from '../model/summary.ts';
 import { Icon } from '../parts/icon.tsx';
 import { iconOfKind } from '../parts/kind-icon.tsx';
 import { lazy } from '../parts/lazy.tsx';
@@ -18,14 +20,19 @@ interface EntryProps {
   readonly title: string;
   readonly icon: IconNode;
   readonly troubles?: number | undefined;
+  readonly isUnknown?: boolean | undefined;
 }
 
-function Entry({ view, title, icon, troubles }: EntryProps) {
+function Entry({ view, title, icon, troubles, isUnknown }: EntryProps) {
   return (
     <a href={href(toView(view))} aria-current={route.value.view === view ? 'page' : undefined}>
       <Icon of={icon} />
       <span class="clip">{title}</span>
-      {troubles ? (
+      {isUnknown ? (
+        <span class="badge unknown" title="Unknown">
+          ?
+        </span>
+      ) : troubles ? (
         <span class="badge" title={`${troubles} in trouble`}>
           {troubles}
         </span>
@@ -45,13 +52,13 @@ export function Logo() {
 
 const mostCustomKinds = 8;
 
-export function Navigation({ overview }: { readonly overview: Overview }) {
+export function Navigation({ overview, summary }: { readonly overview: Overview; readonly summary: Summary }) {
   const { rows, verdicts } = overview;
   const troubles = useMemo(
     () =>
       Map.groupBy(
-        rows.filter(({ health, object }) => isTrouble(health) || verdicts.has(object.metadata.uid)),
-        ({ object }) => object.kind,
+        new Set([...rows.filter(({ health }) => isTrouble(health)).map(keyOfRow), ...verdicts.keys()]),
+        (key) => key.split('/', 1)[0],
       ),
     [rows, verdicts],
   );
@@ -84,7 +91,7 @@ export function Navigation({ overview }: { readonly overview: Overview }) {
         {session.value?.clusters && <Clusters />}
       </div>
       <div class="entries">
-        <Entry view="home" title="Home" icon={House} troubles={overview.problems?.length} />
+        <Entry view="home" title="Home" icon={House} troubles={summary.count} isUnknown={summary.level === 'unknown'} />
         {hasHistory.value && <Entry view="timeline" title="Timeline" icon={ChartNoAxesGantt} />}
         {maySeeControlPlane() && <Entry view="control-plane" title="Control plane" icon={Cpu} />}
         <Entry view="permissions" title="Permissions" icon={KeyRound} />

@@ -4,7 +4,8 @@ import { useRef, useState } from 'preact/hooks';
 import { dateText, dayMs, momentText, spanText } from '../model/format.ts';
 import { spans } from '../model/time-scale.ts';
 import { IconButton } from '../parts/icon.tsx';
-import { nowMs, shownMs } from '../state/cluster.ts';
+import { nowMs, serverNowMs } from '../state/cluster.ts';
+import { isLost, lostMs } from '../state/connection.ts';
 import { atMs, go, toView } from '../state/location.ts';
 import { showToast } from '../state/overlays.ts';
 import { chosenSpanMs, spanMs, stepInTime, timeRange } from '../state/time-range.ts';
@@ -15,7 +16,9 @@ function MomentInput() {
   const ref = useRef<HTMLInputElement>(null);
   const [typed, setTyped] = useState<string>();
   useKeys({ t: () => ref.current?.focus() });
-  const text = typed ?? momentText(shownMs.value, nowMs.value);
+  // The clock stops with the connection.
+  const heardMs = lostMs.value && lostMs.value + serverNowMs() - Date.now();
+  const text = typed ?? momentText(atMs.value ?? heardMs ?? nowMs.value, nowMs.value);
   const onKeyDown = ({ key }: KeyboardEvent): void => {
     if (key === 'Enter') {
       const input = ref.current?.value.trim() ?? '';
@@ -90,7 +93,7 @@ export function TimeBar() {
           Go live
         </button>
       ) : (
-        <span class="live is-live">Live</span>
+        <span class="live is-live">{isLost.value ? 'Stale' : 'Live'}</span>
       )}
     </section>
   );

@@ -45,7 +45,7 @@ export function columnsOf({ key }: Pick<Kind, 'key'>, facts: ListFacts): readonl
     return Math.min(label === 'Message' ? 552 : 312, Math.ceil((characters * 7 + 20 + extra) / 24) * 24);
   };
   const own = (label: string, width: number): Column => ({ label, width, isOptional: false });
-  const hasStatus = sample.some(({ health }) => health);
+  const hasStatus = facts.rows.some(({ health }) => health);
   const replaced = ['Name', 'Age', 'Created At', ...(hasStatus ? ['Status'] : [])];
   if (key === 'events') replaced.push('Last Seen', 'Type', 'Reason', 'Object');
   const served = facts.definitions.flatMap(({ name, priority }, cell) => {

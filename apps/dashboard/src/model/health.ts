@@ -4,8 +4,8 @@ import type { DaemonSet, Deployment } from '@trireme/schema/types/apps/v1';
 import type { CronJob, Job } from '@trireme/schema/types/batch/v1';
 import type { ContainerStatus, Event, Node, Pod } from '@trireme/schema/types/core/v1';
 
-/** 'idle': at rest on purpose, such as a finished pod. */
-export type Level = 'failing' | 'waiting' | 'ok' | 'idle';
+/** 'idle': at rest on purpose, such as a finished pod. 'unknown': the evidence is missing or old. */
+export type Level = 'failing' | 'waiting' | 'unknown' | 'ok' | 'idle';
 
 /** What an object's own status says. `why` looks further. */
 export interface Health {
@@ -13,7 +13,7 @@ export interface Health {
   readonly word: string;
 }
 
-export const severity: Readonly<Record<Level, number>> = { failing: 0, waiting: 1, ok: 2, idle: 2 };
+export const severity: Readonly<Record<Level, number>> = { failing: 0, waiting: 1, unknown: 1, ok: 2, idle: 2 };
 export const isTrouble = (health: Health | undefined): boolean => severity[health?.level ?? 'ok'] < 2;
 
 export interface Condition {
@@ -46,12 +46,20 @@ export function containerHealth({ state, ready }: ContainerStatus): Health {
   return health(/Err|BackOff|Invalid/.test(reason) ? 'failing' : 'waiting', reason);
 }
 
+/** When a node falls silent, the control plane clears only the condition Ready of its pods. The rest is the node's last report. */
+export const isUnreported = (pod: Pod): boolean =>
+  pod.status?.phase === 'Unknown' ||
+  (holds(pod, 'ContainersReady') && !holds(pod, 'Ready') && !pod.spec?.readinessGates?.length);
+
+export const unknownHealth = health('unknown', 'Unknown');
+
 function podHealth(pod: Pod): Health {
   const { phase, reason, initContainerStatuses = [], containerStatuses = [] } = pod.status ?? {};
   if (phase === 'Succeeded') return health('idle', 'Completed');
   const containers = [...initContainerStatuses, ...containerStatuses].map(containerHealth);
   const failing = containers.find(({ level }) => level === 'failing');
   if (phase === 'Failed') return health('failing', reason ?? failing?.word ?? 'Failed');
+  if (isUnreported(pod)) return unknownHealth;
   if (failing) return failing;
   if (conditionOf(pod, 'PodScheduled')?.reason === 'Unschedulable') return health('failing', 'Unschedulable');
   if (holds(pod, 'Ready')) return health('ok', 'Running');
@@ -74,6 +82,7 @@ function deploymentHealth(object: Deployment): Health {
 }
 
 function nodeHealth(node: Node): Health {
+  if (conditionOf(node, 'Ready')?.status === 'Unknown') return health('failing', 'No answer');
   if (!holds(node, 'Ready')) return health('failing', 'Not ready');
   const pressure = conditionsOf(node).find(({ type, status }) => type.endsWith('Pressure') && status === 'True');
   if (pressure) return health('waiting', pressure.type);

@@ -3,7 +3,6 @@ import { describe, expect, it } from 'vitest';
 import { columnsOf, fitColumns } from './columns.ts';
 import { healthOf } from './health.ts';
 import { kindsOf, titleOf } from './kinds.ts';
-import { suspectsOf } from './problems.ts';
 import { formatRoute, parseRoute } from './route.ts';
 import { filterRows, judgedAt, keepPlaces, type Row, rowsOf, sortRows } from './rows.ts';
 import { search } from './search.ts';
@@ -165,22 +164,6 @@ describe('columns', () => {
     expect(fitted.map(({ label }) => label)).toEqual(expected);
     expect(fitted.reduce((sum, column) => sum + column.width, 0)).toBeLessThan(width - 190);
   });
-});
-
-it('suspects a workload for its pods, a pod without one, and a Service without a ready pod', () => {
-  const owned = {
-    labels: { 'pod-template-hash': '7cf' },
-    ownerReferences: [{ kind: 'ReplicaSet', name: 'web-7cf', controller: true }],
-  };
-  const rows = [
-    ...pods,
-    row('pods', 'web-7cf-1', waitingFor('CrashLoopBackOff'), owned),
-    row('deployments.apps', 'web', { spec: { replicas: 1 }, status: { readyReplicas: 1 } }),
-    row('services', 'served', { spec: { selector: { app: 'web' } } }),
-    row('services', 'unserved', { spec: { selector: { app: 'wbe' } } }),
-    row('services', 'external', { spec: {} }),
-  ];
-  expect(names(suspectsOf(rows))).toEqual(['c', 'web', 'b', 'unserved']);
 });
 
 it.each([

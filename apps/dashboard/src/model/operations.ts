@@ -12,6 +12,8 @@ export interface Write {
   readonly path: string;
   readonly contentType?: string;
   readonly body?: unknown;
+  /** The past version that the write restores. Its managers get the fields back. */
+  readonly former?: ApiObject;
 }
 
 /** A change of one object, with the kubectl command that does the same. */
@@ -147,7 +149,7 @@ export function revert(kind: Kind, current: ApiObject, former: ApiObject, atMs: 
     'yaml',
   );
   return {
-    write: replace(kind, current, edited as ApiObject, current).write,
+    write: { ...replace(kind, current, edited as ApiObject, current).write, former },
     command: `${get} > FILE\n# Remove its resourceVersion and uid, then:\nkubectl replace -f FILE`,
   };
 }

@@ -1,7 +1,6 @@
-import type { ApiObject } from '@trireme/schema';
-import type { Pod, Service } from '@trireme/schema/types/core/v1';
 import type { Finding } from '@trireme/why';
-import { isTrouble } from './health.ts';
+import { isErrorLine, keyOf, mainCause, type Problem, stepOf } from '@trireme/why/problems';
+import type { Health } from './health.ts';
 import type { Row } from './rows.ts';
 
 type Labels = Readonly<Record<string, string>>;
@@ -10,43 +9,37 @@ export const selects = (selector: Labels | undefined, labels: Labels | undefined
   Object.keys(selector ?? {}).length > 0 &&
   Object.entries(selector ?? {}).every(([key, value]) => labels?.[key] === value);
 
-const keyOf = (kind: string, namespace: string | undefined, name: string | undefined): string =>
-  `${kind}/${namespace ?? ''}/${name}`;
-
-/** A Deployment names its ReplicaSets by the hash that their pods have as a label. */
-function workloadKeyOf({ metadata }: ApiObject): string | undefined {
-  const owner = metadata.ownerReferences?.find(({ controller }) => controller);
-  const hash = metadata.labels?.['pod-template-hash'];
-  if (owner?.kind === 'ReplicaSet' && hash)
-    return keyOf('Deployment', metadata.namespace, owner.name.slice(0, -hash.length - 1));
-  return owner && keyOf(owner.kind, metadata.namespace, owner.name);
-}
-
-/** The objects to ask `why` about, the worst first. A workload stands for its pods. */
-export function suspectsOf(rows: readonly Row[]): readonly Row[] {
-  const pods = rows.filter(({ object }) => object.kind === 'Pod');
-  const others = rows.filter(({ object }) => object.kind !== 'Pod');
-  const byKey = new Map(others.map((row) => [keyOf(row.object.kind, row.namespace, row.name), row]));
-  const suspects = new Set<Row>();
-  for (const level of ['failing', 'waiting']) {
-    for (const row of rows) {
-      if (row.health?.level !== level) continue;
-      const workload = row.object.kind === 'Pod' ? byKey.get(workloadKeyOf(row.object) ?? '') : undefined;
-      // A Job that has completed keeps the pods of its failed attempts.
-      if (workload?.health?.level !== 'idle') suspects.add(workload ?? row);
-    }
-  }
-  const podsIn = Map.groupBy(pods, ({ namespace }) => namespace);
-  for (const row of others) {
-    const selector = row.object.kind === 'Service' ? (row.object as Service).spec?.selector : undefined;
-    if (Object.keys(selector ?? {}).length === 0) continue;
-    const serves = (pod: Row): boolean =>
-      !isTrouble(pod.health) && selects(selector, (pod.object as Pod).metadata.labels);
-    if (!podsIn.get(row.namespace)?.some(serves)) suspects.add(row);
-  }
-  return [...suspects];
-}
-
 /** 'OOMKilled' stays; 'NotFound' of a Secret becomes 'Secret not found'. */
 export const causeTitle = ({ reason, object }: Finding): string =>
   reason === 'NotFound' ? `${object.kind} not found` : reason;
+
+export const keyOfRow = ({ object: { apiVersion, kind }, namespace, name }: Row): string =>
+  keyOf({ apiVersion, kind, namespace, name });
+
+/** The status to show in place of the object's own. Pods and nodes keep theirs, which is live and as exact. */
+export function verdictOf(finding: Finding): Health | undefined {
+  if (finding.state !== 'failing' || ['Pod', 'Node'].includes(finding.object.kind)) return undefined;
+  const cause = mainCause(finding);
+  return { level: 'failing', word: `${causeTitle(cause)}${cause.isGuess ? '?' : ''}` };
+}
+
+export const verdictsOf = (problems: readonly Problem[]): ReadonlyMap<string, Health> =>
+  new Map(
+    problems
+      .flatMap(({ affected }) => affected)
+      .flatMap((finding) => {
+        const verdict = verdictOf(finding);
+        return verdict ? [[keyOf(finding.object), verdict]] : [];
+      }),
+  );
+
+/** The line of a log that says most about a problem. */
+export function logLineOf(problem: Problem): string | undefined {
+  const details = [problem.cause, stepOf(problem)].flatMap((each) => each.details ?? []);
+  const lines = details.flatMap((line) => /^log: (.*\S.*)/s.exec(line)?.[1] ?? []);
+  return lines.findLast(isErrorLine) ?? lines.at(-1);
+}
+
+/** A scan lists all objects, so a large cluster gets longer rests. */
+export const scanRestMs = (tookMs: number, hasNews: boolean): number =>
+  Math.min(300_000, hasNews ? Math.max(2000, 3 * tookMs) : Math.max(10_000, 10 * tookMs));

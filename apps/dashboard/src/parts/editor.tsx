@@ -5,6 +5,7 @@ import { EditorState } from '@codemirror/state';
 import { EditorView, highlightSpecialChars, keymap, lineNumbers } from '@codemirror/view';
 import { classHighlighter } from '@lezer/highlight';
 import { useLayoutEffect, useRef } from 'preact/hooks';
+import { edits } from '../state/edits.ts';
 import { styleNonce } from './nonce.ts';
 
 interface Props {
@@ -23,7 +24,7 @@ const replaceSelections = EditorView.domEventHandlers({
   },
 });
 
-/** YAML with colours. Tab leaves it, as in any other field. */
+/** YAML with colours. Tab leaves it, as in any other field. It reports changed text to `edits`. */
 export function Editor({ text, label, onChange }: Props) {
   const parent = useRef<HTMLDivElement>(null);
   const view = useRef<EditorView>(null);
@@ -32,18 +33,23 @@ export function Editor({ text, label, onChange }: Props) {
   const isEditable = onChange !== undefined;
   useLayoutEffect(() => {
     if (!parent.current) return;
+    const original = latest.current.text;
+    const isEdited = edits[parent.current.closest('dialog') ? 'dialog' : 'drawer'];
     const editor = new EditorView({
       parent: parent.current,
-      doc: latest.current.text,
+      doc: original,
       extensions: [
         EditorView.cspNonce.of(styleNonce()),
         EditorView.contentAttributes.of({ 'aria-label': label, tabindex: '0' }),
         EditorView.editable.of(isEditable),
         EditorState.readOnly.of(!isEditable),
         EditorView.lineWrapping,
-        EditorView.updateListener.of(
-          ({ docChanged, state }) => docChanged && latest.current.onChange?.(state.doc.toString()),
-        ),
+        EditorView.updateListener.of(({ docChanged, state }) => {
+          if (!docChanged || !isEditable) return;
+          const typed = state.doc.toString();
+          isEdited.value = typed !== original;
+          latest.current.onChange?.(typed);
+        }),
         replaceSelections,
         lineNumbers(),
         highlightSpecialChars(),
@@ -55,7 +61,10 @@ export function Editor({ text, label, onChange }: Props) {
     });
     view.current = editor;
     if (isEditable) editor.focus();
-    return () => editor.destroy();
+    return () => {
+      editor.destroy();
+      if (isEditable) isEdited.value = false;
+    };
   }, [label, isEditable]);
   useLayoutEffect(() => {
     const editor = view.current;

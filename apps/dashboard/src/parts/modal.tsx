@@ -2,6 +2,7 @@ import { X } from 'lucide';
 import type { ComponentChildren } from 'preact';
 import { useLayoutEffect, useRef } from 'preact/hooks';
 import { session } from '../state/cluster.ts';
+import { edits } from '../state/edits.ts';
 import { closeDialog } from '../state/overlays.ts';
 import { IconButton } from './icon.tsx';
 
@@ -25,8 +26,12 @@ export function Modal({ title, shape, children }: Props) {
       opener?.focus();
     };
   }, [shape]);
+  // A page cannot always prevent Escape from closing a dialog.
+  const reopen = (): void => {
+    if (edits.dialog.peek()) ref.current?.showModal();
+  };
   return (
-    <dialog ref={ref} class={`modal ${shape ?? ''}`} aria-label={title} onCancel={closeDialog}>
+    <dialog ref={ref} class={`modal ${shape ?? ''}`} aria-label={title} onCancel={closeDialog} onClose={reopen}>
       {shape !== 'palette' && (
         <div class="modal-head">
           <h2>

@@ -1,5 +1,5 @@
 import type { Pod } from '@trireme/schema/types/core/v1';
-import { containerHealth, type Health, type Level } from '../model/health.ts';
+import { containerHealth, type Health, isUnreported, type Level, unknownHealth } from '../model/health.ts';
 
 /** Each level has a shape of its own, for those who do not see its colour. */
 export const Mark = ({ level }: { readonly level: Level }) => <span class={`mark ${level}`} />;
@@ -17,6 +17,7 @@ export function Status({ health }: { readonly health: Health | undefined }) {
 /** A square for each container. */
 export function Containers({ pod }: { readonly pod: Pod }) {
   const levels = (pod.spec?.containers ?? []).map(({ name }) => {
+    if (isUnreported(pod)) return { name, ...unknownHealth };
     const status = pod.status?.containerStatuses?.find((each) => each.name === name);
     return { name, ...(status ? containerHealth(status) : { level: 'waiting', word: 'Pending' }) };
   });

@@ -1,7 +1,7 @@
 import { Check, Copy } from 'lucide';
 import { useState } from 'preact/hooks';
 import { clockText, dateText, quoted, spanText, visibleText } from '../model/format.ts';
-import { session, shownMs } from '../state/cluster.ts';
+import { nowMs, session, shownMs } from '../state/cluster.ts';
 import { IconButton } from './icon.tsx';
 
 /** A long name loses its middle, because names differ at their ends. */
@@ -25,6 +25,11 @@ export function Age({ ms, suffix = '' }: { readonly ms: number; readonly suffix?
     </time>
   );
 }
+
+/** The time since a moment of the browser's clock. */
+export const Since = ({ ms }: { readonly ms: number }) => (
+  <span data-now={nowMs.value}>{spanText(Date.now() - ms)}</span>
+);
 
 export const Unknown = () => (
   <span class="faint" title="Unknown">

@@ -49,14 +49,18 @@ export async function discover(): Promise<void> {
   discovered = text;
 }
 
+/** After any other failure, the cluster may still have a history. */
+let isHistoryRefused = false;
+
 export async function readHistoryStatus(): Promise<void> {
   try {
     const status = await read<HistoryStatus>(historyPath);
-    clockOffsetMs = Date.parse(status.newest) - Date.now();
+    if (!status.problem) clockOffsetMs = Date.parse(status.newest) - Date.now();
     nowMs.value = serverNowMs();
     historyStatus.value = status;
   } catch (error) {
-    if ([403, 404].includes(asRequestError(error).code)) historyStatus.value = undefined;
+    isHistoryRefused = [403, 404].includes(asRequestError(error).code);
+    if (isHistoryRefused) historyStatus.value = undefined;
   }
 }
 
@@ -67,7 +71,7 @@ export function keepTime(): void {
   setInterval(() => {
     if (document.hidden) return;
     refreshes.value++;
-    if (hasHistory.value) void readHistoryStatus();
+    if (!isHistoryRefused) void readHistoryStatus();
   }, 10_000);
 }
 

@@ -2,12 +2,13 @@ import { effect, type ReadonlySignal, signal, untracked } from '@preact/signals'
 import type { Table } from '@trireme/api-machinery';
 import { resourcePath, withQuery } from '@trireme/client/paths';
 import { type ChangeList, changesPath } from '@trireme/history-client/wire';
-import { asRequestError, RequestError, read } from '../api/request.ts';
+import { asRequestError, isRefusal, RequestError, read } from '../api/request.ts';
 import { pause, streamLines } from '../api/stream.ts';
 import type { Kind } from '../model/kinds.ts';
 import { isoTime } from '../model/route.ts';
 import { judgedAt, type Row, rowsOf } from '../model/rows.ts';
 import { historyStatus, kinds, serverNowMs } from './cluster.ts';
+import { reportLoss } from './connection.ts';
 import { atMs, route } from './location.ts';
 
 export interface ListQuery {
@@ -22,8 +23,10 @@ export interface ListState {
   /** The rows are incomplete, or still those of the moment before. */
   readonly isLoading: boolean;
   readonly error?: RequestError | undefined;
-  /** When the connection was lost, by the browser's clock. The rows are those of that time. */
+  /** When a lost connection was last heard, by the browser's clock. The rows are those of that time. */
   readonly lostMs?: number | undefined;
+  /** Says which namespaces the history lacks at the moment shown. */
+  readonly lacking?: string | undefined;
 }
 
 export interface LiveList {
@@ -36,6 +39,8 @@ export const loading: ListState = { rows: [], definitions: [], isLoading: true }
 const accept = 'application/json;as=Table;v=v1;g=meta.k8s.io';
 /** Their content is large or secret, and no list shows it. */
 const withoutContent = ['secrets', 'configmaps', 'customresourcedefinitions.apiextensions.k8s.io'];
+/** The host sends a sign of life for each watch every five seconds. */
+const silenceMs = 8500;
 const pageSize = 500;
 const mostSingleReads = 24;
 /** At a new moment, the other lists wait this long, so that their requests do not delay the open list. */
@@ -50,6 +55,10 @@ export function createLiveList(kind: Kind, { namespace, ...selectors }: ListQuer
   let rows = new Map<string, Row>();
   /** The moment of `rows` if they are complete; Infinity for the present. */
   let heldMs: number | undefined;
+  let heardMs = Date.now();
+  const onHeard = (): void => {
+    heardMs = Date.now();
+  };
   const publish = (change: Partial<ListState> = {}): void => {
     const nowMs = atMs.peek() ?? serverNowMs();
     state.value = { ...state.peek(), rows: Array.from(rows.values(), (row) => judgedAt(row, nowMs)), ...change };
@@ -59,15 +68,25 @@ export function createLiveList(kind: Kind, { namespace, ...selectors }: ListQuer
   async function list(at: number | undefined, signal: AbortSignal): Promise<string | undefined> {
     const next = new Map<string, Row>();
     const showsPages = rows.size === 0;
+    let lacking: string | undefined;
+    const onLacking = (text: string): void => {
+      lacking = text;
+    };
     for (let token: string | undefined; ; ) {
-      const table = await read<Table>(pathWith({ limit: pageSize, continue: token }), { atMs: at, accept, signal });
+      const table = await read<Table>(pathWith({ limit: pageSize, continue: token }), {
+        atMs: at,
+        accept,
+        signal,
+        onLacking,
+      });
       signal.throwIfAborted();
+      onHeard();
       for (const row of rowsOf(kind, table)) next.set(row.id, row);
       token = table.metadata.continue;
       if (token && !showsPages) continue;
       rows = next;
       heldMs = token ? undefined : (at ?? Number.POSITIVE_INFINITY);
-      publish({ ...current, isLoading: Boolean(token), definitions: table.columnDefinitions });
+      publish({ ...current, lacking, isLoading: Boolean(token), definitions: table.columnDefinitions });
       if (!token) return table.metadata.resourceVersion;
     }
   }
@@ -136,6 +155,8 @@ export function createLiveList(kind: Kind, { namespace, ...selectors }: ListQuer
       await streamLines(pathWith({ watch: true, allowWatchBookmarks: true, resourceVersion }), onLine, {
         signal,
         accept,
+        silenceMs,
+        onHeard,
       });
       await pause(250);
     }
@@ -155,11 +176,10 @@ export function createLiveList(kind: Kind, { namespace, ...selectors }: ListQuer
       } catch (thrown) {
         if (signal.aborted) return;
         const error = asRequestError(thrown);
-        const isRefusal = error.code >= 400 && error.code < 500 && error.code !== 429;
-        const keepsRows = !isRefusal && at === undefined && heldMs === Number.POSITIVE_INFINITY;
+        const keepsRows = !isRefusal(error) && at === undefined && heldMs === Number.POSITIVE_INFINITY;
         if (!keepsRows) [rows, heldMs] = [new Map(), undefined];
-        publish({ isLoading: false, error, lostMs: keepsRows ? (state.peek().lostMs ?? Date.now()) : undefined });
-        await pause(isRefusal ? 30_000 : Math.min(10_000, 500 * 2 ** failures++));
+        publish({ isLoading: false, error, lostMs: keepsRows ? heardMs : undefined });
+        await pause(isRefusal(error) ? 30_000 : Math.min(5000, 500 * 2 ** failures++));
       }
     }
   }
@@ -168,6 +188,7 @@ export function createLiveList(kind: Kind, { namespace, ...selectors }: ListQuer
     const controller = new AbortController();
     const at = atMs.value;
     untracked(() => void follow(at, controller.signal));
+    const stopReports = state.subscribe(({ lostMs }) => reportLoss(state, lostMs));
     const rejudge = setInterval(
       () => state.peek().rows.some(({ health }) => health?.word === 'Restarted') && publish(),
       30_000,
@@ -175,6 +196,8 @@ export function createLiveList(kind: Kind, { namespace, ...selectors }: ListQuer
     return () => {
       clearInterval(rejudge);
       controller.abort();
+      stopReports();
+      reportLoss(state);
     };
   });
   return { state, stop };

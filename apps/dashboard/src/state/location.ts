@@ -1,9 +1,16 @@
 import { computed, signal } from '@preact/signals';
-import { formatRoute, parseRoute, type Route, type Target } from '../model/route.ts';
+import { formatRoute, parseRoute, type Route, type Target, targetKey } from '../model/route.ts';
+import { mayDropEdit } from './edits.ts';
 
 export const route = signal(parseRoute(location.hash));
+
+const drawerOf = ({ open, tab, atMs }: Route): string => `${open && targetKey(open)} ${tab} ${atMs}`;
+const mayGo = (next: Route): boolean => drawerOf(next) === drawerOf(route.peek()) || mayDropEdit('drawer');
+
 addEventListener('hashchange', () => {
-  route.value = parseRoute(location.hash);
+  const next = parseRoute(location.hash);
+  if (mayGo(next)) route.value = next;
+  else go({});
 });
 
 /** The moment that all views show. Undefined for the present. */
@@ -19,6 +26,7 @@ export const toObject = (open: Target, tab = 'overview'): Partial<Route> => ({ o
 /** With 'replace', the browser's Back button skips the present route. */
 export function go(change: Partial<Route>, mode: 'push' | 'replace' = 'push'): void {
   const next = { ...route.peek(), ...change };
+  if (!mayGo(next)) return;
   route.value = next;
   try {
     history[`${mode}State`](null, '', formatRoute(next));

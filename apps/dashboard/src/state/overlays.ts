@@ -1,12 +1,13 @@
 import { signal } from '@preact/signals';
 import type { ApiObject } from '@trireme/schema';
 import type { ComponentChild } from 'preact';
+import { mayDropEdit } from './edits.ts';
 
 /** The one modal dialog. */
 export const dialog = signal<ComponentChild>(undefined);
 
 export function showDialog(content: ComponentChild): void {
-  dialog.value = content;
+  if (mayDropEdit('dialog')) dialog.value = content;
 }
 export const closeDialog = (): void => showDialog(undefined);
 
@@ -17,6 +18,9 @@ export interface Toast {
 }
 
 export const toast = signal<Toast | undefined>(undefined);
+
+/** A warning that stays until the user closes it. */
+export const caution = signal<string | undefined>(undefined);
 
 export function showToast(next: Toast): void {
   toast.value = next;

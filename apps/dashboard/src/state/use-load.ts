@@ -3,6 +3,8 @@ import { asRequestError, type RequestError } from '../api/request.ts';
 
 export interface Loaded<T> {
   readonly value?: T | undefined;
+  /** When the value arrived, by the browser's clock. */
+  readonly loadedMs?: number | undefined;
   readonly error?: RequestError | undefined;
 }
 
@@ -29,7 +31,7 @@ export function useLoad<T>(
       while (!controller.signal.aborted && !(loaded && loaded.version === latest.current.version)) {
         loaded = { version: latest.current.version };
         const result = await latest.current.load(controller.signal).then(
-          (value) => ({ value }),
+          (value) => ({ value, loadedMs: Date.now() }),
           (error: unknown) => ({ error: asRequestError(error) }),
         );
         if (!controller.signal.aborted) setState({ key, ...result });

@@ -1,26 +1,33 @@
-import { resourcePath } from '@trireme/client/paths';
+import { resourcePath, withQuery } from '@trireme/client/paths';
 import type { Explanation } from '@trireme/why';
-import { causesOf, groupProblems, type Problem } from '@trireme/why/problems';
-import { useMemo, useRef } from 'preact/hooks';
+import type { ProblemReport } from '@trireme/why/problems';
+import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
 import { asRequestError, type ReadOptions, readHost } from '../api/request.ts';
-import type { Health } from '../model/health.ts';
-import { type Kind, kindOfType } from '../model/kinds.ts';
-import { causeTitle, suspectsOf } from '../model/problems.ts';
+import { pause } from '../api/stream.ts';
+import { type Health, isTrouble } from '../model/health.ts';
+import type { Kind } from '../model/kinds.ts';
+import { scanRestMs, verdictsOf } from '../model/problems.ts';
 import type { Target } from '../model/route.ts';
 import type { Row } from '../model/rows.ts';
-import { freshness, kinds } from './cluster.ts';
+import { isLost } from './connection.ts';
 import { atMs, namespace } from './location.ts';
+import { toast } from './overlays.ts';
 import { type Lists, useLists } from './use-lists.ts';
-import { useLoad } from './use-load.ts';
+import type { Loaded } from './use-load.ts';
 
-/** The objects that the overview lists for the selected namespace, and their problems. */
+interface Scan extends Loaded<ProblemReport> {
+  /** The rows that were in trouble when the scan began. */
+  readonly troubles?: string;
+}
+
+/** The objects that the overview lists for the selected namespace, and the problems of all kinds. */
 export interface Overview extends Lists {
-  /** Undefined until `why` has answered. */
-  readonly problems: readonly Problem[] | undefined;
-  /** The first cause of each object in trouble, by uid. */
-  readonly verdicts: ReadonlyMap<string | undefined, Health>;
-  /** Objects in trouble that `why` was not asked about, or could not explain. */
-  readonly unexplained: readonly Row[];
+  /** After a failure, it has the error and the last report. */
+  readonly scan: Loaded<ProblemReport>;
+  /** The lists show trouble that is newer than the report. */
+  readonly isScanBehind: boolean;
+  /** The first cause of each failing object, by `keyOf`. */
+  readonly verdicts: ReadonlyMap<string, Health>;
 }
 
 export const workloadKinds = [
@@ -30,67 +37,63 @@ export const workloadKinds = [
   'jobs.batch',
   'cronjobs.batch',
 ];
-const watched = ['nodes', ...workloadKinds, 'pods', 'services', 'persistentvolumeclaims'];
-const mostExplained = 24;
+const watched = ['nodes', ...workloadKinds, 'pods', 'persistentvolumeclaims'];
+const noScan: Scan = {};
 
 export const askWhy = (kind: Kind, target: Omit<Target, 'kind'>, options: ReadOptions): Promise<Explanation> =>
   readHost(`./why${resourcePath(kind, target.namespace, target.name)}`, options);
 
-/** Asks two at a time, because the server refuses a user's fifth concurrent question. Undefined if the moment changes meanwhile. */
-async function explainAll(suspects: readonly Row[], options: ReadOptions) {
-  const waiting = suspects.slice(0, mostExplained);
-  const explained = new Map<Row, Explanation>();
-  const unexplained = suspects.slice(mostExplained);
-  const isCurrent = (): boolean => atMs.peek() === options.atMs;
-  const work = async (): Promise<void> => {
-    for (let row = waiting.shift(); row && isCurrent(); row = waiting.shift()) {
-      const kind = kindOfType(kinds.peek(), row.object);
-      try {
-        if (kind) explained.set(row, await askWhy(kind, row, options));
-      } catch (error) {
-        if (asRequestError(error).code !== 404) unexplained.push(row);
+/** The report of `trireme why` for the namespace and the moment shown. */
+function useScan(troubles: string): Scan {
+  const [path, at] = [withQuery('./problems', { namespace: namespace.value || undefined }), atMs.value];
+  const key = `${path} ${at}`;
+  const [state, setState] = useState<Scan & { readonly key?: string }>({});
+  const latest = useRef(troubles);
+  latest.current = troubles;
+  useEffect(() => {
+    const controller = new AbortController();
+    const { signal } = controller;
+    // Each write of the user ends with a toast.
+    const news = (): string => `${latest.current} ${isLost.peek()} ${toast.peek()?.text}`;
+    const follow = async (): Promise<void> => {
+      // Waits while the user drags the time bar.
+      await pause(300);
+      for (let scan = noScan; !signal.aborted; ) {
+        const [startMs, known, troubles] = [Date.now(), news(), latest.current];
+        scan = await readHost<ProblemReport>(path, { atMs: at, signal, limitMs: 120_000 }).then(
+          (value) => ({ value, loadedMs: startMs, troubles }),
+          (error: unknown) => ({ ...scan, error: asRequestError(error) }),
+        );
+        if (!signal.aborted) setState({ ...scan, key });
+        if (at !== undefined && !scan.error) return;
+        const endMs = Date.now();
+        // The time of an outage says nothing about the size of the cluster.
+        const tookMs = isLost.peek() ? 0 : endMs - startMs;
+        const isDue = (): boolean => Date.now() - endMs >= scanRestMs(tookMs, news() !== known);
+        while (!signal.aborted && (document.hidden || !isDue())) await pause(500);
       }
-    }
-  };
-  await Promise.all([work(), work()]);
-  if (!isCurrent()) return undefined;
-  return {
-    explained: suspects.flatMap((row) =>
-      explained.has(row) ? [[row, explained.get(row) as Explanation] as const] : [],
-    ),
-    unexplained,
-  };
+    };
+    void follow();
+    return () => controller.abort();
+  }, [key]);
+  return state.key === key ? state : noScan;
 }
 
 export function useOverview(): Overview {
   const lists = useLists(watched, { namespace: namespace.value });
-  // While the lists move to another moment, one after another, the last complete overview stays.
-  const held = useRef<{ namespace?: string; rows?: readonly Row[]; answers?: Awaited<ReturnType<typeof explainAll>> }>(
-    {},
-  );
+  // While the lists move to another moment, one after another, the last complete rows stay.
+  const held = useRef<{ namespace?: string; rows?: readonly Row[] }>({});
   if (held.current.namespace !== namespace.value) held.current = { namespace: namespace.value };
-  const last = held.current;
-  if (!lists.isLoading) last.rows = lists.rows;
-  const rows = last.rows ?? lists.rows;
-  const suspects = useMemo(() => suspectsOf(rows), [rows]);
-  const states = suspects.slice(0, mostExplained).map(({ id, health }) => id + health?.word);
-  const { value } = useLoad(
-    namespace.value,
-    async (signal) => {
-      if (!lists.isLoading) last.answers = (await explainAll(suspects, { atMs: atMs.value, signal })) ?? last.answers;
-      return last.answers;
-    },
-    `${freshness.value} ${lists.isLoading} ${suspects.length} ${states}`,
-  );
-  const found = useMemo(() => {
-    const verdicts = new Map<string | undefined, Health>();
-    for (const [row, explanation] of value?.explained ?? []) {
-      const cause = causesOf(explanation).find(({ state }) => state === 'failing');
-      if (cause && !['Pod', 'Node'].includes(row.object.kind))
-        verdicts.set(row.object.metadata.uid, { level: 'failing', word: causeTitle(cause) });
-    }
-    const problems = value && groupProblems(value.explained.map(([, explanation]) => explanation));
-    return { problems, verdicts, unexplained: value?.unexplained ?? [] };
-  }, [value]);
-  return { ...lists, rows, ...found };
+  if (!lists.isLoading) held.current.rows = lists.rows;
+  const rows = held.current.rows ?? lists.rows;
+  const troubles = useMemo(() => {
+    const troubled = rows.filter(({ health }) => isTrouble(health));
+    return troubled.length > 0
+      ? `${troubled.length} ${troubled.slice(0, 50).map(({ id, health }) => id + health?.word)}`
+      : '';
+  }, [rows]);
+  const scan = useScan(troubles);
+  const verdicts = useMemo(() => verdictsOf(scan.value?.problems ?? []), [scan.value]);
+  const isScanBehind = atMs.value === undefined && troubles !== '' && troubles !== scan.troubles;
+  return { ...lists, rows, scan, isScanBehind, verdicts };
 }

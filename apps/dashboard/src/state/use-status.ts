@@ -2,6 +2,7 @@ import { signal } from '@preact/signals';
 import { readHost } from '../api/request.ts';
 import type { ClusterStatus } from '../model/control-plane.ts';
 import { refreshes } from './cluster.ts';
+import { isLost } from './connection.ts';
 import { type Loaded, useLoad } from './use-load.ts';
 
 const isAnswered = signal(false);
@@ -18,6 +19,6 @@ export function useStatus(): Loaded<ClusterStatus> {
       isAnswered.value = true;
       return status;
     },
-    Math.floor(refreshes.value / 6),
+    `${Math.floor(refreshes.value / 6)} ${isLost.value}`,
   );
 }

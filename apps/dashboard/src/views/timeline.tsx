@@ -1,6 +1,6 @@
 import type { Change } from '@trireme/history-client/wire';
 import { ChartNoAxesGantt, History } from 'lucide';
-import { useMemo } from 'preact/hooks';
+import { useLayoutEffect, useMemo, useRef } from 'preact/hooks';
 import { readChanges, withObjects } from '../api/changes.ts';
 import { authorText, targetOfChange, toneOf, verbOf } from '../model/changes.ts';
 import { countText, momentText } from '../model/format.ts';
@@ -108,11 +108,28 @@ function LaneLine({
   );
 }
 
+/** Puts the lanes exactly below the track of the time bar. Beside a drawer they have no room for that. */
+function useAlignment() {
+  const ref = useRef<HTMLDivElement>(null);
+  useLayoutEffect(() => {
+    const [lanes, track] = [ref.current, document.querySelector('.time-bar .track')];
+    if (!lanes || !track) return;
+    const observer = new ResizeObserver(() => {
+      const [own, { left, right, width }] = [lanes.getBoundingClientRect(), track.getBoundingClientRect()];
+      lanes.style.setProperty('--lane-columns', right <= own.right ? `${left - own.left}px ${width}px` : '');
+    });
+    for (const element of [lanes, track]) observer.observe(element);
+    return () => observer.disconnect();
+  }, []);
+  return ref;
+}
+
 const legend = { created: 'Created', updated: 'Changed', rollout: 'Rollout', failure: 'Failure', deleted: 'Deleted' };
 
 /** A lane for each object that changed within the range of the time bar. */
 export function Timeline() {
   const [ref, { width }] = useSize<HTMLDivElement>();
+  const aligned = useAlignment();
   const range = timeRange.value;
   const query = {
     namespace: namespace.value || undefined,
@@ -142,7 +159,7 @@ export function Timeline() {
       {(value?.hasMore || (lanes?.length ?? 0) > mostLanes) && (
         <p class="banner waiting">Only the newest part is shown. Choose a namespace, or a shorter time bar.</p>
       )}
-      <div class="lanes">
+      <div class="lanes" ref={aligned}>
         <div class="lane axis">
           <span />
           <div class="lane-track" ref={ref}>

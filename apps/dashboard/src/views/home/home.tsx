@@ -2,17 +2,21 @@ import { CircleAlert, CircleCheck, CircleHelp, Rocket } from 'lucide';
 import { useMemo } from 'preact/hooks';
 import { showCreate } from '../../dialogs/show.tsx';
 import type { ClusterStatus } from '../../model/control-plane.ts';
-import { countText } from '../../model/format.ts';
+import { countText, visibleText } from '../../model/format.ts';
 import { isTrouble } from '../../model/health.ts';
-import { titleOf } from '../../model/kinds.ts';
 import type { Row } from '../../model/rows.ts';
+import { byCause, type Summary } from '../../model/summary.ts';
 import { Card } from '../../parts/card.tsx';
-import { Empty, Failure, Loading } from '../../parts/empty.tsx';
+import { Empty, Failure } from '../../parts/empty.tsx';
 import { Icon } from '../../parts/icon.tsx';
 import { lazy } from '../../parts/lazy.tsx';
+import { Mark } from '../../parts/status.tsx';
+import { Since } from '../../parts/text.tsx';
 import { hasHistory, kinds } from '../../state/cluster.ts';
+import { isLost } from '../../state/connection.ts';
 import { atMs, namespace } from '../../state/location.ts';
 import { can } from '../../state/rights.ts';
+import type { Loaded } from '../../state/use-load.ts';
 import type { Overview } from '../../state/use-overview.ts';
 import { ControlPlaneSummary, Nodes } from './machines.tsx';
 import { Namespaces } from './namespaces.tsx';
@@ -30,52 +34,61 @@ const readyText = (rows: readonly Row[], noun: string): readonly string[] =>
         ),
       ];
 
-/** One sentence. It claims health only for what was read. */
-function Verdict({
-  overview,
-  alarms,
-  facts,
-}: {
-  readonly overview: Overview;
-  readonly alarms: number;
+interface VerdictProps {
+  readonly summary: Summary;
   readonly facts: readonly string[];
-}) {
-  const { problems = [], unexplained, forbidden } = overview;
-  const count = problems.length + alarms;
-  const isPast = atMs.value !== undefined;
-  const isFailing = problems.some(({ cause }) => cause.state === 'failing');
-  const unseen = forbidden.filter(({ namespaced }) => namespaced);
-  const [level, icon, sentence] =
-    count > 0
-      ? [
-          isFailing ? 'failing' : 'waiting',
-          CircleAlert,
-          `${countText(count, 'problem')} ${isPast ? 'needed' : count === 1 ? 'needs' : 'need'} attention`,
-        ]
-      : unexplained.length > 0
-        ? ['waiting', CircleAlert, `${countText(unexplained.length, 'object')} not ready`]
-        : unseen.length > 0
-          ? ['idle', CircleHelp, 'No problems in what you may see']
-          : [
-              'ok',
-              CircleCheck,
-              `Everything ${namespace.value ? `in ${namespace.value} ` : ''}${isPast ? 'was' : 'is'} healthy`,
-            ];
-  const notes = [
-    ...facts,
-    ...(count > 0 && unexplained.length > 0 ? [`${unexplained.length} more not examined`] : []),
-    ...(unseen.length > 0 ? [`You may not list ${unseen.map(titleOf).join(', ')}`] : []),
-  ];
+  readonly checkedMs: number | undefined;
+}
+
+function Verdict({ summary: { level, sentence }, facts, checkedMs }: VerdictProps) {
+  const isPresent = atMs.value === undefined;
   return (
     <div class={`verdict ${level}`}>
       <span class="verdict-icon">
-        <Icon of={icon} />
+        <Icon of={level === 'ok' ? CircleCheck : level === 'unknown' ? CircleHelp : CircleAlert} />
       </span>
       <div>
         <h1>{sentence}</h1>
-        <p class="muted">{notes.join(' · ')}</p>
+        <p class="muted">
+          {isPresent && isLost.value && facts.length > 0 && 'Last seen: '}
+          {facts.join(' · ')}
+          {isPresent && checkedMs && (
+            <>
+              {facts.length > 0 && ' · '}checked&nbsp;
+              <Since ms={checkedMs} />
+              &nbsp;ago
+            </>
+          )}
+        </p>
       </div>
     </div>
+  );
+}
+
+const mostUnknowns = 6;
+
+function NotChecked({ lines }: { readonly lines: readonly string[] }) {
+  if (lines.length === 0) return null;
+  return (
+    <Card
+      title="Not checked"
+      aside={
+        lines.length > mostUnknowns && (
+          <span class="faint">
+            {mostUnknowns} of {lines.length}
+          </span>
+        )
+      }
+    >
+      <ul class="lines unknowns">
+        {lines.slice(0, mostUnknowns).map((line) => (
+          <li key={line} class="muted">
+            <Mark level="unknown" />
+            {visibleText(line)}
+          </li>
+        ))}
+      </ul>
+    </Card>
   );
 }
 
@@ -97,27 +110,28 @@ function NothingYet() {
 
 export function Home({
   overview,
-  status: present,
+  status,
+  summary,
 }: {
   readonly overview: Overview;
-  readonly status: ClusterStatus | undefined;
+  readonly status: Loaded<ClusterStatus>;
+  readonly summary: Summary;
 }) {
-  const { rows, problems, error, lostMs, forbidden } = overview;
+  const { rows, scan, isLoading, error, lostMs, forbidden } = overview;
   const { nodes, pods, workloads } = useMemo(() => {
     const of = (...names: readonly string[]) =>
       rows.filter(({ object, health }) => names.includes(object.kind) && health?.level !== 'idle');
     return { nodes: of('Node'), pods: of('Pod'), workloads: of('Deployment', 'StatefulSet', 'DaemonSet') };
   }, [rows]);
   if (error && lostMs === undefined) return <Failure error={error} />;
-  if (!problems) return <Loading />;
-  // The state of members has no history.
-  const status = atMs.value === undefined ? present : undefined;
-  const alarms =
-    status?.findings.filter(({ level, topic }) => (level === 'error' || level === 'warning') && topic !== 'node') ?? [];
+  const { problems = [], unchecked = [] } = scan.value ?? {};
+  const { alarms, unknowns, hasControlPlane } = summary;
+  const showsStatus = hasControlPlane && Boolean(status.value ?? status.error);
+  const isEmpty = !isLoading && pods.length + workloads.length === 0 && !forbidden.some(({ key }) => key === 'pods');
   const facts = [...readyText(nodes, 'node'), ...readyText(workloads, 'workload'), ...readyText(pods, 'pod')];
   return (
     <div class="page">
-      <Verdict overview={overview} alarms={alarms.length} facts={facts} />
+      <Verdict summary={summary} checkedMs={scan.loadedMs} facts={facts} />
       <div class="columns">
         <div class="stack">
           {problems.length + alarms.length > 0 && (
@@ -125,14 +139,18 @@ export function Home({
               <ProblemList problems={problems} alarms={alarms} />
             </Card>
           )}
-          {pods.length + workloads.length === 0 && !forbidden.some(({ key }) => key === 'pods') && <NothingYet />}
+          <NotChecked lines={unknowns} />
+          {isEmpty && !isLost.value && <NothingYet />}
           {nodes.length > 0 && <Nodes nodes={nodes} pods={pods} />}
           {pods.length > 0 && <Namespaces pods={pods} />}
+          {unchecked.length > 0 && (
+            <p class="faint unknowns">Could not check: {visibleText(byCause(unchecked).join('; '))}</p>
+          )}
         </div>
-        {(hasHistory.value || status) && (
+        {(hasHistory.value || showsStatus) && (
           <div class="stack">
             {hasHistory.value && <RecentChanges />}
-            {status && <ControlPlaneSummary status={status} />}
+            {showsStatus && <ControlPlaneSummary status={status} />}
           </div>
         )}
       </div>

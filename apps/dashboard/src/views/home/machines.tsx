@@ -1,5 +1,5 @@
 import type { Pod } from '@trireme/schema/types/core/v1';
-import { Archive, Cpu, ShieldCheck } from 'lucide';
+import { Archive, Cpu, FlaskConical, ShieldCheck } from 'lucide';
 import { showResilience } from '../../dialogs/show.tsx';
 import {
   backupHealth,
@@ -15,8 +15,10 @@ import { Icon } from '../../parts/icon.tsx';
 import { ObjectLink } from '../../parts/object-link.tsx';
 import { Sparkline } from '../../parts/sparkline.tsx';
 import { Status } from '../../parts/status.tsx';
+import { Since } from '../../parts/text.tsx';
 import { nowMs } from '../../state/cluster.ts';
 import { atMs, href, toView } from '../../state/location.ts';
+import type { Loaded } from '../../state/use-load.ts';
 import { useRecentUsage } from '../../state/use-usage.ts';
 
 const mostNodes = 12;
@@ -50,17 +52,22 @@ export function Nodes({ nodes, pods }: { readonly nodes: readonly Row[]; readonl
           ))}
       </ul>
       {atMs.value === undefined && nodes.length > 1 && (
-        <button type="button" class="button quiet" onClick={showResilience}>
-          What if a node is lost?
-        </button>
+        <div class="card-foot">
+          <button type="button" class="button" onClick={showResilience}>
+            <Icon of={FlaskConical} />
+            What if a node is lost?
+          </button>
+        </div>
       )}
     </Card>
   );
 }
 
-export function ControlPlaneSummary({ status }: { readonly status: ClusterStatus }) {
+export function ControlPlaneSummary({ status: { value, loadedMs } }: { readonly status: Loaded<ClusterStatus> }) {
+  const status = value ?? { members: [], nodes: [], findings: [] };
   const [firstToExpire] = certificatesOf(status);
   const lines = [
+    ...(value ? [] : [[Cpu, 'Members', undefined] as const]),
     ...status.members.map((member) => [Cpu, member.name, memberHealth(member)] as const),
     [Archive, 'Backups', backupHealth(status, nowMs.value)] as const,
     [ShieldCheck, 'Certificates', firstToExpire && expiryHealth(firstToExpire, nowMs.value)] as const,
@@ -75,11 +82,16 @@ export function ControlPlaneSummary({ status }: { readonly status: ClusterStatus
               {name}
             </span>
             <span class="slot">
-              <Status health={health ?? { level: 'idle', word: 'Not measured' }} />
+              <Status health={health ?? { level: 'unknown', word: 'Not measured' }} />
             </span>
           </li>
         ))}
       </ul>
+      {loadedMs && (
+        <p class="card-foot faint">
+          Checked <Since ms={loadedMs} /> ago
+        </p>
+      )}
     </Card>
   );
 }

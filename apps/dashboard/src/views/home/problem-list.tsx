@@ -1,15 +1,15 @@
-import type { Problem } from '@trireme/why/problems';
+import { isFault, type Problem } from '@trireme/why/problems';
 import { ArrowRight, ChevronRight } from 'lucide';
 import type { ClusterStatus } from '../../model/control-plane.ts';
 import { visibleText } from '../../model/format.ts';
-import { causeTitle } from '../../model/problems.ts';
+import { causeTitle, logLineOf } from '../../model/problems.ts';
 import { Icon } from '../../parts/icon.tsx';
 import { KindIcon } from '../../parts/kind-icon.tsx';
 import { ObjectLink } from '../../parts/object-link.tsx';
 import { Mark } from '../../parts/status.tsx';
 import { href, toView } from '../../state/location.ts';
 
-const mostAffected = 5;
+const [mostProblems, mostAffected] = [50, 5];
 
 interface Props {
   readonly problems: readonly Problem[];
@@ -37,9 +37,11 @@ function Alarm({ level: given, topic, message }: Props['alarms'][number]) {
 export function ProblemList({ problems, alarms }: Props) {
   return (
     <ul class="problems">
-      {problems.map(({ key, cause, affected }) => {
+      {problems.slice(0, mostProblems).map((problem) => {
+        const { key, cause, affected } = problem;
+        const logLine = logLineOf(problem);
         const main = affected[0]?.object ?? cause.object;
-        const level = cause.state === 'failing' ? 'failing' : 'waiting';
+        const level = isFault(problem) ? 'failing' : 'waiting';
         return (
           <li key={key} class={`problem ${level}`}>
             <Mark level={level} />
@@ -47,6 +49,7 @@ export function ProblemList({ problems, alarms }: Props) {
               <ObjectLink to={main} class="problem-title">
                 <b>{main.name}</b>
                 <span class={`pill ${level}`}>{causeTitle(cause)}</span>
+                {cause.isGuess && <span class="pill unknown">a guess</span>}
                 <span class="faint clip">
                   {main.kind}
                   {main.namespace && ` in ${main.namespace}`}
@@ -55,7 +58,8 @@ export function ProblemList({ problems, alarms }: Props) {
               <p>
                 {cause.object.kind} {cause.object.name} {visibleText(cause.message)}
               </p>
-              {cause.next && (
+              {logLine && <p class="log-quote">{visibleText(logLine)}</p>}
+              {cause.next && !(logLine && cause.reason === 'Crashed') && (
                 <p class="next">
                   <Icon of={ArrowRight} />
                   {visibleText(cause.next)}
@@ -85,6 +89,11 @@ export function ProblemList({ problems, alarms }: Props) {
           </li>
         );
       })}
+      {problems.length > mostProblems && (
+        <li class="card-foot faint">
+          and {problems.length - mostProblems} more. Choose a namespace, or run <code>trireme why -A</code>
+        </li>
+      )}
       {alarms.map((alarm) => (
         <Alarm key={alarm.message} {...alarm} />
       ))}

@@ -4,7 +4,7 @@ import { authorText, isNoise, targetOfChange, verbOf } from '../../model/changes
 import { isoTime } from '../../model/route.ts';
 import { Card } from '../../parts/card.tsx';
 import { ChangeIcon, Summary } from '../../parts/change.tsx';
-import { Empty, Failure, Loading } from '../../parts/empty.tsx';
+import { Empty, Failure, Loading, Warning } from '../../parts/empty.tsx';
 import { Age, Name } from '../../parts/text.tsx';
 import { freshness } from '../../state/cluster.ts';
 import { atMs, href, namespace, toObject, toView } from '../../state/location.ts';
@@ -21,14 +21,15 @@ export function RecentChanges() {
     hideComponents: true,
     objects: true,
   };
-  const { value, error } = useLoad(
+  const { value: feed, error } = useLoad(
     namespace.value,
-    async (signal) =>
-      (await readChanges(query, 3 * most, signal)).items.filter((change) => !isNoise(change)).slice(0, most),
+    (signal) => readChanges(query, 3 * most, signal),
     freshness.value,
   );
+  const value = feed?.items.filter((change) => !isNoise(change)).slice(0, most);
   return (
     <Card title="Recent changes" aside={<a href={href(toView('timeline'))}>Timeline</a>}>
+      <Warning text={feed?.warning} />
       {error && <Failure error={error} />}
       {!value && !error && <Loading />}
       {value?.length === 0 && <Empty icon={History} title="No recent changes that you may see" />}

@@ -5,8 +5,9 @@ import { showCreate, showSeveral } from '../../dialogs/show.tsx';
 import { type Column, columnsOf } from '../../model/columns.ts';
 import { type Kind, titleOf } from '../../model/kinds.ts';
 import { hasRollouts } from '../../model/operations.ts';
+import { keyOfRow } from '../../model/problems.ts';
 import { filterRows, type Row, sortRows } from '../../model/rows.ts';
-import { Empty, Failure, Loading } from '../../parts/empty.tsx';
+import { Empty, Failure, Loading, Warning } from '../../parts/empty.tsx';
 import { Icon } from '../../parts/icon.tsx';
 import { iconOfKind } from '../../parts/kind-icon.tsx';
 import { Menu } from '../../parts/menu.tsx';
@@ -92,10 +93,10 @@ function NoRows({ kind, isFiltered }: { readonly kind: Kind; readonly isFiltered
   );
 }
 
-export function List({ kind, verdicts }: { readonly kind: Kind; readonly verdicts: Overview['verdicts'] }) {
+export function List({ kind, verdicts, scan }: { readonly kind: Kind } & Pick<Overview, 'verdicts' | 'scan'>) {
   const scope = { namespace: namespace.value };
   const { filter } = route.value;
-  const { rows: all, definitions, isLoading, error, lostMs } = useList(kind, scope);
+  const { rows: all, definitions, isLoading, error, lostMs, lacking } = useList(kind, scope);
   const usage = useRecentUsage(all.length > 0 && all.length <= mostWithUsage ? kind.key : undefined, scope.namespace);
   const [order, setOrder] = useState<Order | undefined>(
     kind.key === 'events' ? { label: 'Age', isDescending: false } : undefined,
@@ -105,12 +106,7 @@ export function List({ kind, verdicts }: { readonly kind: Kind; readonly verdict
   // Pods have no verdicts, so a long list of them is not sorted again for a new one.
   const own = kind.key === 'pods' ? undefined : verdicts;
   const judged = useMemo(
-    () =>
-      own
-        ? all.map((row) =>
-            own.has(row.object.metadata.uid) ? { ...row, health: own.get(row.object.metadata.uid) } : row,
-          )
-        : all,
+    () => (own ? all.map((row) => (own.has(keyOfRow(row)) ? { ...row, health: own.get(keyOfRow(row)) } : row)) : all),
     [all, own],
   );
   const columns = useMemo(
@@ -161,6 +157,11 @@ export function List({ kind, verdicts }: { readonly kind: Kind; readonly verdict
         <Filter />
         <ColumnMenu kind={kind} columns={columns} />
       </div>
+      {!error && (
+        <Warning
+          text={lacking ?? (scan.error && `the problems of these objects are unknown (${scan.error.message})`)}
+        />
+      )}
       {error && lostMs === undefined ? (
         <Failure error={error} />
       ) : rows.length > 0 ? (

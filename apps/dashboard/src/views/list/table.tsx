@@ -78,6 +78,8 @@ interface LineProps extends Pick<Props, 'kind' | 'columns' | 'usage' | 'onToggle
   readonly row: Row;
   readonly index: number;
   readonly isCurrent: boolean;
+  /** The column of namespaces has no room, so the cell of the name shows it. */
+  readonly hasNamespace: boolean;
   /** A row that appears meanwhile shows only its name. */
   readonly isRacing: boolean;
   /** Undefined if rows cannot be selected. */
@@ -86,7 +88,19 @@ interface LineProps extends Pick<Props, 'kind' | 'columns' | 'usage' | 'onToggle
 }
 
 /** A row that stays in sight while the list scrolls is not drawn again. Its cells are drawn again only if they change. */
-function Line({ kind, row, index, columns, usage, isCurrent, isRacing, isSelected, onToggle, onPoint }: LineProps) {
+function Line({
+  kind,
+  row,
+  index,
+  columns,
+  usage,
+  isCurrent,
+  hasNamespace,
+  isRacing,
+  isSelected,
+  onToggle,
+  onPoint,
+}: LineProps) {
   const target = targetOf(kind, row.object);
   const isComplete = useRef(false);
   isComplete.current ||= !isRacing;
@@ -131,13 +145,13 @@ function Line({ kind, row, index, columns, usage, isCurrent, isRacing, isSelecte
             />
           )}
         </td>
-        <th scope="row">
+        <th scope="row" data-namespace={hasNamespace ? row.namespace : undefined}>
           <a href={href({ open: target })}>{name}</a>
         </th>
         {cells}
       </tr>
     );
-  }, [cells, index, isCurrent, isSelected, onToggle, route.value]);
+  }, [cells, index, isCurrent, hasNamespace, isSelected, onToggle, route.value]);
 }
 
 /** Draws only the rows in sight, so its cost does not grow with the list. */
@@ -193,6 +207,7 @@ export function Table({ kind, columns: wanted, usage, order, onOrder, selected, 
   const fitted = useMemo(() => fitColumns(wanted, width - 36, rows.slice(0, 200).map(nameOf)), [wanted, width, rows]);
   // The same columns keep their identity, so a change of one row does not draw the others again.
   const columns = useMemo(() => fitted, [JSON.stringify(fitted)]);
+  const isNamespace = ({ label }: Column): boolean => label === 'Namespace';
   const first = Math.max(0, Math.min(top, rows.length - Math.ceil(height / rowHeight)) - spareRows);
   const visible = rows.slice(first, first + Math.ceil(height / rowHeight) + 2 * spareRows);
   return (
@@ -226,6 +241,7 @@ export function Table({ kind, columns: wanted, usage, order, onOrder, selected, 
               index={first + at}
               columns={columns}
               usage={usage}
+              hasNamespace={wanted.some(isNamespace) && !columns.some(isNamespace)}
               isRacing={isRacing}
               isCurrent={row.id === currentId}
               isSelected={selected?.has(row.id)}
