@@ -13,7 +13,7 @@ import type { Kind } from '../model/kinds.ts';
 import { commandLine, nameForKubectl, pathOf } from '../model/operations.ts';
 import { Icon } from '../parts/icon.tsx';
 import { lazy } from '../parts/lazy.tsx';
-import { Age } from '../parts/text.tsx';
+import { Age, Command } from '../parts/text.tsx';
 import { kinds } from '../state/cluster.ts';
 import { href, toObject } from '../state/location.ts';
 import { showDialog } from '../state/overlays.ts';
@@ -45,6 +45,7 @@ const isLarge = (signal: AbortSignal): Promise<boolean> =>
 function Culprit({ kind, object, blame, write }: Props & { readonly blame: Blame; readonly write: BlamedWrite }) {
   const target = targetOfChange(write);
   const written = kinds.value.get(target.kind);
+  const { release } = blame;
   const isConfirmed = blame.verdict === 'confirmed';
   const words = ['blame', nameForKubectl(kind, object), '--revert', String(write.revision)];
   const command = commandLine('trireme', object.metadata.namespace, ...words);
@@ -70,6 +71,13 @@ function Culprit({ kind, object, blame, write }: Props & { readonly blame: Blame
         {isConfirmed && 'A copy of the cluster without this write does not have the trouble. '}
         {visibleText(blame.notes.join(' '))}
       </p>
+      {release && (
+        <p>
+          Helm made it, in revision {release.revision} of <b>{visibleText(release.name)}</b>.
+          {release.rollback && ' Prefer a rollback, because Helm then knows of it:'}
+        </p>
+      )}
+      {release?.rollback && <Command text={release.rollback} />}
       <div class="line">
         {written && can(revertingVerbs[write.type], written, { namespace: write.namespace, name: write.name }) && (
           <button

@@ -123,7 +123,7 @@ function OpenObject({ kind, target }: { readonly kind: Kind; readonly target: Ta
     return (
       // biome-ignore lint/a11y/noNoninteractiveTabindex: the keyboard must be able to scroll it.
       <div class="sections" tabIndex={0}>
-        {explanation && explanation.state !== 'ok' && (
+        {explanation && (explanation.state !== 'ok' || explanation.causes?.[0]) && (
           <Why explanation={explanation}>
             {hasHistory.value && atMs.value === undefined && (
               <Blamed kind={kind} object={object} explanation={explanation} />

@@ -52,7 +52,7 @@ function Tree({ relations, subject }: { readonly relations: readonly Relation[];
 export function Relations({ object }: { readonly object: ApiObject }) {
   const { namespace, name } = object.metadata;
   const isNode = object.kind === 'Node';
-  const { rows } = useLists(
+  const { rows, error, forbidden } = useLists(
     isNode ? ['pods'] : namespace ? related : [],
     isNode ? { fieldSelector: `spec.nodeName=${name}` } : { namespace },
   );
@@ -60,11 +60,14 @@ export function Relations({ object }: { readonly object: ApiObject }) {
     const others = rows.map((row) => row.object);
     return isNode ? others.map((pod) => ({ object: pod, children: [] })) : relationsOf(object, others);
   }, [rows, object, isNode]);
-  if (isNode ? relations.length === 0 : relations.every(({ children }) => children.length === 0)) return null;
+  const gap =
+    error?.message ?? (forbidden[0] && `you may not list ${forbidden.map(({ resource }) => resource).join(', ')}`);
+  if (!gap && (isNode ? relations.length === 0 : relations.every(({ children }) => children.length === 0))) return null;
   return (
     <Section title={isNode ? 'Pods' : 'Relations'}>
       <div class="tree">
         <Tree relations={relations} subject={object} />
+        {gap && <p class="faint unknowns">Perhaps incomplete: {gap}</p>}
       </div>
     </Section>
   );

@@ -54,14 +54,16 @@ export function Why({
   readonly explanation: Explanation;
   readonly children: ComponentChildren;
 }) {
-  const level = explanation.state === 'failing' ? 'failing' : 'waiting';
-  const cause = mainCause(explanation);
+  // An object that is in order can have doubtful details as its causes.
+  const isDoubt = explanation.state === 'ok';
+  const level = explanation.state === 'ok' ? 'idle' : explanation.state;
+  const cause = (isDoubt && explanation.causes?.find(({ next }) => next)) || mainCause(explanation);
   const { next, command } = cause.next ? cause : explanation;
   return (
     <section class={`why ${level}`}>
       <h3>
         <Mark level={level} />
-        {cause.isGuess ? 'Perhaps' : 'Why'}: {causeTitle(cause)}
+        {isDoubt ? 'No certain fault' : `${cause.isGuess ? 'Perhaps' : 'Why'}: ${causeTitle(cause)}`}
       </h3>
       <div class="why-body">
         <ol class="chain">
@@ -75,7 +77,7 @@ export function Why({
         )}
         {command && <Command text={command} />}
       </div>
-      {children}
+      {!isDoubt && children}
     </section>
   );
 }

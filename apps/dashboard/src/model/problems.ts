@@ -40,6 +40,8 @@ export function logLineOf(problem: Problem): string | undefined {
   return lines.findLast(isErrorLine) ?? lines.at(-1);
 }
 
-/** A scan lists all objects, so a large cluster gets longer rests. */
-export const scanRestMs = (tookMs: number, hasNews: boolean): number =>
-  Math.min(300_000, hasNews ? Math.max(2000, 3 * tookMs) : Math.max(10_000, 10 * tookMs));
+/** A scan lists all objects, so a large cluster gets longer rests. The scan of a small one is slow only while it waits for something. */
+export function scanRestMs(tookMs: number, objects: number, hasNews: boolean): number {
+  const costMs = Math.min(tookMs, 3 * objects, 30_000);
+  return hasNews ? Math.max(2000, 3 * costMs) : Math.max(10_000, 10 * costMs);
+}

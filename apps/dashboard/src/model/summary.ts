@@ -9,7 +9,7 @@ interface Answer<T> {
 }
 
 export interface Evidence {
-  readonly scan: Answer<Pick<ProblemReport, 'namespace' | 'problems' | 'unread'>>;
+  readonly scan: Answer<Pick<ProblemReport, 'namespace' | 'problems' | 'unread' | 'unchecked'>>;
   readonly status: Answer<Pick<ClusterStatus, 'findings'>>;
   readonly isScanBehind: boolean;
   readonly isLost: boolean;
@@ -65,6 +65,8 @@ export function summarize({ scan, status, isScanBehind, isLost, isPast }: Eviden
   if (!scan.value || isScanBehind || (hasControlPlane && !status.value && !status.error))
     return say('unknown', 'Checking…');
   if (unknowns.length > 0) return say('unknown', 'No problem found, but not everything could be checked');
+  // The nodes of another Kubernetes never give this evidence, so its lack is no alarm.
+  if (scan.value.unchecked?.length) return say('ok', 'No problem found');
   return say('ok', `Everything ${namespace ? `in ${namespace} ` : ''}${isPast ? 'was' : 'is'} healthy`);
 }
 

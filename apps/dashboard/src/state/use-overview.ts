@@ -44,22 +44,22 @@ export const askWhy = (kind: Kind, target: Omit<Target, 'kind'>, options: ReadOp
   readHost(`./why${resourcePath(kind, target.namespace, target.name)}`, options);
 
 /** The report of `trireme why` for the namespace and the moment shown. */
-function useScan(troubles: string): Scan {
+function useScan(troubles: string, rowCount: number): Scan {
   const [path, at] = [withQuery('./problems', { namespace: namespace.value || undefined }), atMs.value];
   const key = `${path} ${at}`;
   const [state, setState] = useState<Scan & { readonly key?: string }>({});
-  const latest = useRef(troubles);
-  latest.current = troubles;
+  const latest = useRef({ troubles, rowCount });
+  latest.current = { troubles, rowCount };
   useEffect(() => {
     const controller = new AbortController();
     const { signal } = controller;
     // Each write of the user ends with a toast.
-    const news = (): string => `${latest.current} ${isLost.peek()} ${toast.peek()?.text}`;
+    const news = (): string => `${latest.current.troubles} ${isLost.peek()} ${toast.peek()?.text}`;
     const follow = async (): Promise<void> => {
       // Waits while the user drags the time bar.
       await pause(300);
       for (let scan = noScan; !signal.aborted; ) {
-        const [startMs, known, troubles] = [Date.now(), news(), latest.current];
+        const [startMs, known, troubles] = [Date.now(), news(), latest.current.troubles];
         scan = await readHost<ProblemReport>(path, { atMs: at, signal, limitMs: 120_000 }).then(
           (value) => ({ value, loadedMs: startMs, troubles }),
           (error: unknown) => ({ ...scan, error: asRequestError(error) }),
@@ -67,9 +67,8 @@ function useScan(troubles: string): Scan {
         if (!signal.aborted) setState({ ...scan, key });
         if (at !== undefined && !scan.error) return;
         const endMs = Date.now();
-        // The time of an outage says nothing about the size of the cluster.
-        const tookMs = isLost.peek() ? 0 : endMs - startMs;
-        const isDue = (): boolean => Date.now() - endMs >= scanRestMs(tookMs, news() !== known);
+        const objects = Object.values(scan.value?.examined ?? {}).reduce((a, b) => a + b, latest.current.rowCount);
+        const isDue = (): boolean => Date.now() - endMs >= scanRestMs(endMs - startMs, objects, news() !== known);
         while (!signal.aborted && (document.hidden || !isDue())) await pause(500);
       }
     };
@@ -92,7 +91,7 @@ export function useOverview(): Overview {
       ? `${troubled.length} ${troubled.slice(0, 50).map(({ id, health }) => id + health?.word)}`
       : '';
   }, [rows]);
-  const scan = useScan(troubles);
+  const scan = useScan(troubles, rows.length);
   const verdicts = useMemo(() => verdictsOf(scan.value?.problems ?? []), [scan.value]);
   const isScanBehind = atMs.value === undefined && troubles !== '' && troubles !== scan.troubles;
   return { ...lists, rows, scan, isScanBehind, verdicts };

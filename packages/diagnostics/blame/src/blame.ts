@@ -16,6 +16,18 @@ export interface Blame {
   /** The first revision at which `why` has today's complaint. Absent if the history does not show it. */
   readonly since?: { readonly revision: number; readonly time: string } | undefined;
   readonly write?: BlamedWrite | undefined;
+  /** The revision of a Helm release that made the write. Only for users who may read Helm's records. */
+  readonly release?:
+    | {
+        readonly namespace: string;
+        readonly name: string;
+        readonly revision: number;
+        /** Against the revision that was deployed before, without the values themselves: 'image.tag changed'. */
+        readonly changes: readonly string[];
+        /** The command that returns to that revision, if Helm still keeps it. */
+        readonly rollback?: string | undefined;
+      }
+    | undefined;
   /** Other writes that were considered. 'cleared': a copy without the write has the same trouble. */
   readonly others: readonly (BlamedWrite & { readonly outcome: 'cleared' | 'cures' | 'untested' })[];
   /** Without a history: the latest write of each field manager to the objects of the explanation, the newest first. */

@@ -52,7 +52,7 @@ export function createSearches() {
     async problems(present: Deps, request: HttpRequest): Promise<HttpResponse> {
       const { namespace, at } = Object.fromEntries(urlAt('http://host', request.path).searchParams);
       if (at && Number.isNaN(Date.parse(at))) return failure(400, `find problems: "${at}" is not a time`);
-      const deps = at ? readAt(present, { at }, Date.parse(at)) : present;
+      const deps = at ? { ...readAt(present, { at }, Date.parse(at)), presentTransport: present.transport } : present;
       const pace = createPace(present.time, 10);
       const pause = async (): Promise<void> => {
         await pace();

@@ -93,8 +93,7 @@ function NotChecked({ lines }: { readonly lines: readonly string[] }) {
 }
 
 function NothingYet() {
-  const mayCreate =
-    atMs.value === undefined && can('create', kinds.value.get('deployments.apps'), { namespace: namespace.value });
+  const mayCreate = can('create', kinds.value.get('deployments.apps'), { namespace: namespace.value });
   return (
     <div class="card">
       <Empty icon={Rocket} title="Nothing runs here yet" text="Workloads appear on this page as soon as they exist.">
@@ -140,7 +139,7 @@ export function Home({
             </Card>
           )}
           <NotChecked lines={unknowns} />
-          {isEmpty && !isLost.value && <NothingYet />}
+          {isEmpty && !isLost.value && atMs.value === undefined && <NothingYet />}
           {nodes.length > 0 && <Nodes nodes={nodes} pods={pods} />}
           {pods.length > 0 && <Namespaces pods={pods} />}
           {unchecked.length > 0 && (
