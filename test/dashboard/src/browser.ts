@@ -52,7 +52,8 @@ export async function visit(browser: Browser, url: string, options: BrowserConte
   page.on('request', (request) => checkHost(request.url()));
   page.on('websocket', (socket) => checkHost(socket.url()));
   page.on('pageerror', (error) => faults.push(error.stack ?? error.message));
-  page.on('dialog', (dialog) => faults.push(`alert: ${dialog.message()}`));
+  // A test that expects a question answers it itself.
+  page.on('dialog', (dialog) => dialog.type() === 'alert' && faults.push(`alert: ${dialog.message()}`));
   // Chromium also logs each refused request, which the app expects and shows.
   page.on('console', (message) => {
     if (message.type() === 'error' && !/^(Failed to load resource|WebSocket connection)/.test(message.text()))

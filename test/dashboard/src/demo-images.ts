@@ -67,6 +67,8 @@ export function demoImages(time: Time): Readonly<Record<string, Behaviour>> {
     'prometheus:3.1': { usage: usage(0.26, 1400) },
     'node-exporter:1.8': { usage: usage(0.01, 22) },
     'report:1.2': { program: [log('report written'), wait(40_000), { do: 'exit', code: 0 }] },
+    'counter:1': { program: Array.from({ length: 600 }, (_, at) => [log(`line ${at}`), wait(500)]).flat() },
+    'mailer:1': { program: [log('fatal: SMTP_HOST is empty'), log('stopping'), { do: 'exit', code: 1 }] },
     'notes:1': { program: [log(markup), log(escapes), log(JSON.stringify({ level: markup, msg: escapes }))] },
   };
   return Object.fromEntries(Object.entries(images).map(([name, behaviour]) => [`${registry}/${name}`, behaviour]));

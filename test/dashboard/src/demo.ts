@@ -82,6 +82,6 @@ export async function startDemo(app: string, historyMs: number): Promise<Demo> {
 /** A new cluster without workloads. */
 export async function startEmpty(app: string): Promise<Demo> {
   const time = createVirtualTime(Date.now());
-  const cluster = await createCluster({ time });
+  const cluster = await createCluster({ time, images: demoImages(time) });
   return { cluster, ...(await serveCluster(cluster, time, app)) };
 }
