@@ -64,6 +64,7 @@ describe.skipIf(!hasPrograms('the dashboard of real processes', 'chromium', 'kub
     });
 
     it('has the same problems on Home, in why -A and in status, whose verdict stays', async () => {
+      expect((await status()).objects).toMatchObject({ problems: [], unread: [] });
       await trireme('kubectl create ingress front --rule front.test/*=absent:80');
       await textOf('.problems').toContain('Service absent does not exist');
       await textOf('.verdict h1').toContain('attention');

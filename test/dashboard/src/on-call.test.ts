@@ -8,6 +8,7 @@ import { launchBrowser, type Visit, visit } from './browser.ts';
 import { buildApp } from './built-app.ts';
 import { createAs, type Demo, startEmpty } from './demo.ts';
 import { core, workload } from './demo-objects.ts';
+import * as steps from './page-steps.ts';
 import { administrator, clientOf, withoutExtensions } from './served-cluster.ts';
 
 describe.skipIf(!hasPrograms('the dashboard in trouble', 'chromium'))('the dashboard in trouble', () => {
@@ -38,14 +39,9 @@ describe.skipIf(!hasPrograms('the dashboard in trouble', 'chromium'))('the dashb
   const namespace = 'default';
   const api = () => clientOf(demo.cluster, administrator('pipeline'));
   const create = (...objects: readonly object[]) => createAs(demo.cluster, 'pipeline', objects);
-  const textOf = (selector: string) =>
-    expect.poll(async () => (await opened.page.locator(selector).allTextContents()).join('\n'));
-  const press = (name: string, scope = 'body') =>
-    opened.page.locator(scope).getByRole('button', { name, exact: true }).click();
-  const confirm = async (verb: string): Promise<void> => {
-    await press(verb, 'dialog');
-    await opened.page.getByRole('dialog').waitFor({ state: 'detached' });
-  };
+  const textOf = (selector: string) => steps.textOf(opened.page.locator(selector));
+  const press = (name: string) => steps.press(opened.page, name);
+  const confirm = (verb: string) => steps.confirm(opened.page, verb);
   const type = async (text: string): Promise<void> => {
     await opened.page.locator('.cm-content[contenteditable=true]').press('ControlOrMeta+a');
     await opened.page.keyboard.press('Backspace');
@@ -249,6 +245,23 @@ describe.skipIf(!hasPrograms('the dashboard in trouble', 'chromium'))('the dashb
     await apply('web');
   });
 
+  it('reverts the deletion of another object', async () => {
+    const envFrom = [{ configMapRef: { name: 'needed' } }];
+    await create(
+      core('ConfigMap', namespace, 'needed'),
+      workload('Deployment', { name: 'needy', namespace, image: 'redis:7.4', envFrom }),
+    );
+    await open('?open=deployments.apps/default/needy');
+    await textOf('.drawer-head .status').toBe('Ready');
+    await api().resource(configmaps).delete({ namespace, name: 'needed' });
+    await press('Restart');
+    await confirm('Restart');
+    await textOf('.blamed').toContain('deleted ConfigMap needed');
+    await press('Revert');
+    await confirm('Restore');
+    await api().resource(configmaps).get({ namespace, name: 'needed' });
+  });
+
   it('opens the pods of a namespace by a command, and aligns the timeline with the time bar', async () => {
     await create(core('Namespace', undefined, 'shop'));
     await create(workload('Deployment', { name: 'mailer', namespace: 'shop', image: 'mailer:1' }));
@@ -275,5 +288,8 @@ describe.skipIf(!hasPrograms('the dashboard in trouble', 'chromium'))('the dashb
     await demo.cluster.nodes[0]?.stop();
     await opened.page.locator('tr:has-text("lonely") .square-mark.unknown').waitFor();
     await textOf('tr:has-text("lonely") .status').toBe('Unknown');
+    await opened.page.getByRole('link', { name: /^lonely/ }).click();
+    await opened.page.getByRole('heading', { name: 'Containers' }).waitFor();
+    await textOf('.drawer .status').not.toContain('Running');
   });
 });

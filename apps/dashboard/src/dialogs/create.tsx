@@ -139,6 +139,7 @@ export function Create() {
       <Editor
         key={input.openings}
         text={input.text}
+        original={example}
         label="YAML of the new objects"
         onChange={(text) => change({ text })}
       />

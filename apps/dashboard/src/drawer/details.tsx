@@ -84,12 +84,18 @@ function Data({ object }: Props) {
 
 /** At first only a few, and warnings before others. */
 function Events({ object: { metadata, kind } }: Props) {
-  const { rows } = useLists(kind === 'Event' ? [] : ['events'], {
+  const { rows, error, forbidden } = useLists(kind === 'Event' ? [] : ['events'], {
     namespace: metadata.namespace,
     fieldSelector: `involvedObject.name=${metadata.name},involvedObject.kind=${kind}`,
   });
   const [showsAll, setShowsAll] = useState(false);
-  if (rows.length === 0) return null;
+  const gap = error?.message ?? (forbidden[0] && 'you may not list events');
+  if (rows.length === 0)
+    return gap ? (
+      <Section title="Events">
+        <p class="muted">Unknown: {gap}</p>
+      </Section>
+    ) : null;
   const more = !showsAll && rows.length > firstEvents && (
     <button type="button" class="button quiet" onClick={() => setShowsAll(true)}>
       Show all {rows.length}

@@ -11,6 +11,8 @@ import { styleNonce } from './nonce.ts';
 interface Props {
   readonly text: string;
   readonly label: string;
+  /** The text that counts as unchanged. Default: the first one. */
+  readonly original?: string;
   /** Without it, the text is read-only. */
   readonly onChange?: ((text: string) => void) | undefined;
 }
@@ -25,7 +27,7 @@ const replaceSelections = EditorView.domEventHandlers({
 });
 
 /** YAML with colours. Tab leaves it, as in any other field. It reports changed text to `edits`. */
-export function Editor({ text, label, onChange }: Props) {
+export function Editor({ text, label, original = text, onChange }: Props) {
   const parent = useRef<HTMLDivElement>(null);
   const view = useRef<EditorView>(null);
   const latest = useRef({ text, onChange });
@@ -33,11 +35,10 @@ export function Editor({ text, label, onChange }: Props) {
   const isEditable = onChange !== undefined;
   useLayoutEffect(() => {
     if (!parent.current) return;
-    const original = latest.current.text;
     const isEdited = edits[parent.current.closest('dialog') ? 'dialog' : 'drawer'];
     const editor = new EditorView({
       parent: parent.current,
-      doc: original,
+      doc: latest.current.text,
       extensions: [
         EditorView.cspNonce.of(styleNonce()),
         EditorView.contentAttributes.of({ 'aria-label': label, tabindex: '0' }),
@@ -60,7 +61,10 @@ export function Editor({ text, label, onChange }: Props) {
       ],
     });
     view.current = editor;
-    if (isEditable) editor.focus();
+    if (isEditable) {
+      editor.focus();
+      isEdited.value = text !== original;
+    }
     return () => {
       editor.destroy();
       if (isEditable) isEdited.value = false;

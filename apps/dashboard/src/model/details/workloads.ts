@@ -11,7 +11,7 @@ import type {
   Probe,
   Volume,
 } from '@trireme/schema/types/core/v1';
-import { containerHealth } from '../health.ts';
+import { containerHealth, type Health, isUnreported, unknownHealth } from '../health.ts';
 import { commandLine } from '../operations.ts';
 import {
   boxes,
@@ -79,7 +79,7 @@ function stateOf({ running, waiting, terminated }: NonNullable<ContainerStatus['
   return lines([`Terminated: ${reason}, exit code ${exitCode}`, general(rest)]);
 }
 
-function containerOf(container: Container, status: ContainerStatus | undefined, isEphemeral: boolean): Value {
+function containerOf(container: Container, status: ContainerStatus | undefined, health: Health | undefined): Value {
   const { name, image, command, args, ports, env, envFrom, volumeMounts, resources, ...others } = container;
   const { startupProbe, readinessProbe, livenessProbe, ...remaining } = others;
   const { imagePullPolicy, terminationMessagePath, terminationMessagePolicy, ...rest } = remaining;
@@ -113,8 +113,7 @@ function containerOf(container: Container, status: ContainerStatus | undefined, 
     ),
   };
   return lines([
-    // An ephemeral container never becomes ready.
-    heading([name, image, state(status && containerHealth({ ...status, ready: status.ready || isEphemeral }))]),
+    heading([name, image, state(health)]),
     fields(named, { claims: resources?.claims, ...rest }),
     fold('More', general({ imagePullPolicy, terminationMessagePath, terminationMessagePolicy, ...reported })),
   ]);
@@ -129,11 +128,22 @@ function volumeOf({ name, ...sources }: Volume): Field {
   return [name, words([type, target, options(target ? rest : source)])];
 }
 
-function describeSpec(spec: PodSpec | undefined, statuses: readonly ContainerStatus[] = []): Description {
+function describeSpec(
+  spec: PodSpec | undefined,
+  statuses: readonly ContainerStatus[] = [],
+  isOld = false,
+): Description {
   const { initContainers, containers, ephemeralContainers, volumes, serviceAccount: _, ...rest } = spec ?? {};
   const statusOf = ({ name }: Container) => statuses.find((status) => status.name === name);
   const all = (list: readonly Container[] = [], isEphemeral = false): Value =>
-    boxes(list.map((container) => containerOf(container, statusOf(container), isEphemeral)));
+    boxes(
+      list.map((container) => {
+        const status = statusOf(container);
+        // An ephemeral container never becomes ready.
+        const health = status && containerHealth({ ...status, ready: status.ready || isEphemeral });
+        return containerOf(container, status, isOld ? unknownHealth : health);
+      }),
+    );
   const sections = {
     Containers: all(containers),
     'Init containers': all(initContainers),
@@ -145,11 +155,11 @@ function describeSpec(spec: PodSpec | undefined, statuses: readonly ContainerSta
 
 export function describePod({ spec, status = {}, ...pod }: Pod): Description {
   const { initContainerStatuses = [], containerStatuses = [], ephemeralContainerStatuses = [], ...reported } = status;
-  const { sections, rest } = describeSpec(spec, [
-    ...initContainerStatuses,
-    ...containerStatuses,
-    ...ephemeralContainerStatuses,
-  ]);
+  const { sections, rest } = describeSpec(
+    spec,
+    [...initContainerStatuses, ...containerStatuses, ...ephemeralContainerStatuses],
+    isUnreported({ ...pod, spec, status }),
+  );
   return { sections, rest: { ...pod, spec: rest, status: reported } };
 }
 

@@ -20,8 +20,8 @@ import type { Loaded } from '../../state/use-load.ts';
 import type { Overview } from '../../state/use-overview.ts';
 import { ControlPlaneSummary, Nodes } from './machines.tsx';
 import { Namespaces } from './namespaces.tsx';
-import { ProblemList } from './problem-list.tsx';
 
+const ProblemList = lazy(async () => (await import('./problem-list.tsx')).ProblemList);
 const RecentChanges = lazy(async () => (await import('./recent-changes.tsx')).RecentChanges);
 
 const readyText = (rows: readonly Row[], noun: string): readonly string[] =>

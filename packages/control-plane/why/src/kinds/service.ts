@@ -10,6 +10,7 @@ import { followName, type Inquiry } from '../inquiry.ts';
 import { nearLabels } from '../near-labels.ts';
 import { podsOf, slicesOf } from '../network/endpoints.ts';
 import { accessTo } from '../network/policies.ts';
+import { withoutDataPath } from '../network/simulated-network.ts';
 import { followPods } from '../pod/pod-status.ts';
 import { collect, get, list, type Reading } from '../reads.ts';
 import { kubectlOn, labelsText, listed, present } from '../wording.ts';
@@ -31,6 +32,10 @@ export function* explainService(service: Service, inquiry: Inquiry): Reading<Fin
   const ready = yield* readyEndpoints(service);
   if (ready === undefined) return waiting(service, 'Unknown', 'has endpoints that cannot be read', { causes });
   if (ready === 0 && !labelSelector) {
+    // The servers of simulated nodes listen on loopback, which is no valid endpoint.
+    const isApi = service.metadata.namespace === 'default' && service.metadata.name === 'kubernetes';
+    if (isApi && (yield* withoutDataPath(service)))
+      return ok(service, 'NoEndpoints', 'needs no endpoints, because the nodes are simulated');
     return failing(service, 'NoSelector', 'has no selector and no ready endpoints', {
       next: 'Set spec.selector, or create an EndpointSlice for the Service.',
     });
