@@ -138,8 +138,8 @@ export function Home({
               <ProblemList problems={problems} alarms={alarms} />
             </Card>
           )}
-          <NotChecked lines={unknowns} />
           {isEmpty && !isLost.value && atMs.value === undefined && <NothingYet />}
+          <NotChecked lines={unknowns} />
           {nodes.length > 0 && <Nodes nodes={nodes} pods={pods} />}
           {pods.length > 0 && <Namespaces pods={pods} />}
           {unchecked.length > 0 && (
