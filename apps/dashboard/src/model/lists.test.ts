@@ -105,7 +105,7 @@ describe('health', () => {
     [deployment(0, {}), 'idle Scaled to 0'],
     [
       { apiVersion: 'v1', kind: 'Node', status: { conditions: [{ type: 'Ready', status: 'Unknown' }] } },
-      'failing Not ready',
+      'failing No answer',
     ],
     [custom([{ type: 'Ready', status: 'False', reason: 'NoIssuer' }]), 'failing NoIssuer'],
     [custom('anything'), undefined],

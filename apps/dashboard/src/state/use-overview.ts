@@ -56,8 +56,8 @@ function useScan(troubles: string, rowCount: number): Scan {
     // Each write of the user ends with a toast.
     const news = (): string => `${latest.current.troubles} ${isLost.peek()} ${toast.peek()?.text}`;
     const follow = async (): Promise<void> => {
-      // Waits while the user drags the time bar.
-      await pause(300);
+      // Waits while the user moves through time, and longer if a scan would delay large lists.
+      await pause(300 + (at === undefined ? 0 : latest.current.rowCount / 5));
       for (let scan = noScan; !signal.aborted; ) {
         const [startMs, known, troubles] = [Date.now(), news(), latest.current.troubles];
         scan = await readHost<ProblemReport>(path, { atMs: at, signal, limitMs: 120_000 }).then(

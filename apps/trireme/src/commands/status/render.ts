@@ -82,14 +82,16 @@ function verdictText({ verdict, objects, objectsProblem }: ClusterStatus): strin
   if (verdict !== 'healthy') return verdicts[verdict];
   const faults = objects?.problems.filter(isFault).length;
   if (faults) return `the cluster works, but its objects have ${counted(faults, 'problem')}.`;
-  return objectsProblem || objects?.unread.length
+  return objectsProblem || objects?.unread.length || objects?.unchecked?.length
     ? 'members and nodes are healthy, but not all objects were checked.'
     : verdicts.healthy;
 }
 
 function objectLines({ objects, objectsProblem }: ClusterStatus): readonly string[] {
   const faults = objects?.problems.filter(isFault) ?? [];
-  const missing = objectsProblem ? [`the objects (${objectsProblem})`] : (objects?.unread ?? []);
+  const missing = objectsProblem
+    ? [`the objects (${objectsProblem})`]
+    : [...(objects?.unread ?? []), ...(objects?.unchecked ?? [])];
   const some = (lines: readonly string[]): readonly string[] =>
     lines.length > shownProblems
       ? [...lines.slice(0, shownProblems), `and ${lines.length - shownProblems} more`]

@@ -13,6 +13,7 @@ import { selectFrom } from '../select-objects.ts';
 import { titleOf } from '../wording.ts';
 import { createAnswers } from './answers.ts';
 import type { WhyDeps } from './ask-why.ts';
+import { createBriefAnswers } from './brief-answers.ts';
 import { type ClusterReader, createClusterReader } from './cluster-reader.ts';
 
 export interface ScanScope {
@@ -20,7 +21,7 @@ export interface ScanScope {
   readonly namespace?: string | undefined;
   /** Only objects of this kind, by any of its names in kubectl. */
   readonly kind?: string | undefined;
-  /** Bounds the cost, for a scan that is part of an overview. `unread` names the kinds that were cut short. */
+  /** Bounds the cost, for a scan that is part of an overview. The report says what was left out. */
   readonly isBrief?: boolean | undefined;
 }
 
@@ -31,7 +32,6 @@ const passive = new Set(
   ),
 );
 const concurrency = 8;
-const brief = { mostTroubledOfKind: 100, maxSchedulingCost: 20_000 };
 
 /**
  * Explains all objects of a namespace or of the cluster, and groups those in trouble by their first cause. `why`, `status` and the
@@ -58,26 +58,17 @@ export async function scanForProblems(deps: WhyDeps, { namespace, kind, isBrief 
     return [ref.resource, kind ? found : found.filter((object) => !isCovered(object))] as const;
   });
   const run = createAnswers(reader, deps.pause);
-  const options = {
-    nowMs: deps.time.now(),
-    maxSchedulingCost: (isBrief ? brief : deps).maxSchedulingCost,
-    isScan: true,
-  };
-  const troubled = new Map<string, number>();
+  const options = { nowMs: deps.time.now(), maxSchedulingCost: deps.maxSchedulingCost, isScan: true };
+  const briefly = isBrief ? createBriefAnswers(reader, options.nowMs, deps.pause) : undefined;
   const findings = await inTurns(
     [...(kind ? [] : own), ...lists.flatMap(([, objects]) => objects)],
     async (object): Promise<readonly Finding[]> => {
       await deps.pause?.();
-      if (isBrief && (troubled.get(object.kind) ?? 0) >= brief.mostTroubledOfKind) {
-        unread.add(`further objects of the kind ${object.kind} (${brief.mostTroubledOfKind} are in trouble already)`);
-        return [];
-      }
       try {
-        const answered = await run(explain(object, options));
+        const answered = await (briefly?.(object) ?? run(explain(object, options)));
         for (const each of answered.unread) unread.add(each);
         for (const each of answered.unchecked) unchecked.add(each);
-        if (answered.value.state !== 'ok') troubled.set(object.kind, (troubled.get(object.kind) ?? 0) + 1);
-        return [answered.value];
+        return answered.value ? [answered.value] : [];
       } catch (error) {
         // One object of an unexpected shape must not hide the problems of all others.
         unread.add(`${titleOf(object)} (${messageOf(error)})`);
