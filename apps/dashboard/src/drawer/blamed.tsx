@@ -63,7 +63,7 @@ function Culprit({ kind, object, blame, write }: Props & { readonly blame: Blame
       </p>
       {write.fields.length > 0 && (
         <p class="log-quote">
-          {visibleText(write.fields.slice(0, mostFields).join('\n'))}
+          {visibleText(write.fields.slice(0, mostFields).join('\n')).replace(/^spec\.template\.spec\./gm, '')}
           {write.fields.length > mostFields && `\nand ${write.fields.length - mostFields} more`}
         </p>
       )}

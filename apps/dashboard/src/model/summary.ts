@@ -75,6 +75,14 @@ export function byCause(unread: readonly string[]): readonly string[] {
   const parts = unread.map((each) => each.split(/( \(.*)/s));
   return Array.from(
     Map.groupBy(parts, ([, cause = '']) => cause),
-    ([cause, group]) => group.map(([name]) => name).join(', ') + cause,
+    ([cause, group]) => someOf(group.map(([name = '']) => name)) + cause,
   );
+}
+
+const mostNames = 6;
+
+/** The shortest names are the best known: nodes, roles, secrets. */
+function someOf(names: readonly string[]): string {
+  const shown = names.toSorted((a, b) => a.length - b.length).slice(0, mostNames);
+  return `${shown.join(', ')}${names.length > mostNames ? ` and ${names.length - mostNames} more` : ''}`;
 }
