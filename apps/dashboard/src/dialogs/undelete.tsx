@@ -1,4 +1,4 @@
-import { performUndelete, prepareUndelete } from '@trireme/history-client/host';
+import { performUndelete, prepareReleaseUndelete, prepareUndelete } from '@trireme/history-client/host';
 import { ports } from '../api/transport.ts';
 import { countText } from '../model/format.ts';
 import type { Kind } from '../model/kinds.ts';
@@ -17,10 +17,14 @@ export function Undelete({
   kind,
   target: { name, namespace },
 }: {
-  readonly kind: Kind;
+  readonly kind: Kind | 'release';
   readonly target: Omit<Target, 'kind'>;
 }) {
-  const { value: plan, error } = useLoad('plan', () => prepareUndelete(ports, { ref: kind, name, namespace }));
+  const { value: plan, error } = useLoad('plan', () =>
+    kind === 'release'
+      ? prepareReleaseUndelete(ports, { name, namespace })
+      : prepareUndelete(ports, { ref: kind, name, namespace }),
+  );
   const run = async (): Promise<Toast> => {
     const results = plan ? await performUndelete(ports, plan) : [];
     const problems = results.flatMap(({ label, problem }) => (problem ? `${label}: ${problem}` : []));
@@ -33,7 +37,12 @@ export function Undelete({
     <Confirm
       title={`Restore ${name}`}
       verb="Restore"
-      command={commandLine('trireme', namespace, 'undelete', nameForKubectl(kind, { metadata: { name } }))}
+      command={commandLine(
+        'trireme',
+        namespace,
+        'undelete',
+        kind === 'release' ? `release/${name}` : nameForKubectl(kind, { metadata: { name } }),
+      )}
       trial={{ isPassed: Boolean(plan?.steps.length), text, problem: error?.message }}
       run={run}
     >

@@ -30,6 +30,7 @@ const Drawer = lazy(async () => (await import('../drawer/drawer.tsx')).Drawer);
 const Dock = lazy(async () => (await import('./dock.tsx')).Dock);
 const Timeline = lazy(async () => (await import('../views/timeline.tsx')).Timeline);
 const Permissions = lazy(async () => (await import('../views/permissions.tsx')).Permissions);
+const Releases = lazy(async () => (await import('../views/releases/releases.tsx')).Releases);
 const Compare = lazy(async () => (await import('../views/compare.tsx')).Compare);
 const ControlPlane = lazy(async () => (await import('../views/control-plane.tsx')).ControlPlane);
 const AllKinds = lazy(async () => (await import('../views/all-kinds.tsx')).AllKinds);
@@ -64,6 +65,7 @@ function View({ overview, status, summary }: ViewProps) {
   if (view === 'control-plane') return <ControlPlane status={status} />;
   if (view === 'timeline' && hasHistory.value) return <Timeline />;
   if (view === 'permissions') return <Permissions />;
+  if (view === 'releases') return <Releases />;
   if (view === 'compare' && hasHistory.value) return <Compare />;
   return (
     <Empty icon={Compass} title={`This cluster has no "${view}"`}>

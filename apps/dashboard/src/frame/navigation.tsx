@@ -1,4 +1,4 @@
-import { ChartNoAxesGantt, Cpu, House, type IconNode, KeyRound, LayoutGrid } from 'lucide';
+import { ChartNoAxesGantt, Cpu, House, type IconNode, KeyRound, LayoutGrid, ShipWheel } from 'lucide';
 import { useMemo } from 'preact/hooks';
 import { isTrouble } from '../model/health.ts';
 import { isCustom, type Kind, sections, titleOf } from '../model/kinds.ts';
@@ -93,6 +93,9 @@ export function Navigation({ overview, summary }: { readonly overview: Overview;
       <div class="entries">
         <Entry view="home" title="Home" icon={House} troubles={summary.count} isUnknown={summary.level === 'unknown'} />
         {hasHistory.value && <Entry view="timeline" title="Timeline" icon={ChartNoAxesGantt} />}
+        {can('list', kinds.value.get('secrets'), { namespace: namespace.value }) && (
+          <Entry view="releases" title="Helm releases" icon={ShipWheel} />
+        )}
         {maySeeControlPlane() && <Entry view="control-plane" title="Control plane" icon={Cpu} />}
         <Entry view="permissions" title="Permissions" icon={KeyRound} />
         <Entry view="kinds" title="All kinds" icon={LayoutGrid} />

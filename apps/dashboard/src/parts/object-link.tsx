@@ -1,6 +1,7 @@
+import { releaseType } from '@trireme/helm-releases';
 import type { ComponentChildren } from 'preact';
 import { kinds, targetOfName } from '../state/cluster.ts';
-import { href, toObject } from '../state/location.ts';
+import { href, toObject, toRelease } from '../state/location.ts';
 import { can } from '../state/rights.ts';
 import { KindIcon } from './kind-icon.tsx';
 import { Name } from './text.tsx';
@@ -20,6 +21,12 @@ export function ObjectLink({ to, class: className = 'object-link', children }: P
       <Name text={to.name ?? ''} />
     </>
   );
+  if (to.apiVersion === releaseType.apiVersion)
+    return (
+      <a class={className} href={href(toRelease({ namespace: to.namespace ?? '', name: to.name ?? '' }))}>
+        {content}
+      </a>
+    );
   if (!target || !can('list', kinds.value.get(target.kind), { namespace: target.namespace }))
     return <span class={className}>{content}</span>;
   return (

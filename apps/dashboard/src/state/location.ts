@@ -22,6 +22,10 @@ export const href = (change: Partial<Route>): string => formatRoute({ ...route.v
 /** The change of route that opens a page or a list. */
 export const toView = (view: string): Partial<Route> => ({ view, filter: '', open: undefined, fromMs: undefined });
 export const toObject = (open: Target, tab = 'overview'): Partial<Route> => ({ open, tab });
+export const toRelease = (release: Omit<Target, 'kind'>): Partial<Route> => ({
+  ...toView('releases'),
+  filter: `${release.namespace}/${release.name}`,
+});
 
 /** With 'replace', the browser's Back button skips the present route. */
 export function go(change: Partial<Route>, mode: 'push' | 'replace' = 'push'): void {

@@ -43,9 +43,12 @@ export function needsOperator(explanation: Finding): boolean {
   return isCustom && reason !== 'NotFound';
 }
 
-/** True if the trial has lost the complaint, and has no new one. A copy keeps the failures of programs, so these do not count. */
+/**
+ * True if the trial has lost the complaint, and has no new one. A copy keeps the failures of programs, and gives no addresses to
+ * Ingresses, Gateways and load balancers, so these do not count.
+ */
 export function isCured(trial: Finding, control: Finding, complaint: string): boolean {
   const known = [...complaintsOf(control), 'program'];
   const left = complaintsOf(trial);
-  return !left.includes(complaint) && left.every((each) => known.includes(each));
+  return !left.includes(complaint) && left.every((each) => known.includes(each) || each.endsWith('/NoAddress'));
 }

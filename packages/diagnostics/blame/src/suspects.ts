@@ -1,7 +1,9 @@
 import { getOwn } from '@trireme/base';
+import { parseRecordName } from '@trireme/helm-releases';
 import { changedFields } from '@trireme/history-client';
 import type { Change } from '@trireme/history-client/wire';
 import type { Explanation } from '@trireme/why';
+import { mainCause } from '@trireme/why/problems';
 import { chainOf } from './complaint.ts';
 
 /** 0: an object that the explanation names or has read by name. 1: a kind that can matter. 2: a neighbour. */
@@ -22,6 +24,8 @@ const atADistance: Readonly<Record<string, readonly string[]>> = {
 
 /** How near a write is to the trouble. Undefined if it cannot matter. `wasRead`: the explanation has read its object by name. */
 export function distanceOf(write: Change, explanation: Explanation, wasRead: boolean): Distance | undefined {
+  // A revert of Helm's record would change no object, and leave Helm with a wrong one.
+  if (parseRecordName(write)) return undefined;
   const chain = chainOf(explanation);
   const isNamed = chain.some(
     ({ object }) =>
@@ -46,6 +50,12 @@ export function isWorkloadOf({ resource, namespace, name }: Change, explanation:
       return isOwn && object.namespace === namespace;
     })
   );
+}
+
+/** True if the first cause names the object of the write in its evidence, as for a refused password. */
+export function isAccused({ kind, name }: Change, explanation: Explanation): boolean {
+  const { message, details = [] } = mainCause(explanation);
+  return [message, ...details].some((line) => line.split(/[^\w./-]+/).includes(`${kind.toLowerCase()}/${name}`));
 }
 
 /** True if the write can change what the program of a pod does. A restart or a new number of replicas only shows an earlier change. */

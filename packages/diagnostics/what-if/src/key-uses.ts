@@ -1,3 +1,4 @@
+import { isRepairManager } from '@trireme/api-machinery';
 import { isJsonObject } from '@trireme/base';
 import type { ApiObject } from '@trireme/schema';
 
@@ -28,9 +29,9 @@ export function* keyUses(value: unknown): Generator<KeyUse> {
   }
 }
 
-/** The names of a Secret's keys, which its managedFields list without the values. Undefined if it has no managedFields. */
+/** The names of a Secret's keys, which its managedFields list without the values. Undefined if they may lack some. */
 export function managedKeys({ metadata: { managedFields = [] } }: ApiObject): readonly string[] | undefined {
-  if (managedFields.length === 0) return undefined;
+  if (managedFields.length === 0 || managedFields.some(isRepairManager)) return undefined;
   return managedFields
     .flatMap(({ fieldsV1 }) => (isJsonObject(fieldsV1) ? [fieldsV1['f:data'], fieldsV1['f:stringData']] : []))
     .flatMap((fields) => (isJsonObject(fields) ? Object.keys(fields) : []))

@@ -10,6 +10,7 @@
  */
 export { changedFields, formatField } from './changed-fields.ts';
 export { compareMoments, type ObjectDifference } from './compare-moments.ts';
+export { compareRevisions } from './compare-revisions.ts';
 export { diffObjects, type Hunk } from './diff-objects.ts';
 export type { UndeletePlan } from './undelete/plan.ts';
 export { planUndelete } from './undelete/plan-undelete.ts';

@@ -15,10 +15,12 @@ export function withoutNoise(object: object, { hasStatus = false }: NoiseOptions
   const annotations = omit(isJsonObject(metadata) ? metadata.annotations : {}, derivedAnnotations);
   return {
     ...omit(object as JsonObject, hasStatus ? [] : ['status']),
-    metadata: {
-      ...omit(metadata, [...bookkeeping, 'annotations']),
-      ...(Object.keys(annotations).length > 0 && { annotations }),
-    },
+    ...(metadata !== undefined && {
+      metadata: {
+        ...omit(metadata, [...bookkeeping, 'annotations']),
+        ...(Object.keys(annotations).length > 0 && { annotations }),
+      },
+    }),
   };
 }
 

@@ -15,7 +15,7 @@ import {
 } from '@trireme/schema/resources';
 import { expect, it } from 'vitest';
 import { performUndelete, prepareUndelete, readHistoryStatus, transportAt } from '../src/host/index.ts';
-import { readCopies } from '../src/host/prepare-undelete.ts';
+import { readCopies } from '../src/host/search-deleted.ts';
 
 type Ref = ResourceRef<ApiObject>;
 const answer = (status: number, body: object) => ({ status, headers: {}, body: utf8(JSON.stringify(body)) });

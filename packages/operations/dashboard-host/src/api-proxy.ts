@@ -87,6 +87,6 @@ async function sendBody(
   for await (const piece of body) await send(decoder.decode(piece, { stream: true }));
 }
 
-function only(headers: Headers, names: readonly string[]): Headers {
+export function only(headers: Headers, names: readonly string[]): Headers {
   return Object.fromEntries(Object.entries(headers).filter(([name]) => names.includes(name)));
 }

@@ -5,6 +5,7 @@ import { readCertificate } from './certificates.ts';
 import type { PortForwards } from './port-forwards.ts';
 import { createSearches, createTrials, explainObject } from './diagnoses.ts';
 import { withRenewedWatches } from './renewed-watches.ts';
+import { rollBackRelease } from './helm-rollback.ts';
 import type { StaticFiles } from './static-files.ts';
 
 interface Session {
@@ -45,6 +46,7 @@ export interface RouteDeps {
  * | `GET /problems?namespace=NAME&at=TIME` | the problems of all objects, as `trireme why` finds them |
  * | `POST /blame/PATH` | lines of JSON: `{step}` for each step, then `{blame}` or `{problem}` |
  * | `POST /what-if/drain` | the outcome of draining `{node}` |
+ * | `POST /helm/rollback?QUERY` | runs `helm rollback` |
  * | `POST /what-if/resilience` | what the loss of each node would do |
  * | `GET /status` | the state of members and nodes |
  * | `GET /certificate/PATH` | subject, names and validity of the certificate in an object |
@@ -69,6 +71,7 @@ export function createRoutes(deps: RouteDeps): HttpHandler {
     if (action.startsWith('GET /why/')) return await explainObject({ transport, time }, below);
     if (action === 'GET /problems') return await searches.problems({ transport, time }, request);
     if (action.startsWith('POST /blame/')) return searches.blame({ transport, time }, below);
+    if (action === 'POST /helm/rollback') return await rollBackRelease(transport, request);
     if (action === 'GET /stream')
       return streamApi(withRenewedWatches(transport, time), request, new URLSearchParams(path.slice(pathname.length)));
     if (action === 'POST /what-if/drain') return await trials.drain({ transport, time }, request);

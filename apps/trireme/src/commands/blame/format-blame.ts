@@ -6,7 +6,7 @@ import { formatAuthor, formatDiff, formatMoment, labelOf } from '../past/format-
 const outcomes = { cleared: 'not the cause', cures: 'reverting it helps too', untested: 'not tried' } as const;
 const maxOthers = 6;
 
-export function formatBlame({ explanation, verdict, since, write, others, lastWrites, notes }: Blame): string {
+export function formatBlame({ explanation, verdict, since, write, release, others, lastWrites, notes }: Blame): string {
   const label = (each: BlamedWrite): string => labelOf(each, each.namespace !== explanation.object.namespace);
   const heading = (each: BlamedWrite): string =>
     `${formatMoment(each.time)}  ${label(each)} ${each.type} by ${formatAuthor(each.author)}`;
@@ -32,7 +32,17 @@ export function formatBlame({ explanation, verdict, since, write, others, lastWr
     ...(write ? [formatDiff(`${heading(write)}, revision ${write.revision}`, write.diff)] : []),
     ...(considered.length > 0 ? [block(['Other writes:', ...considered])] : []),
     ...(writers.length > 0 ? [block(['Last writes:', ...writers])] : []),
+    ...(release ? [block(releaseLines(release))] : []),
   ].join('\n\n');
+}
+
+function releaseLines({ name, revision, changes, rollback }: NonNullable<Blame['release']>): readonly string[] {
+  return [
+    `Helm made the write, in revision ${revision} of release/${name}${changes.length > 0 ? ':' : '.'}`,
+    ...changes.slice(0, maxOthers).map((change) => `  ${change}`),
+    ...(changes.length > maxOthers ? [`  and ${changes.length - maxOthers} more`] : []),
+    ...(rollback ? [`Prefer a rollback to a revert, because Helm then knows of it: ${rollback}`] : []),
+  ];
 }
 
 /** What a revert does: 'delete networkpolicy/deny'. */

@@ -10,6 +10,7 @@ import { formatBlame, revertText } from './format-blame.ts';
 
 export interface BlameOptions extends ClusterOptions {
   readonly namespace?: string;
+  readonly to?: string;
   /** The revision of the write that the user has agreed to revert. */
   readonly revert?: number;
   readonly output: 'text' | 'json';
@@ -20,15 +21,16 @@ export function runBlame(object: string, options: BlameOptions): Promise<void> {
   const action = `blame ${object}`;
   const isJson = options.output === 'json';
   return withConnection(action, options, async (connection) => {
-    const { ref, name } = await connection.find(object);
+    const { ref, name } = await connection.findWithReleases(object);
     if (!name)
       throw new CodedError(
         'bad-subject',
         `${action}: name one object as KIND/NAME. Find those in trouble with: ./trireme why`,
       );
-    if (process.stderr.isTTY) console.error('Searching the history, and trying writes on copies of the cluster...\n');
-    const kind = `${ref.resource}${ref.group && `.${ref.group}`}`;
-    const found = await blame(connection, { kind, name, namespace: connection.namespace ?? '' });
+    const kind = ref ? `${ref.resource}${ref.group && `.${ref.group}`}` : 'helm';
+    const subject = { kind, name, namespace: connection.namespace ?? '', to: options.to };
+    const onProgress = (step: string): void => console.error(escapeControls(`${step}...`));
+    const found = await blame(connection, subject, isJson && !process.stderr.isTTY ? {} : { onProgress });
     const { write } = found;
     if (!isJson) console.log(formatBlame(found));
     // --revert names the revision that the user has reviewed. If blame now finds a different write, it reverts nothing.
@@ -42,7 +44,12 @@ export function runBlame(object: string, options: BlameOptions): Promise<void> {
         (!isJson && (await confirm(escapeControls(`\nRevert it, and ${revertText(write)}?`)))));
     if (isAgreed) await revertWrite(connection, write);
     if (isJson) printJson({ ...found, reverted: Boolean(isAgreed) });
-    else if (isAgreed) console.log(withCommandName(`\nReverted. See the effect with: ./trireme why ${object} --watch`));
+    else if (isAgreed)
+      console.log(
+        withCommandName(
+          `\nReverted. See the effect with: ./trireme why ${object}${options.to ? ` --to ${options.to}` : ''} --watch`,
+        ),
+      );
     else if (write)
       console.log(
         escapeControls(`\nTo ${revertText(write)}, run this command again with: --revert ${write.revision}`, '\n'),

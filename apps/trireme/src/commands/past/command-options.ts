@@ -16,6 +16,7 @@ export interface ChangesOptions extends PastOptions {
 
 export interface HistoryOptions extends ChangesOptions {
   readonly limit: number;
+  readonly values?: boolean;
 }
 
 export interface GetOptions extends PastOptions {
@@ -28,3 +29,5 @@ export interface ConfirmedOptions extends PastOptions {
   readonly yes?: boolean;
   readonly dryRun?: boolean;
 }
+
+export type UndeleteOptions = ConfirmedOptions & Pick<ChangesOptions, 'since' | 'until'>;

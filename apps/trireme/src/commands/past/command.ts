@@ -9,7 +9,13 @@ import {
   withParentOptions,
   withUserCluster,
 } from '../options/index.ts';
-import type { ChangesOptions, ConfirmedOptions, GetOptions, HistoryOptions } from './command-options.ts';
+import type {
+  ChangesOptions,
+  ConfirmedOptions,
+  GetOptions,
+  HistoryOptions,
+  UndeleteOptions,
+} from './command-options.ts';
 
 const load = () => import('./run-past.ts');
 
@@ -46,7 +52,11 @@ export function registerHistory(program: Command): void {
       moment,
     )
     .option('--limit <count>', 'show only this many of the last changes', integerIn(1, 1_000_000), 20)
-    .addHelpText('after', examples('history deploy/web', 'history -A --since 1h', 'history pod/db-0 --status'));
+    .option('--values', 'for release/NAME, show the changed values, which can hold passwords')
+    .addHelpText(
+      'after',
+      examples('history deploy/web', 'history release/shop', 'history -A --since 1h', 'history pod/db-0 --status'),
+    );
   withSubject(withChanges(history), 'reads').action(
     async (object: string | undefined, name: string | undefined, options: HistoryOptions) =>
       (await load()).runHistory(object && joined(object, name), options),
@@ -95,12 +105,27 @@ export function registerUndelete(program: Command): void {
   const undelete = program
     .command('undelete')
     .description('bring back a deleted object, with all that its deletion took along')
-    .argument('<object>', 'KIND/NAME or KIND')
+    .argument('[object]', 'KIND/NAME or KIND; release/NAME for a Helm release')
+    .option(
+      '--since <time>',
+      'all that users have deleted since then, like 03:12 or 10m; with KIND, only of that kind',
+      moment,
+    )
+    .option('--until <time>', 'with --since, the end of the period (default: now)', moment)
+    .option('-A, --all-namespaces', 'with --since, all namespaces, and objects outside namespaces')
     .option('-y, --yes', 'do not ask')
     .option('--dry-run', 'only show what would return')
-    .addHelpText('after', examples('undelete configmap/settings', 'undelete namespace/shop --dry-run'));
+    .addHelpText(
+      'after',
+      examples(
+        'undelete configmap/settings',
+        'undelete namespace/shop --dry-run',
+        'undelete release/shop',
+        'undelete --since 10m',
+      ),
+    );
   withSubject(undelete, unlessDryRun).action(
-    async (object: string, name: string | undefined, options: ConfirmedOptions) =>
-      (await load()).runUndelete(joined(object, name), options),
+    async (object: string | undefined, name: string | undefined, options: UndeleteOptions) =>
+      (await load()).runUndelete(object && joined(object, name), options),
   );
 }

@@ -13,6 +13,7 @@ import { type Change, type ChangeQuery, forgetSecretPath } from '@trireme/histor
 import { confirm } from '../../terminal/confirm.ts';
 import type { ChangesOptions, ConfirmedOptions, HistoryOptions } from './command-options.ts';
 import { formatAuthor, formatDiff, formatMoment, labelOf, printJson } from './format-past.ts';
+import { printReleaseHistory } from './release-history.ts';
 import { type Connection, withConnection } from './with-connection.ts';
 
 const warn = (text: string): void => console.error(`Warning: ${escapeControls(text)}.`);
@@ -20,6 +21,10 @@ const warn = (text: string): void => console.error(`Warning: ${escapeControls(te
 /** Prints the last changes, oldest first: of one object as diffs, of several as a table. */
 export function runHistory(object: string | undefined, options: HistoryOptions): Promise<void> {
   return withConnection(`read the history${object ? ` of ${object}` : ''}`, options, async (connection) => {
+    const found = object === undefined ? undefined : await connection.findWithReleases(object);
+    if (options.values && (found?.ref || !found?.name))
+      throw new CodedError('bad-options', '--values is for one Helm release. Write: release/NAME');
+    if (found && !found.ref) return await printReleaseHistory(connection, found.name, options);
     const query = await queryOf(connection, object, options);
     const noise = { hasStatus: options.status };
     const changes: Change[] = [];
@@ -78,13 +83,8 @@ export function runDiff(object: string | undefined, options: ChangesOptions): Pr
   });
 }
 
-/** Also warns of the parts of the period that the history does not cover. */
-async function queryOf(
-  connection: Connection,
-  object: string | undefined,
-  options: ChangesOptions,
-): Promise<ChangeQuery> {
-  const { since, until } = options;
+/** Warns of the parts of the period that the history does not cover. True if the period begins before the history. */
+export async function checkPeriod(connection: Connection, { since, until }: ChangesOptions): Promise<boolean> {
   if (since !== undefined && until !== undefined && since >= until)
     throw new CodedError(
       'bad-options',
@@ -97,6 +97,16 @@ async function queryOf(
     if (Date.parse(gap.until) > (since ?? 0) && Date.parse(gap.since) < (until ?? Number.POSITIVE_INFINITY))
       console.error(`The changes from ${formatMoment(gap.since)} to ${formatMoment(gap.until)} are unknown.`);
   }
+  return isCut;
+}
+
+async function queryOf(
+  connection: Connection,
+  object: string | undefined,
+  options: ChangesOptions,
+): Promise<ChangeQuery> {
+  const { since, until } = options;
+  const isCut = await checkPeriod(connection, options);
   const { ref, name, namespace } = object
     ? await connection.find(object)
     : { ...connection, ref: undefined, name: undefined };

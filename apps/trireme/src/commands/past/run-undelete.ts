@@ -1,25 +1,26 @@
 import { withCommandName } from '@trireme/adapter-terminal';
 import { CodedError, counted, escapeControls } from '@trireme/base';
 import type { UndeletePlan } from '@trireme/history-client';
-import { performUndelete, prepareUndelete, readHistoryStatus, type StepResult } from '@trireme/history-client/host';
+import {
+  performUndelete,
+  prepareReleaseUndelete,
+  prepareUndelete,
+  prepareUndeleteSince,
+  readHistoryStatus,
+  type StepResult,
+} from '@trireme/history-client/host';
 import { confirm } from '../../terminal/confirm.ts';
-import type { ConfirmedOptions } from './command-options.ts';
+import type { UndeleteOptions } from './command-options.ts';
 import { formatAuthor, formatMoment, printJson } from './format-past.ts';
-import { withConnection } from './with-connection.ts';
+import { checkPeriod } from './run-changes.ts';
+import { type Connection, withConnection } from './with-connection.ts';
 
 /** Exits with 1 if an object of the plan did not return. */
-export function runUndelete(object: string, options: ConfirmedOptions): Promise<void> {
-  const action = `undelete ${object}`;
+export function runUndelete(object: string | undefined, options: UndeleteOptions): Promise<void> {
+  const action = `undelete${object ? ` ${object}` : ''}`;
   const isJson = options.output === 'json';
   return withConnection(action, options, async (connection) => {
-    const { ref, name, namespace } = await connection.find(object);
-    if (!name)
-      throw new CodedError(
-        'bad-subject',
-        `${action}: name one object as KIND/NAME. List the deletions with: ./trireme history ${object}`,
-      );
-    await readHistoryStatus(connection.transport);
-    const plan = await prepareUndelete(connection, { ref, name, namespace });
+    const plan = await prepare(connection, action, object, options);
     // The objects of the steps hold the values of Secrets.
     const shown = { ...plan, steps: plan.steps.map(({ label, notes }) => ({ label, notes })) };
     const isFinal = options.dryRun || plan.steps.length === 0;
@@ -33,6 +34,41 @@ export function runUndelete(object: string, options: ConfirmedOptions): Promise<
     if (isJson) printJson({ ...shown, results });
     else console.log(formatResults(results));
     if (results.some(({ problem }) => problem)) process.exitCode = 1;
+  });
+}
+
+async function prepare(
+  connection: Connection,
+  action: string,
+  object: string | undefined,
+  options: UndeleteOptions,
+): Promise<UndeletePlan> {
+  const refusal = (problem: string) => new CodedError('bad-subject', `${action}: ${problem}`);
+  const { ref, name, namespace } =
+    object === undefined
+      ? { ...connection, ref: undefined, name: undefined }
+      : await connection.findWithReleases(object);
+  const [since, until] = [options.since, options.until].map((ms) =>
+    ms === undefined ? undefined : new Date(ms).toISOString(),
+  );
+  if (name && (since || until || options.allNamespaces))
+    throw refusal('--since, --until and -A are for all deletions of a period. Leave out the name, or these flags');
+  if (!name && (!since || (object && !ref)))
+    throw refusal(
+      `name one object as KIND/NAME${since ? '' : ', or give --since'}. List the deletions with: ./trireme history ${object ?? ''}`.trim(),
+    );
+  await readHistoryStatus(connection.transport);
+  if (name)
+    return await (ref
+      ? prepareUndelete(connection, { ref, name, namespace })
+      : prepareReleaseUndelete(connection, { name, namespace: namespace ?? '' }));
+  await checkPeriod(connection, options);
+  return await prepareUndeleteSince(connection, {
+    since,
+    until,
+    namespace,
+    group: ref?.group,
+    resource: ref?.resource,
   });
 }
 

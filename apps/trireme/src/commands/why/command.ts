@@ -28,6 +28,7 @@ export function registerWhy(program: Command): void {
         examples(
           'why pod/web',
           'why -n shop',
+          'why release/shop',
           'why deploy/web --to svc/db:5432',
           'why deploy/web --at 03:12',
           'why deploy web -n shop --watch',

@@ -73,7 +73,9 @@ async function printChanges(answers: AsyncIterable<Answer>, isJson: boolean): Pr
 }
 
 /** `kind`: that of the object in question. A scan misses only its namespace. */
-function withNextStep({ status: { code }, message }: StatusError, kind = 'namespace', atMs?: number): string {
+function withNextStep({ status: { code, details }, message }: StatusError, kind = 'namespace', atMs?: number): string {
+  if (code === 404 && details?.group === 'helm.sh')
+    return `${message}. List the releases with: ./trireme history helm -A`;
   if (code === 404 && atMs !== undefined)
     return `${message} at that time. See when it existed with: ./trireme history ${kind} -A`;
   if (code === 404) return `${message}. Look for its name and namespace with: kubectl get ${kind} -A`;

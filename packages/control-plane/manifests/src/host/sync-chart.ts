@@ -1,8 +1,8 @@
 import { hasFinalizer, isConditionTrue, isStatus, objectKey, semanticEqual } from '@trireme/api-machinery';
 import { fromBase64, fromUtf8, messageOf } from '@trireme/base';
 import type { ClientDeps, EventRecorder } from '@trireme/client';
+import { isPending, type Revision, recordResources, recordSelector, releasesOf } from '@trireme/helm-releases';
 import type { CancelSignal } from '@trireme/ports';
-import type { ApiObject, ResourceRef } from '@trireme/schema';
 import { configmaps, customresourcedefinitions, secrets } from '@trireme/schema/resources';
 import {
   type ChartStatus,
@@ -78,7 +78,7 @@ async function install(deps: ChartDeps, chart: HelmChart, signal: CancelSignal):
   await checkPlace(deps, chart, revisions.length > 0);
   await clearInterrupted(deps, chart, revisions);
   // Taking a release over must not bring the newest version of its chart.
-  if (status.digest === undefined && !spec.version && revisions.some((each) => stateOf(each) === 'deployed')) {
+  if (status.digest === undefined && !spec.version && revisions.some((each) => each.status === 'deployed')) {
     const commands = [['get', 'metadata', '--output=json', '--', metadata.name]];
     const { version } = JSON.parse(await helm.run({ ...job, commands }, signal));
     job = planInstall(inputs, { hasEgress, defaultVersion: version });
@@ -89,7 +89,7 @@ async function install(deps: ChartDeps, chart: HelmChart, signal: CancelSignal):
     await helm.run(job, signal);
   } catch (error) {
     const aborts = (inputs.config?.spec?.failurePolicy ?? spec.failurePolicy) === 'abort';
-    const isNew = ({ metadata: { uid } }: ApiObject) => !revisions.some((each) => each.metadata.uid === uid);
+    const isNew = ({ record: { uid } }: Revision) => !revisions.some((each) => each.record.uid === uid);
     // A download that fails leaves the release as it was, and is always tried again.
     if (signal.aborted || !aborts || !(await revisionsOf(deps, chart, place)).some(isNew)) throw error;
     return report(deps, chart, 'Aborted', messageOf(error), { digest: `aborted ${digest}` });
@@ -126,17 +126,17 @@ async function readInputs({ client }: ChartDeps, chart: HelmChart): Promise<Char
   return { chart, config, secrets: found, cas };
 }
 
-const recordsOf = ({ driver }: ReleasePlace): ResourceRef<ApiObject> => (driver === 'configmap' ? configmaps : secrets);
-const stateOf = ({ metadata }: ApiObject): string => metadata.labels?.status ?? '';
-
-/** helm's records of the release. */
+/** helm's records of the release, the newest first. */
 async function revisionsOf(
   { client }: ChartDeps,
   { metadata }: HelmChart,
   place: ReleasePlace,
-): Promise<readonly ApiObject[]> {
-  const labelSelector = `owner=helm,name=${metadata.name}`;
-  return (await client.resource(recordsOf(place)).list({ namespace: place.namespace, labelSelector })).items;
+): Promise<readonly Revision[]> {
+  const ref = recordResources[place.driver === 'configmap' ? 'configmap' : 'secret'];
+  const { items } = await client
+    .resource(ref)
+    .list({ namespace: place.namespace, labelSelector: recordSelector(metadata.name) });
+  return releasesOf(items.map((item) => ({ ...item, kind: ref.kind })))[0]?.revisions ?? [];
 }
 
 /** Throws if helm would make a second copy of the application, or change the release of another HelmChart. */
@@ -164,18 +164,16 @@ async function checkPlace(deps: ChartDeps, chart: HelmChart, exists: boolean): P
 async function clearInterrupted(
   { client, time }: ChartDeps,
   chart: HelmChart,
-  revisions: readonly ApiObject[],
+  [last]: readonly Revision[],
 ): Promise<void> {
-  const numberOf = ({ metadata }: ApiObject): number => Number(metadata.labels?.version);
-  const [last] = revisions.toSorted((a, b) => numberOf(b) - numberOf(a));
-  if (!last || !stateOf(last).startsWith('pending-')) return;
-  const { name, uid, resourceVersion, creationTimestamp = '' } = last.metadata;
+  if (!last || !isPending(last)) return;
+  const { name, uid, resourceVersion, creationTimestamp = '' } = last.record;
   const untilMs = Date.parse(creationTimestamp) + limitMsOf(chart);
   if (time.now() < untilMs)
     throw new Error(
       `another helm runs, or was interrupted. Wait until ${new Date(untilMs).toISOString()}, or delete its record ${name}`,
     );
-  await client.resource(recordsOf(placeOf(chart))).delete(last.metadata, { uid, resourceVersion });
+  await client.resource(recordResources[last.driver]).delete(last.record, { uid, resourceVersion });
 }
 
 async function setFinalizer({ client }: ChartDeps, chart: HelmChart, isWanted: boolean): Promise<void> {

@@ -1,9 +1,12 @@
+import { CodedError } from '@trireme/base';
 import { findResource } from '@trireme/client';
+import { meansReleases } from '@trireme/helm-releases/host';
 import type { ApiObject, ResourceRef } from '@trireme/schema';
 import { explain } from '../explain.ts';
 import type { Explanation } from '../finding.ts';
 import type { ExplainOptions } from '../inquiry.ts';
 import { createAnswers } from './answers.ts';
+import { askRelease } from './ask-release.ts';
 import { createClusterReader, type ReaderDeps } from './cluster-reader.ts';
 import { parseDestination } from './subject.ts';
 
@@ -25,6 +28,10 @@ export interface Subject {
 /** Explains an object. Throws a StatusError if the object itself cannot be read. Other reads that fail are listed in `unread`. */
 export async function askWhy(deps: WhyDeps, { kind, name, namespace, to }: Subject): Promise<Explanation> {
   const reader = createClusterReader(deps);
+  if (typeof kind === 'string' && meansReleases(await reader.resources(), kind)) {
+    if (to === undefined) return await askRelease(deps, { name, namespace });
+    throw new CodedError('bad-subject', `explain the connection to ${to}: name a pod or a workload of the release`);
+  }
   const ref = typeof kind === 'string' ? findResource(await reader.resources(), kind) : kind;
   const object = await reader.get(ref, { name, namespace });
   const destination = to === undefined ? undefined : parseDestination(await reader.resources(), to, namespace);

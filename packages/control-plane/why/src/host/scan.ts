@@ -1,12 +1,14 @@
 import { controllerOf, isStatus, statusErrors } from '@trireme/api-machinery';
 import { messageOf } from '@trireme/base';
 import { findResource } from '@trireme/client';
+import { meansReleases } from '@trireme/helm-releases/host';
 import { lackingIn } from '@trireme/history-client/wire';
 import type { HttpTransport } from '@trireme/ports';
 import type { ApiObject, ResourceRef } from '@trireme/schema';
 import { namespaces } from '@trireme/schema/resources';
 import { explain } from '../explain.ts';
 import type { Finding } from '../finding.ts';
+import { releaseStates } from '../kinds/release.ts';
 import { groupProblems, type ProblemReport } from '../problems.ts';
 import { storedResources } from '../reads.ts';
 import { selectFrom } from '../select-objects.ts';
@@ -42,8 +44,11 @@ export async function scanForProblems(deps: WhyDeps, { namespace, kind, isBrief 
   const transport = notingGaps(deps.transport, unread);
   const reader = withWholeLists(createClusterReader({ ...deps, transport }), namespace);
   const served = await reader.resources();
+  const hasReleases = !kind || meansReleases(served, kind);
   const refs = kind
-    ? [findResource(served, kind)]
+    ? hasReleases
+      ? []
+      : [findResource(served, kind)]
     : storedResources(served).filter((ref) => !passive.has(ref.resource) && (ref.namespaced || !namespace));
   const own = namespace && refs.some((ref) => ref.namespaced) ? await namespaceObject(reader, namespace) : [];
   const lists = await inTurns(refs, async (ref) => {
@@ -76,12 +81,18 @@ export async function scanForProblems(deps: WhyDeps, { namespace, kind, isBrief 
       }
     },
   );
+  // Not with whole lists, which would fetch the content of all ConfigMaps.
+  const releases = hasReleases
+    ? await createAnswers(createClusterReader(deps))(releaseStates(namespace, options.nowMs))
+    : { value: [], unread: [] };
+  for (const each of releases.unread) unread.add(`Helm releases in ${each}`);
+  const counted = [...lists, ['Helm releases', releases.value] as const];
   return {
     apiVersion: 'trireme.dev/v1alpha1',
     kind: 'ProblemReport',
     namespace,
-    problems: groupProblems(findings.flat()),
-    examined: Object.fromEntries(lists.flatMap(([resource, { length }]) => (length > 0 ? [[resource, length]] : []))),
+    problems: groupProblems([...findings.flat(), ...releases.value]),
+    examined: Object.fromEntries(counted.flatMap(([resource, { length }]) => (length > 0 ? [[resource, length]] : []))),
     unread: [...unread].sort(),
     unchecked: [...unchecked].sort(),
   };

@@ -1,7 +1,8 @@
 import { isStatus } from '@trireme/api-machinery';
 import { hasCode } from '@trireme/base';
 import { createApiClient, createDiscovery, objectPath } from '@trireme/client';
-import { type PastDeps, readAt, readChanges, readHistoryStatus } from '@trireme/history-client/host';
+import { releaseType } from '@trireme/helm-releases';
+import { type PastDeps, readAt, readChanges, readHistoryStatus, resourceOf } from '@trireme/history-client/host';
 import type { Change } from '@trireme/history-client/wire';
 import type { HttpTransport } from '@trireme/ports';
 import { apiVersionOf } from '@trireme/schema';
@@ -11,17 +12,9 @@ import type { Blame, LastWrite } from '../blame.ts';
 import { chainOf, complaintOf, hasComplaint } from '../complaint.ts';
 import { distanceOf } from '../suspects.ts';
 import { findOnset } from './find-onset.ts';
-import { type BlameDeps, judge } from './judge.ts';
-import { resourceOf, targetOf } from './revert-write.ts';
-
-export interface BlameSubject {
-  /** Any name of the kind in kubectl. */
-  readonly kind: string;
-  readonly name: string;
-  readonly namespace: string;
-  /** Blames a connection from the object to this destination, written as for `why --to`. */
-  readonly to?: string | undefined;
-}
+import { type BlameDeps, type BlameSubject, judge } from './judge.ts';
+import { releaseBehind } from './release-behind.ts';
+import { targetOf } from './revert-write.ts';
 
 const maxWrites = 5000;
 
@@ -45,6 +38,18 @@ export async function findBlame(deps: BlameDeps, subject: BlameSubject): Promise
     notes: [],
   } as const;
   if (!hasComplaint(explanation)) return { ...empty, verdict: 'fine' };
+  if (explanation.object.apiVersion === releaseType.apiVersion) {
+    const [cause] = explanation.causes ?? [];
+    if (!cause)
+      return {
+        ...empty,
+        verdict: 'unknown',
+        notes: ['No object of the release is known to be in trouble, so no write is blamed.'],
+      };
+    // A copy has no values of Secrets, so it knows only the objects of a release.
+    if (cause.reason !== 'NotFound' && cause.reason !== 'KindNotServed')
+      return { ...(await findBlame(deps, subjectOf(cause.object))), explanation };
+  }
   if (!(await hasHistory(transport))) {
     const notes = ['This cluster keeps no history, so only the times in managedFields are known.'];
     return { ...empty, verdict: 'unknown', lastWrites: await lastWritesOf(deps, explanation), notes };
@@ -76,8 +81,13 @@ export async function findBlame(deps: BlameDeps, subject: BlameSubject): Promise
     };
   const suspects = all.filter(({ change }) => !onset || change.revision <= onset.revision);
   const since = onset && { revision: onset.revision, time: onset.time };
-  const judged = await judge(deps, explanation, suspects, onset);
-  return { ...empty, since, ...judged, notes: [...judged.notes, ...lacking] };
+  const judged = await judge({ ...deps, subject }, explanation, suspects, onset);
+  const { release, notes = [] } = judged.write ? await releaseBehind(transport, judged.write) : {};
+  return { ...empty, since, ...judged, release, notes: [...judged.notes, ...notes, ...lacking] };
+}
+
+function subjectOf({ apiVersion, kind, name, namespace = '' }: Explanation['object']): BlameSubject {
+  return { kind: [kind, ...apiVersion.split('/').slice(0, -1)].join('.'), name, namespace };
 }
 
 /** Asks for each namespace, because the warning for all namespaces does not say which one a full history has left out. */

@@ -7,6 +7,6 @@
  * const { write } = await findBlame({ transport, time, tryWithout }, { kind: 'deploy', name: 'web', namespace: 'shop' });
  * if (write) await revertWrite({ transport, time }, write);
  */
-export { type BlameSubject, findBlame } from './find-blame.ts';
-export type { BlameOptions, Trial } from './judge.ts';
+export { findBlame } from './find-blame.ts';
+export type { BlameOptions, BlameSubject, Trial } from './judge.ts';
 export { revertInCopy, revertWrite } from './revert-write.ts';

@@ -1,9 +1,9 @@
 import { messageOf } from '@trireme/base';
 import { createApiClient } from '@trireme/client';
+import { releaseType } from '@trireme/helm-releases';
 import { changedFields, diffObjects, formatField } from '@trireme/history-client';
-import { type PastDeps, readChanges } from '@trireme/history-client/host';
+import { type PastDeps, readChanges, withObjects } from '@trireme/history-client/host';
 import type { Change } from '@trireme/history-client/wire';
-import type { HttpTransport } from '@trireme/ports';
 import { podReferences } from '@trireme/rules/pods';
 import { pods } from '@trireme/schema/resources';
 import type { Pod } from '@trireme/schema/types/core/v1';
@@ -11,8 +11,17 @@ import type { Explanation } from '@trireme/why';
 import { mainCause } from '@trireme/why/problems';
 import type { Blame, BlamedWrite } from '../blame.ts';
 import { complaintOf, complaintsOf, involvesProgram, isCured, needsOperator } from '../complaint.ts';
-import { changesProgram, type Distance, isWorkloadOf, mayMatter } from '../suspects.ts';
+import { changesProgram, type Distance, isAccused, isWorkloadOf, mayMatter } from '../suspects.ts';
 import type { Onset } from './find-onset.ts';
+
+export interface BlameSubject {
+  /** Any name of the kind in kubectl, or 'release'. */
+  readonly kind: string;
+  readonly name: string;
+  readonly namespace: string;
+  /** Blames a connection from the object to this destination, written as for `why --to`. */
+  readonly to?: string | undefined;
+}
 
 export interface Trial {
   /** With its objects. Absent: the copy stays as it is. */
@@ -28,7 +37,7 @@ export interface BlameOptions {
 
 export interface BlameDeps extends PastDeps, BlameOptions {
   /** What `why` says in a copy of the present cluster. Undefined if the write cannot be reverted, or if the object is gone then. */
-  tryWithout(trial: Trial): Promise<Explanation | undefined>;
+  tryWithout(trial: Trial, subject: BlameSubject): Promise<Explanation | undefined>;
 }
 
 export interface Suspect {
@@ -46,7 +55,7 @@ const nearMs = 600_000;
 
 /** Chooses among the writes before the onset: by trials if a copy has the trouble, otherwise by their objects and their times. */
 export async function judge(
-  deps: BlameDeps,
+  deps: BlameDeps & { readonly subject: BlameSubject },
   explanation: Explanation,
   suspects: readonly Suspect[],
   onset: Onset | undefined,
@@ -56,9 +65,11 @@ export async function judge(
   if (complaint === 'program') return await byInputs(deps, explanation, suspects, onset);
   if (needsOperator(explanation))
     return await byTime(deps, suspects, onset, 'A copy has no controller for this kind, so the write was not tried.');
+  if (explanation.object.apiVersion === releaseType.apiVersion)
+    return await byTime(deps, suspects, onset, "A copy lacks Helm's records, so the write was not tried.");
   const replacesPods = !isProgram;
   deps.onProgress?.('Checking that a copy of the cluster has the trouble');
-  const control = await deps.tryWithout({ replacesPods }).catch(messageOf);
+  const control = await deps.tryWithout({ replacesPods }, deps.subject).catch(messageOf);
   if (typeof control === 'string') return await byTime(deps, suspects, onset, `No copy could be made: ${control}`);
   if (!control || !complaintsOf(control).includes(complaint))
     return await byTime(
@@ -72,15 +83,19 @@ export async function judge(
   const triable = suspects.filter(({ change }) => !isProgram || !isWorkloadOf(change, explanation));
   const others: Blame['others'][number][] = [];
   let cure: BlamedWrite | undefined;
+  let partial: BlamedWrite | undefined;
   for (const { change, distance } of triable.toSorted((a, b) => a.distance - b.distance).slice(0, maxSuspects)) {
-    if (others.length >= maxTrials) break;
+    if (others.length >= maxTrials || (partial && !cure && distance > 0)) break;
     // Many writes fill a node together. The last one has caused the trouble.
     if (cure && (complaint !== 'Unschedulable' || distance > 1 || change.revision < cure.revision)) continue;
     const without = await withObjects(deps.transport, change);
     if (!mayMatter(without, explanation)) continue;
     const { revision, kind, name, type } = change;
     deps.onProgress?.(`Trying a copy without revision ${revision} (${kind.toLowerCase()}/${name} ${type})`);
-    const trial = await deps.tryWithout({ without, replacesPods });
+    const trial = await deps.tryWithout({ without, replacesPods }, deps.subject);
+    // A prune or an upgrade makes several faults at once. Deleting a new object only trades one fault for another.
+    if (trial && distance === 0 && type !== 'created' && !complaintsOf(trial).includes(complaint))
+      partial ??= described(without);
     if (!trial || !isCured(trial, control, complaint))
       others.push({ ...described(without), outcome: trial ? 'cleared' : 'untested' });
     else {
@@ -89,7 +104,26 @@ export async function judge(
     }
   }
   if (cure) return { verdict: 'confirmed', write: cure, others, notes: [] };
+  if (partial) {
+    const notes = ['A copy without it loses this fault, but shows another one. Run blame again after the revert.'];
+    return {
+      verdict: 'likely',
+      write: partial,
+      others: others.filter(({ revision }) => revision !== partial.revision),
+      notes,
+    };
+  }
   if (isProgram) return await byInputs(deps, explanation, suspects, onset);
+  return await byCreation(deps, suspects, onset, others);
+}
+
+/** After trials of which none has helped. */
+async function byCreation(
+  deps: PastDeps,
+  suspects: readonly Suspect[],
+  onset: Onset | undefined,
+  others: Blame['others'],
+): Promise<Verdict> {
   const created = suspects.filter(
     ({ change, distance }) => !onset?.wasFine && distance === 0 && change.type === 'created',
   );
@@ -132,6 +166,7 @@ async function byInputs(
       .catch(() => undefined));
   const used = pod ? podReferences(pod) : [];
   const inputs: Suspect[] = [];
+  let starts = 0;
   for (const { change } of suspects) {
     const isUsed =
       change.namespace === namespace &&
@@ -139,13 +174,23 @@ async function byInputs(
     const isOwn = isWorkloadOf(change, explanation) || (change.resource === 'pods' && change.name === name);
     const hasReached =
       isUsed || (isOwn && (change.resource === 'pods' || change.revision <= (born?.revision ?? change.revision)));
-    if (hasReached && changesProgram(await withObjects(deps.transport, change))) inputs.push({ change, distance: 0 });
-    if (inputs.length >= maxInputs) break;
+    // Pods have worked with a setting that is older than the rollout before the failing one.
+    if (isOwn && hasReached) starts += change.type === 'created' ? 2 : Number(change.mark === 'rollout');
+    const distance = starts < 2 && isAccused(change, explanation) ? 0 : 1;
+    if (
+      hasReached &&
+      (distance === 0 || inputs.length < maxInputs) &&
+      changesProgram(await withObjects(deps.transport, change))
+    )
+      inputs.push({ change, distance });
+    if (inputs.length >= maxInputs * 2) break;
   }
   // A setting can wait long for the restart that reads it.
   const isNewPod = born && onset && Date.parse(onset.time) - Date.parse(born.time) < nearMs;
-  const note =
-    'A copy runs no programs, so the write was not tried. It is the last one that changed what the failing pod runs.';
+  const changed = inputs.some(({ distance }) => distance === 0)
+    ? 'the object that the explanation names'
+    : 'what the failing pod runs';
+  const note = `A copy runs no programs, so the write was not tried. It is the last one that changed ${changed}.`;
   return await byTime(deps, inputs, isNewPod ? undefined : onset, note);
 }
 
@@ -173,23 +218,6 @@ async function byTime(
       notes: ['No user wrote to the objects in question shortly before the trouble began.'],
     };
   return { verdict: 'likely', write, others: others.map((each) => ({ ...each, outcome: 'untested' })), notes: [note] };
-}
-
-async function withObjects(transport: HttpTransport, change: Change): Promise<Change> {
-  const { group, resource, name, uid, time, revision } = change;
-  const since = new Date(Date.parse(time) - 1).toISOString();
-  const query = {
-    group,
-    resource,
-    namespace: change.namespace || undefined,
-    name,
-    uid,
-    since,
-    until: time,
-    objects: true,
-  };
-  for await (const each of readChanges(transport, query)) if (each.revision === revision) return each;
-  return change;
 }
 
 function described({ before, after, ...change }: Change): BlamedWrite {

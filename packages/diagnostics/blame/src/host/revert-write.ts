@@ -5,21 +5,18 @@ import {
   type PastDeps,
   performUndelete,
   prepareUndelete,
+  resourceOf,
   returnFields,
   transportAt,
 } from '@trireme/history-client/host';
 import type { Change } from '@trireme/history-client/wire';
-import type { ApiObject, ResourceRef } from '@trireme/schema';
+import type { ApiObject } from '@trireme/schema';
 import { reverted } from '../reverted.ts';
 
 type Write = Omit<Change, 'before' | 'after'>;
 
 const fieldManager = 'trireme-blame';
 const maxAttempts = 5;
-
-export function resourceOf({ group, version, resource, kind, namespace }: Write): ResourceRef<ApiObject> {
-  return { group, version, resource, kind, namespaced: namespace !== '' };
-}
 
 export const targetOf = ({ name, namespace }: Write) => ({ name, namespace: namespace || undefined });
 

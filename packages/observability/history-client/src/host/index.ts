@@ -9,6 +9,15 @@
  * for (const { label, problem } of await performUndelete({ transport, time }, plan)) console.log(label, problem ?? 'created');
  */
 export { performUndelete, type StepResult } from './perform-undelete.ts';
-export { prepareUndelete } from './prepare-undelete.ts';
-export { type PastDeps, readAt, readChanges, readHistoryStatus, transportAt } from './read-past.ts';
+export { prepareReleaseUndelete, prepareUndelete, prepareUndeleteSince } from './prepare-undelete.ts';
+export {
+  type PastDeps,
+  readAt,
+  readChanges,
+  readHistoryStatus,
+  resourceOf,
+  transportAt,
+  withObjects,
+} from './read-past.ts';
+export { findUninstalls, type ReleaseEvent, readReleaseEvents } from './release-history.ts';
 export { returnFields } from './return-fields.ts';

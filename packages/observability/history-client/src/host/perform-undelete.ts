@@ -1,12 +1,12 @@
 import { isStatus, StatusError } from '@trireme/api-machinery';
 import { type JsonObject, messageOf } from '@trireme/base';
 import { type ApiClient, createApiClient } from '@trireme/client';
-import { sleep } from '@trireme/ports';
+import { sleep, type Time } from '@trireme/ports';
 import type { ApiObject, ResourceRef } from '@trireme/schema';
 import { pods, serviceaccounts } from '@trireme/schema/resources';
 import type { Pod, Service } from '@trireme/schema/types/core/v1';
 import { kindOf, type UndeletePlan, type UndeleteStep } from '../undelete/plan.ts';
-import { isDefaultAccount } from '../undelete/plan-undelete.ts';
+import { comesLast, isDefaultAccount } from '../undelete/plan-undelete.ts';
 import { withoutTaken } from '../undelete/revive.ts';
 import type { PastDeps } from './read-past.ts';
 
@@ -40,13 +40,26 @@ export async function performUndelete(
     problem: undefined as string | undefined,
   }));
   const uids = new Map<string, string | undefined>(plan.steps.map(({ formerUid }) => [formerUid, undefined]));
+  // A webhook that returns would also refuse the patches that complete the other objects.
+  for (const group of Map.groupBy(outcomes, ({ step }) => comesLast(step.object)).values())
+    await performSteps({ client, time }, group, uids);
+  return outcomes.map(({ step, notes, problem }) => ({ label: step.label, notes, ...(problem && { problem }) }));
+}
+
+async function performSteps(
+  { client, time }: { readonly client: ApiClient; readonly time: Time },
+  outcomes: readonly { readonly step: UndeleteStep; readonly notes: string[]; problem: string | undefined }[],
+  uids: Map<string, string | undefined>,
+): Promise<void> {
   let attemptsLeft = maxAttempts;
   for (const outcome of outcomes) {
     const { step, notes } = outcome;
     while (!uids.get(step.formerUid) && !outcome.problem) {
       const mayLackAccount = await lacksAccount(client, step);
       try {
-        uids.set(step.formerUid, (await create(client, step, step.object, notes)).metadata.uid ?? step.formerUid);
+        const created = await create(client, step, step.object, notes);
+        uids.set(step.formerUid, created.metadata.uid ?? step.formerUid);
+        notes.push(...(await restoreStatus(client, step, created)));
       } catch (error) {
         // A new kind is served, and a new namespace has its ServiceAccount, a moment after they are created.
         const isEarly = isStatus(error, 'NotFound') || (mayLackAccount && isStatus(error, 'Forbidden'));
@@ -60,7 +73,6 @@ export async function performUndelete(
       outcome.problem = `created, but without its owners, field managers or volume: ${messageOf(error)}`;
     });
   }
-  return outcomes.map(({ step, notes, problem }) => ({ label: step.label, notes, ...(problem && { problem }) }));
 }
 
 /** True for a pod whose ServiceAccount cannot be read. */
@@ -76,6 +88,11 @@ async function lacksAccount(client: ApiClient, { ref, object }: UndeleteStep): P
 
 async function create(client: ApiClient, step: UndeleteStep, object: ApiObject, notes: string[]): Promise<ApiObject> {
   const resource = client.resource(step.ref);
+  if (step.isReplacement)
+    return await resource.update(
+      { ...object, metadata: { ...object.metadata, uid: step.formerUid } },
+      { fieldManager },
+    );
   try {
     return await resource.create(object, { fieldManager });
   } catch (error) {
@@ -91,6 +108,24 @@ async function create(client: ApiClient, step: UndeleteStep, object: ApiObject, 
     if (taken.length === 0) throw error;
     notes.push(...taken.map((address) => `${address} is taken, so it has another one`));
     return await create(client, step, other, notes);
+  }
+}
+
+/** Returns a note if the status did not return. A status that the controller has written in the meantime stays. */
+async function restoreStatus(client: ApiClient, step: UndeleteStep, created: ApiObject): Promise<readonly string[]> {
+  if (!step.status || Object.keys(step.status).length === 0) return [];
+  const body = { metadata: { resourceVersion: created.metadata.resourceVersion }, status: step.status } as JsonObject;
+  try {
+    await client
+      .resource(step.ref)
+      .patch(targetOf(step), { type: 'merge', body }, { fieldManager, subresource: 'status' });
+    return [];
+  } catch (error) {
+    // A kind without the subresource has got its status with the object.
+    if (isStatus(error, 'NotFound')) return [];
+    return [
+      `its status did not return: ${isStatus(error, 'Conflict') ? 'its controller wrote first' : messageOf(error)}`,
+    ];
   }
 }
 

@@ -1,256 +1,103 @@
-import { isStatus } from '@trireme/api-machinery';
-import { CodedError, messageOf } from '@trireme/base';
+import { CodedError, hasCode, messageOf } from '@trireme/base';
+import { isHook, isUninstalled, parseRecordName, type ReleaseName, revisionOf } from '@trireme/helm-releases';
+import type { ApiObject, ResourceRef } from '@trireme/schema';
+import { labelOf, type PastObject, type UndeletePlan } from '../undelete/plan.ts';
+import type { Change, ChangeQuery } from '../wire.ts';
+import { type PastDeps, readChanges } from './read-past.ts';
+import { readUninstalled } from './read-uninstalled.ts';
+import { findUninstalls } from './release-history.ts';
 import {
-  type ApiClient,
-  createApiClient,
-  createDiscovery,
-  type DiscoveredResource,
-  requestJson,
-} from '@trireme/client';
-import { type ApiObject, apiVersionOf, type ResourceRef } from '@trireme/schema';
-import type { PersistentVolume, PersistentVolumeClaim } from '@trireme/schema/types/core/v1';
-import { type CopyFacts, hadBuiltInVolume } from '../undelete/lost-data.ts';
-import { groupOf, kindOf, labelOf, type PastObject, type Remark, type UndeletePlan } from '../undelete/plan.ts';
-import { keyOf, planUndelete } from '../undelete/plan-undelete.ts';
-import type { Change } from '../wire.ts';
-import { type PastDeps, readChanges, transportAt } from './read-past.ts';
-
-type Ref = ResourceRef<ApiObject>;
+  findDeletion,
+  isPassing,
+  pastObject,
+  planFor,
+  readDependents,
+  readRemovals,
+  readRemoved,
+  requireRoom,
+  startSearch,
+} from './search-deleted.ts';
 
 export interface UndeleteSubject {
-  readonly ref: Ref;
+  readonly ref: ResourceRef<ApiObject>;
   readonly name: string;
   /** Ignored for kinds without namespaces. */
   readonly namespace?: string | undefined;
 }
 
-/** What the steps of one preparation share. */
-interface Search extends PastDeps {
-  /** The delete request. */
-  readonly start: Change;
-  /** The removal of the object. With finalizers or a grace period it comes after `start`. */
-  readonly end: Change;
-  readonly served: readonly DiscoveredResource[];
-  readonly today: ApiClient;
-  readonly then: ApiClient;
-  readonly unread: Remark[];
-}
-
-/** The garbage collector deletes dependents after their owner. It has this long. */
-const cascadeMs = 3_600_000;
-const backupPath = '/trireme/v1/backup';
-/** Objects of these resources describe a past moment, so they do not return. */
-const passingResources = ['events', 'leases'];
-
-/** Plans the return of the last deleted object of a name, and of all that its deletion took along. It changes nothing. */
+/**
+ * Plans the return of the last deleted object of a name, and of all that its deletion took along. For the record that `helm uninstall`
+ * has marked, that is the release. It changes nothing.
+ */
 export async function prepareUndelete(deps: PastDeps, subject: UndeleteSubject): Promise<UndeletePlan> {
   const { ref, name } = subject;
   const namespace = ref.namespaced ? subject.namespace : undefined;
-  const { start, end } = await findDeletion(deps, { ref, name, namespace });
-  const options = { time: deps.time, userAgent: 'trireme-undelete', maxRetries: 2 };
-  const today = createApiClient(deps.transport, options);
-  const then = createApiClient(transportAt(deps.transport, { atRevision: start.revision - 1 }), options);
-  const search = { ...deps, start, end, today, then, served: await createDiscovery(today).read(), unread: [] };
-  const target = pastObject(ref, await then.resource(ref).get({ name, namespace }));
+  const { start, end } = await findDeletion(deps, { ...ref, name, namespace: namespace ?? '' });
+  const revision = revisionOf(start.before);
+  if (revision && isUninstalled(revision)) return await prepareReleaseUndelete(deps, revision);
+  const search = { ...(await startSearch(deps)), start, end };
+  const target = pastObject(ref, await search.before(start).resource(ref).get({ name, namespace }));
   await requireRoom(search, target);
-  const content = await readContent(search, target);
-  const all = [target, ...content];
-  const [present, volumes] = [await readPresent(search, all), await readVolumes(search, all)];
-  const deleted = { time: start.time, author: start.author };
-  return planUndelete({
-    deleted,
-    target,
-    content,
-    present,
-    volumeOf: (each) => volumes.get(each),
-    copies: all.some(({ object }) => hadBuiltInVolume(object)) ? await readCopies(deps) : undefined,
-    unread: search.unread,
-  });
+  const content = await readDependents(search, target, await readRemovals(deps, start, end));
+  return await planFor(search, start, { target, content });
 }
 
-async function findDeletion({ transport }: PastDeps, { ref, name, namespace }: UndeleteSubject) {
-  const query = {
-    group: ref.group,
-    resource: ref.resource,
-    namespace,
-    name,
-    objects: true,
-    hideStatus: true,
-    limit: 20,
+/** Plans to undo the last `helm uninstall` of a release: its objects return, and its records as they were before. */
+export async function prepareReleaseUndelete(deps: PastDeps, { namespace, name }: ReleaseName): Promise<UndeletePlan> {
+  const target = labelOf('release', namespace, name);
+  const [uninstall] = await findUninstalls(deps.transport, { namespace, name });
+  if (!uninstall)
+    throw new CodedError(
+      'not-deleted',
+      `undelete ${target}: the history has no "helm uninstall" of it. If it went with its namespace, undelete that`,
+    );
+  const search = await startSearch(deps);
+  const found = await readUninstalled(search, uninstall, await readRemovals(deps, uninstall.start));
+  return await planFor(search, uninstall.start, { target, ...found });
+}
+
+/** Plans the return of all that users and their tools have deleted in a period, such as by a prune. */
+export async function prepareUndeleteSince(
+  deps: PastDeps,
+  period: Pick<ChangeQuery, 'since' | 'until' | 'namespace' | 'group' | 'resource'>,
+): Promise<UndeletePlan> {
+  const search = await startSearch(deps);
+  const { transport, unread } = search;
+  const writes: Change[] = [];
+  const query = { ...period, hideStatus: true, hideComponents: true, order: 'oldest' } as const;
+  for await (const change of readChanges(transport, query, (reason) =>
+    unread.push({ label: 'unknown objects', reason }),
+  ))
+    if (change.type !== 'created' && !isPassing(change)) writes.push(change);
+  const removals = writes[0] ? await readRemovals(deps, writes[0]) : [];
+  const [uids, revisions] = [new Set(writes.map(({ uid }) => uid)), new Set(writes.map(({ revision }) => revision))];
+  const found: { start: Change; content: readonly PastObject[]; replaced?: readonly string[] }[] = [];
+  const noting = (label: string) => (error: unknown) => {
+    if (!['not-deleted', 'installed', 'bad-record', 'no-namespace'].some((code) => hasCode(error, code))) throw error;
+    return void unread.push({ label, reason: messageOf(error) });
   };
-  const label = labelOf(ref.kind, namespace, name);
-  let end: Change | undefined;
-  const warnings: string[] = [];
-  for await (const change of readChanges(transport, query, (text) => warnings.push(text))) {
-    end ??= change.type === 'deleted' ? change : undefined;
-    const before = change.before as ApiObject | undefined;
-    if (end && before && !before.metadata.deletionTimestamp) return { start: change, end };
+  for (const end of removals.filter((each) => uids.has(each.uid) && !parseRecordName(each))) {
+    // The deletion of such a pod is a restart.
+    if (end.kind === 'Pod' && end.ownerUid) continue;
+    const deletion = await findDeletion(deps, end).catch(noting(labelOf(end.kind, end.namespace, end.name)));
+    if (deletion && revisions.has(deletion.start.revision) && !isHook(deletion.start.before as unknown as ApiObject))
+      found.push({ start: deletion.start, content: await readRemoved(search, deletion, removals) });
   }
-  const problem = end ? 'its deletion began before the history' : 'the history has no finished deletion of it';
-  throw new CodedError('not-deleted', `undelete ${label}: ${[problem, ...warnings].join('; ')}`);
-}
-
-/** Nothing can be created in a namespace that is gone or going. */
-async function requireRoom(search: Search, { ref, object }: PastObject): Promise<void> {
-  const { namespace, name } = object.metadata;
-  const needed = kindOf(object) === 'Namespace' ? name : namespace;
-  if (!needed) return;
-  const found = await readToday(search, { apiVersion: 'v1', kind: 'Namespace' }, undefined, needed);
-  const action = `undelete ${labelOf(ref.kind, namespace, name)}`;
-  if (found !== 'unknown' && found?.metadata.deletionTimestamp)
-    throw new CodedError(
-      'no-namespace',
-      `${action}: namespace ${needed} is still being deleted. See why: ./trireme why namespace/${needed}`,
-    );
-  if (!found && namespace)
-    throw new CodedError(
-      'no-namespace',
-      `${action}: its namespace is gone. Create it, or bring it back with its content: ./trireme undelete namespace/${needed}`,
-    );
-}
-
-async function readContent(search: Search, target: PastObject): Promise<readonly PastObject[]> {
-  const { start, end, transport } = search;
-  const isNamespace = kindOf(target.object) === 'Namespace';
-  const namespace = isNamespace ? start.name : start.namespace || undefined;
-  const since = new Date(Date.parse(start.time) - 1).toISOString();
-  const until = new Date(Date.parse(end.time) + (isNamespace ? 0 : cascadeMs)).toISOString();
-  const deletions: Change[] = [];
-  for await (const change of readChanges(transport, { namespace, since, until, hideStatus: true, order: 'oldest' }))
-    if (change.type === 'deleted' && change.revision >= start.revision && change.uid !== start.uid)
-      deletions.push(change);
-  if (isNamespace) {
-    // The feed hides kinds that the user may not list, and the plan must name them.
-    const listable = search.served.filter(
-      ({ ref, verbs }) => ref.namespaced && verbs.includes('list') && verbs.includes('create'),
-    );
-    return await listThen(search, [...listable.map(({ ref }) => ref), ...deletions], namespace);
+  const uninstalls = !period.resource && writes.some(parseRecordName) ? await findUninstalls(transport, period) : [];
+  for (const [label, uninstall] of new Map(
+    uninstalls.toReversed().map((each) => [labelOf('release', each.namespace, each.name), each]),
+  )) {
+    const release = await readUninstalled(search, uninstall, removals).catch(noting(label));
+    if (release) found.push({ start: uninstall.start, ...release });
   }
-  const instances =
-    kindOf(target.object) === 'CustomResourceDefinition.apiextensions.k8s.io' ? await readInstances(search, since) : [];
-  const uids = new Set([target, ...instances].map(({ object }) => object.metadata.uid));
-  const dependents = new Set<Change>();
-  for (let known = -1; known !== dependents.size; ) {
-    known = dependents.size;
-    for (const change of deletions.filter(({ uid, ownerUid }) => ownerUid && uids.has(ownerUid) && !uids.has(uid))) {
-      dependents.add(change);
-      uids.add(change.uid);
-    }
+  const [first] = found.sort((a, b) => a.start.revision - b.start.revision);
+  if (!first) {
+    const problem = `the history has no finished deletion by a user in this period${period.namespace ? ` in namespace ${period.namespace}` : ''}`;
+    throw new CodedError('not-deleted', `undelete: ${[problem, ...unread.map(({ reason }) => reason)].join('; ')}`);
   }
-  const wanted = new Set([...dependents].map(({ uid }): string | undefined => uid));
-  const listed = await listThen(search, [...dependents], namespace);
-  return [...instances, ...listed.filter(({ object }) => wanted.has(object.metadata.uid))];
-}
-
-/** The objects of a CustomResourceDefinition. Their own paths are gone, so they come from the feed. */
-async function readInstances({ transport, start, end }: Search, since: string): Promise<readonly PastObject[]> {
-  const [resource = '', ...domain] = start.name.split('.');
-  const group = domain.join('.');
-  const found = new Map<string, PastObject>();
-  for await (const change of readChanges(transport, {
-    group,
-    resource,
-    since,
-    until: end.time,
-    objects: true,
-    order: 'oldest',
-  })) {
-    const object = change.before as ApiObject | undefined;
-    if (!object || change.revision < start.revision || change.revision > end.revision || found.has(change.uid))
-      continue;
-    const ref = { group, version: change.version, resource, kind: change.kind, namespaced: change.namespace !== '' };
-    found.set(change.uid, pastObject(ref, object));
-  }
-  return [...found.values()];
-}
-
-async function listThen(
-  { served, then, unread }: Search,
-  kinds: readonly Pick<Ref, 'group' | 'resource'>[],
-  namespace: string | undefined,
-): Promise<readonly PastObject[]> {
-  const distinct = new Map(kinds.map((kind) => [[kind.resource, kind.group].filter(Boolean).join('.'), kind]));
-  const found: PastObject[][] = [];
-  for (const [label, { group, resource }] of distinct) {
-    if (passingResources.includes(resource) && /^$|\.k8s\.io$/.test(group)) continue;
-    const ref = served.find((each) => each.ref.group === group && each.ref.resource === resource)?.ref;
-    try {
-      if (!ref) throw new Error(`the kind is gone. First run: ./trireme undelete crd/${label}`);
-      const { items } = await then.resource(ref).listAll({ namespace, limit: 500 });
-      found.push(items.map((item) => pastObject(ref, item)));
-    } catch (error) {
-      unread.push({ label, reason: isStatus(error, 'Forbidden') ? 'you may not list them' : messageOf(error) });
-    }
-  }
-  return found.flat();
-}
-
-async function readPresent(search: Search, all: readonly PastObject[]): Promise<ReadonlyMap<string, string | null>> {
-  const formerUids = new Set(all.map(({ object }) => object.metadata.uid));
-  const present = new Map<string, string | null>();
-  const asked = new Set<string>();
-  for (const { object } of all) {
-    const { namespace, name = '', ownerReferences = [] } = object.metadata;
-    const outside = ownerReferences.filter(({ uid }) => !formerUids.has(uid));
-    // The pods of a workload can be thousands, and are left to it whether they exist or not.
-    if (kindOf(object) === 'Pod' && ownerReferences.some(({ uid, controller }) => controller && formerUids.has(uid)))
-      continue;
-    for (const each of [{ apiVersion: object.apiVersion, kind: object.kind, name }, ...outside]) {
-      const key = keyOf(each, namespace, each.name);
-      if (asked.has(key)) continue;
-      asked.add(key);
-      const found = await readToday(search, each, namespace, each.name);
-      if (found === 'unknown') present.set(key, null);
-      else if (found?.metadata.uid) present.set(keyOf(each, found.metadata.namespace, each.name), found.metadata.uid);
-    }
-  }
-  return present;
-}
-
-async function readVolumes(search: Search, all: readonly PastObject[]) {
-  const volumes = new Map<string, PersistentVolume | 'unknown' | undefined>();
-  for (const { object } of all) {
-    const name = kindOf(object) === 'PersistentVolumeClaim' && (object as PersistentVolumeClaim).spec?.volumeName;
-    if (!name) continue;
-    const volume = await readToday(search, { apiVersion: 'v1', kind: 'PersistentVolume' }, undefined, name);
-    volumes.set(name, volume as PersistentVolume | 'unknown' | undefined);
-  }
-  return volumes;
-}
-
-/** Never throws: objects also return while the repository is unreachable. The plan then says that their copies are unknown. */
-export async function readCopies({ transport, time }: PastDeps): Promise<CopyFacts> {
-  try {
-    return { ...(await requestJson<CopyFacts>(transport, { path: `${backupPath}/copies` })), nowMs: time.now() };
-  } catch (cause) {
-    if (isStatus(cause, 'NotFound')) return { snapshots: [] };
-    const isRefused = isStatus(cause, 'Forbidden') || isStatus(cause, 'Unauthorized');
-    if (isRefused) return { snapshots: [], isRefused, problem: 'only administrators may list them' };
-    // Servers of 0.3 lack this route.
-    const { canFillVolumes } = await requestJson<Partial<CopyFacts>>(transport, { path: `${backupPath}/nodes` }).catch(
-      (error: unknown) => ({ canFillVolumes: isStatus(error, 'NotFound') ? false : undefined }),
-    );
-    return { snapshots: [], canFillVolumes, problem: messageOf(cause) };
-  }
-}
-
-async function readToday(
-  { served, today }: Search,
-  { apiVersion, kind }: Pick<ApiObject, 'apiVersion' | 'kind'>,
-  namespace: string | undefined,
-  name: string,
-): Promise<ApiObject | 'unknown' | undefined> {
-  const ref = served.find((each) => each.ref.group === groupOf(apiVersion) && each.ref.kind === kind)?.ref;
-  try {
-    return ref && (await today.resource(ref).get({ namespace, name }));
-  } catch (error) {
-    if (isStatus(error, 'Forbidden')) return 'unknown';
-    if (isStatus(error, 'NotFound')) return undefined;
-    throw error;
-  }
-}
-
-/** Items of lists do not name their kind. */
-function pastObject(ref: Ref, object: ApiObject): PastObject {
-  return { ref, object: { ...object, apiVersion: apiVersionOf(ref), kind: ref.kind } };
+  return await planFor(search, first.start, {
+    target: 'The first object',
+    content: found.flatMap(({ content }) => content),
+    replaced: found.flatMap(({ replaced = [] }) => replaced),
+  });
 }

@@ -2,7 +2,7 @@ import { isStatus } from '@trireme/api-machinery';
 import { CodedError } from '@trireme/base';
 import { requestJson } from '@trireme/client';
 import { type HttpTransport, readBody, type Time } from '@trireme/ports';
-import { parseExactJson } from '@trireme/schema';
+import { type ApiObject, parseExactJson, type ResourceRef } from '@trireme/schema';
 import {
   atHeader,
   type Change,
@@ -48,6 +48,28 @@ export async function* readChanges(
     yield* page.items;
     next = page.continue;
   } while (next);
+}
+
+export function resourceOf({ group, version, resource, kind, namespace }: Change): ResourceRef<ApiObject> {
+  return { group, version, resource, kind, namespaced: namespace !== '' };
+}
+
+/** A change of the feed with its `before` and `after`. */
+export async function withObjects(transport: HttpTransport, change: Change): Promise<Change> {
+  const { group, resource, name, uid, time, revision } = change;
+  const since = new Date(Date.parse(time) - 1).toISOString();
+  const query = {
+    group,
+    resource,
+    namespace: change.namespace || undefined,
+    name,
+    uid,
+    since,
+    until: time,
+    objects: true,
+  };
+  for await (const each of readChanges(transport, query)) if (each.revision === revision) return each;
+  return change;
 }
 
 /** Reads objects as they were. Discovery is that of today. Rejects if the server answers with the present. */

@@ -1,3 +1,4 @@
+import { revisionOf } from '@trireme/helm-releases';
 import type { ApiObject } from '@trireme/schema';
 import type { Job } from '@trireme/schema/types/batch/v1';
 import type { PersistentVolumeClaim, Pod, Service, ServiceAccount } from '@trireme/schema/types/core/v1';
@@ -8,10 +9,12 @@ import { revive, type VolumeOf } from './revive.ts';
 
 export interface UndeleteFacts {
   readonly deleted: UndeletePlan['deleted'];
-  /** The object that the user named. */
-  readonly target: PastObject;
-  /** The objects that were deleted with it. */
+  /** The object that the user named, or the label of a set of objects. */
+  readonly target: PastObject | string;
+  /** The objects that were deleted with it. Of several with one name, the last returns. */
   readonly content: readonly PastObject[];
+  /** The uids of Helm's records that still exist, but say that the release is uninstalled. */
+  readonly replaced?: readonly string[] | undefined;
   /** By `keyOf`: the uids of today's objects with the names of these objects or their owners. Null: the user may not know. */
   readonly present: ReadonlyMap<string, string | null>;
   readonly volumeOf: VolumeOf;
@@ -25,10 +28,16 @@ export function keyOf(type: Pick<ApiObject, 'apiVersion' | 'kind'>, namespace = 
   return `${kindOf(type)}/${namespace}/${name}`;
 }
 
-/** Pods need these first. A quota comes last, because it refuses everything until its usage is counted. */
+export function objectsOf({ target, content }: Pick<UndeleteFacts, 'target' | 'content'>): readonly PastObject[] {
+  return typeof target === 'string' ? content : [target, ...content];
+}
+
+/** Pods need these first. */
 const firstKinds = [
   'CustomResourceDefinition.apiextensions.k8s.io',
   'Namespace',
+  'PriorityClass.scheduling.k8s.io',
+  'StorageClass.storage.k8s.io',
   'LimitRange',
   'NetworkPolicy.networking.k8s.io',
   'ServiceAccount',
@@ -36,18 +45,27 @@ const firstKinds = [
   'ConfigMap',
   'PersistentVolume',
   'PersistentVolumeClaim',
+  'ClusterRole.rbac.authorization.k8s.io',
+  'ClusterRoleBinding.rbac.authorization.k8s.io',
   'Role.rbac.authorization.k8s.io',
   'RoleBinding.rbac.authorization.k8s.io',
   'Service',
 ];
+/** A quota refuses everything until its usage is counted, and a webhook until its pods run. */
+const lastKinds = /^(ResourceQuota|\w+\.admissionregistration\.k8s\.io)$/;
 /** An owner would make them again, but with other content. */
 const dataKinds = ['Secret', 'ConfigMap', 'PersistentVolumeClaim'];
 
 /** Decides which objects return, in which order and form, and what cannot return. */
 export function planUndelete(facts: UndeleteFacts): UndeletePlan {
-  const all = [facts.target, ...facts.content];
-  const formerUids = new Set(all.map(({ object }) => object.metadata.uid));
-  const services = new Set(all.filter(({ object }) => hasSelector(object)).map(({ object }) => object.metadata.name));
+  const nameOf = ({ object }: PastObject): string => keyOf(object, object.metadata.namespace, object.metadata.name);
+  const all = [...new Map(objectsOf(facts).map((past) => [nameOf(past), past])).values()];
+  const formerUids = new Set(objectsOf(facts).map(({ object }) => object.metadata.uid));
+  const services = new Set(
+    all
+      .filter(({ object }) => hasSelector(object))
+      .map(({ object }) => `${object.metadata.namespace}/${object.metadata.name}`),
+  );
   const [steps, leftOut, lost]: [UndeleteStep[], Remark[], Remark[]] = [[], [], [...facts.unread]];
   const reasons = all.map((past) => reasonToLeaveOut(facts, past, formerUids, services));
   const returning = new Set(all.filter((_past, at) => !reasons[at]).map(({ object }) => object.metadata.uid));
@@ -59,7 +77,7 @@ export function planUndelete(facts: UndeleteFacts): UndeletePlan {
       leftOut.push({ label, reason });
       continue;
     }
-    const { object, volume, notes = [], lost: loss } = revive(former, facts.volumeOf, facts.copies);
+    const { object, volume, status, notes = [], lost: loss } = revive(former, facts.volumeOf, facts.copies);
     if (loss) lost.push({ label, reason: loss });
     const uidOf = (owner: OwnerReference) =>
       returning.has(owner.uid) ? owner.uid : presentOwner(facts, former, owner);
@@ -68,10 +86,26 @@ export function planUndelete(facts: UndeleteFacts): UndeletePlan {
     const orphaned = ownerReferences
       .filter((owner) => !uidOf(owner))
       .map((owner) => `is no longer owned by ${titleOf(owner)}`);
-    steps.push({ ref, label, object, formerUid: uid, owners, managedFields, volume, notes: [...notes, ...orphaned] });
+    const isReplacement = facts.replaced?.includes(uid);
+    const remarks = [...notes, ...orphaned, ...(isReplacement ? ['replaces the record that the uninstall left'] : [])];
+    steps.push({
+      ref,
+      label,
+      object,
+      formerUid: uid,
+      owners,
+      managedFields,
+      volume,
+      status,
+      isReplacement,
+      notes: remarks,
+    });
   }
-  const { ref, object } = facts.target;
-  const label = labelOf(ref.kind, object.metadata.namespace, object.metadata.name);
+  const { target } = facts;
+  const label =
+    typeof target === 'string'
+      ? target
+      : labelOf(target.ref.kind, target.object.metadata.namespace, target.object.metadata.name);
   steps.sort((a, b) => rankOf(a) - rankOf(b));
   return {
     label,
@@ -108,17 +142,19 @@ function reasonToLeaveOut(
 ): string | undefined {
   const { namespace, name, deletionTimestamp, ownerReferences, annotations } = object.metadata;
   const kind = kindOf(object);
+  if (facts.replaced?.includes(object.metadata.uid ?? '')) return undefined;
   if (facts.present.get(keyOf(object, namespace, name))) return 'exists';
   if (annotations?.['kubernetes.io/config.mirror']) return 'made again by its node';
   const controller = ownerReferences?.find((owner) => owner.controller);
   const isData = dataKinds.includes(kind) && controller?.kind !== 'Pod';
   if (controller && !isData && (formerUids.has(controller.uid) || presentOwner(facts, object, controller)))
     return `left to its ${controller.kind}`;
-  if (object === facts.target.object) return undefined;
+  if (typeof facts.target !== 'string' && object === facts.target.object) return undefined;
   if (deletionTimestamp) return 'was being deleted already';
   if (hasFinished(object)) return 'had finished, and would run again';
   const isDerived =
-    (kind === 'Endpoints' && services.has(name)) || (kind === 'ConfigMap' && name === 'kube-root-ca.crt');
+    (kind === 'Endpoints' && services.has(`${namespace}/${name}`)) ||
+    (kind === 'ConfigMap' && name === 'kube-root-ca.crt');
   return isDerived || isPlainDefaultAccount(object) ? 'made again by the cluster' : undefined;
 }
 
@@ -153,8 +189,12 @@ function titleOf({ kind, name }: OwnerReference): string {
   return labelOf(kind, undefined, name);
 }
 
+export const comesLast = (object: ApiObject): boolean => lastKinds.test(kindOf(object));
+
 function rankOf({ object }: UndeleteStep): number {
   const kind = kindOf(object);
+  // A release counts as deployed only when its objects exist.
+  if (revisionOf(object)) return firstKinds.length + 1;
   if (firstKinds.includes(kind)) return firstKinds.indexOf(kind);
-  return firstKinds.length + (kind === 'ResourceQuota' ? 1 : 0);
+  return firstKinds.length + (comesLast(object) ? 2 : 0);
 }

@@ -18,6 +18,10 @@ export interface UndeleteStep extends PastObject {
   readonly owners: readonly OwnerReference[];
   /** The former field managers, so that the next server-side apply has no conflicts. */
   readonly managedFields: ApiObject['metadata']['managedFields'];
+  /** The object still exists with its former uid, and gets its former content. */
+  readonly isReplacement?: boolean | undefined;
+  /** The status of a custom resource, for its subresource. */
+  readonly status?: object | undefined;
   /** A released PersistentVolume to give back to this claim. */
   readonly volume?: { readonly name: string; readonly resourceVersion: string | undefined } | undefined;
   /** How the new object differs from the former one. */

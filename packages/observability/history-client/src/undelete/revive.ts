@@ -10,7 +10,7 @@ import { groupOf, kindOf, type UndeleteStep } from './plan.ts';
 /** The present volume of a name: absent if it is gone, 'unknown' if the user may not read it. */
 export type VolumeOf = (name: string) => PersistentVolume | 'unknown' | undefined;
 
-interface Revival extends Partial<Pick<UndeleteStep, 'notes' | 'volume'>> {
+interface Revival extends Partial<Pick<UndeleteStep, 'notes' | 'volume' | 'status'>> {
   /** Replace the fields of the former object. */
   readonly fields?: object;
   readonly droppedLabels?: readonly string[];
@@ -41,7 +41,17 @@ export function revive(
   const group = groupOf(former.apiVersion);
   const isCustom = group.includes('.') && !group.endsWith('.k8s.io');
   const object = { ...omit(former, isCustom ? [] : ['status']), ...revival.fields, metadata };
-  return { ...revival, object: object as unknown as ApiObject };
+  return { ...revival, ...(isCustom && reviveStatus(former)), object: object as unknown as ApiObject };
+}
+
+/** A status can name things outside the cluster. Its conditions would claim a health that nobody has measured on the new object. */
+function reviveStatus(former: ApiObject): Revival {
+  const { status: whole } = former as { readonly status?: unknown };
+  if (!isJsonObject(whole) || Object.keys(whole).length === 0) return {};
+  const notes = [
+    `gets its former status${whole.conditions ? '; its controller must report the conditions again' : ''}`,
+  ];
+  return { status: omit(whole, ['conditions', 'observedGeneration']), notes };
 }
 
 const noRollouts = { lost: 'its earlier rollouts, so "rollout undo" has nothing to go back to' };

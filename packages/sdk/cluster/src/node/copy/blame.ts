@@ -28,16 +28,16 @@ export async function blame(source: Source, subject: BlameSubject, options: Blam
   const { time, run = (work) => work } = source;
   const transport: HttpTransport = { request: (request) => run(source.transport.request(request)) };
   let snapshot: Promise<ClusterSnapshot> | undefined;
-  const tryWithout = async (trial: Trial): Promise<Explanation | undefined> => {
+  const tryWithout = async (trial: Trial, asked: BlameSubject): Promise<Explanation | undefined> => {
     snapshot ??= takeSnapshot({ transport, time });
     await using copy = await createCluster({ from: await snapshot, time: 'virtual', store: calmStore });
-    if (!(await copy.run(settle(copy, trial, subject)))) return undefined;
+    if (!(await copy.run(settle(copy, trial, asked)))) return undefined;
     // The clock of the copy would let the time limits of these reads expire while the source answers.
     const deps = {
       transport: { request: (request) => copy.run(copy.transport.request(request)) } satisfies HttpTransport,
       time: copy.time,
     };
-    return await askWhy({ ...deps, nodeTransport: transport }, subject).catch((error: unknown) => {
+    return await askWhy({ ...deps, nodeTransport: transport }, asked).catch((error: unknown) => {
       if (isStatus(error, 'NotFound')) return undefined;
       throw error;
     });

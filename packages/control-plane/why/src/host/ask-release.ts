@@ -1,0 +1,27 @@
+import { isStatus } from '@trireme/api-machinery';
+import { messageOf } from '@trireme/base';
+import type { ReleaseName } from '@trireme/helm-releases';
+import { getRelease, readContent } from '@trireme/helm-releases/host';
+import type { Explanation } from '../finding.ts';
+import { explainRelease } from '../kinds/release.ts';
+import { createAnswers } from './answers.ts';
+import { createClusterReader, type ReaderDeps } from './cluster-reader.ts';
+
+/** Explains a release of Helm. Only this question reads the content of a Secret: the record lists the objects. No value is shown. */
+export async function askRelease(deps: ReaderDeps, wanted: ReleaseName): Promise<Explanation> {
+  const release = await getRelease(deps.transport, wanted);
+  const unread: string[] = [];
+  const content = await readContent(deps.transport, release.latest).catch(
+    (error: unknown) =>
+      void unread.push(`its record (${isStatus(error, 'Forbidden') ? 'forbidden' : messageOf(error)})`),
+  );
+  const reading = explainRelease(release, content, { nowMs: deps.time.now() });
+  const { value, ...sources } = await createAnswers(createClusterReader(deps))(reading);
+  return {
+    apiVersion: 'trireme.dev/v1alpha1',
+    kind: 'Explanation',
+    ...value,
+    ...sources,
+    unread: [...unread, ...sources.unread],
+  };
+}
