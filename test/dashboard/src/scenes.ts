@@ -107,6 +107,21 @@ export const scenesOfEmptyCluster: readonly Scene[] = [
   { name: 'empty-object', route: 'pods?open=pods/default/web', ready: ['text=does not exist'] },
 ];
 
+const wiki = 'releases?filter=default/wiki';
+
+/** After `installReleases`. */
+export const scenesOfReleases: readonly Scene[] = [
+  { name: 'releases', route: 'releases', ready: [button('Restore')] },
+  { name: 'release', route: wiki, clicks: [button('Reveal changed values')], ready: ['.why', '.difference'] },
+  {
+    name: 'release-roll-back',
+    route: wiki,
+    clicks: ['b:text-is("Revision 1")', button('Roll back to this')],
+    ready: ['.modal .facts', '.modal >> text=helm is'],
+  },
+  { name: 'release-restore', route: 'releases', clicks: [button('Restore')], ready: ['.modal .boxed'] },
+];
+
 /** For a user with the role `view`. */
 export const scenesOfViewer: readonly Scene[] = [
   { name: 'viewer', route: checkout, ready: ['.blamed .pill', '.tree ul ul ul ul'] },

@@ -6,6 +6,7 @@ import { launchBrowser, visit } from './browser.ts';
 import { buildApp } from './built-app.ts';
 import { startDemo, startEmpty } from './demo.ts';
 import { startEveryKind } from './every-kind.ts';
+import { installReleases } from './demo-releases.ts';
 import {
   enter,
   loginScene,
@@ -13,6 +14,7 @@ import {
   scenesOfDemo,
   scenesOfEmptyCluster,
   scenesOfEveryKind,
+  scenesOfReleases,
   scenesOfViewer,
 } from './scenes.ts';
 import { administrator } from './served-cluster.ts';
@@ -90,6 +92,8 @@ const empty = await startEmpty(app.directory);
 try {
   await takePictures(await empty.dashboard(administrator('admin')), scenesOfEmptyCluster);
   await takePictures(await empty.dashboardWithLogin(), [loginScene]);
+  await installReleases(empty.cluster);
+  await takePictures(await empty.dashboard(administrator('admin')), scenesOfReleases);
 } finally {
   await empty.close();
 }

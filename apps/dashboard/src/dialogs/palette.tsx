@@ -1,6 +1,16 @@
 import { getOwn } from '@trireme/base';
 import { parseMoment } from '@trireme/history-client/parse-moment';
-import { ChartNoAxesGantt, Folder, History, House, type IconNode, LayoutGrid, Search, SunMoon } from 'lucide';
+import {
+  ChartNoAxesGantt,
+  Folder,
+  History,
+  House,
+  type IconNode,
+  LayoutGrid,
+  Search,
+  ShipWheel,
+  SunMoon,
+} from 'lucide';
 import { useLayoutEffect, useMemo, useState } from 'preact/hooks';
 import { momentText } from '../model/format.ts';
 import { type Health, isTrouble } from '../model/health.ts';
@@ -41,6 +51,7 @@ function pageEntries(): readonly Entry[] {
   const place = ({ key }: Kind): number => (mainKinds.includes(key) ? mainKinds.indexOf(key) : mainKinds.length);
   return [
     page('Home', 'home', House),
+    page('Helm releases', 'releases', ShipWheel),
     ...(hasHistory.value ? [page('Timeline', 'timeline', ChartNoAxesGantt)] : []),
     page('All kinds', 'kinds', LayoutGrid),
     ...[...kinds.value.values()]

@@ -1,4 +1,5 @@
 import { resourcePath } from '@trireme/client/paths';
+import { releaseOfObject, releaseType } from '@trireme/helm-releases';
 import type { ApiObject } from '@trireme/schema';
 import { CircleHelp, Maximize2, Minimize2, X } from 'lucide';
 import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks';
@@ -12,6 +13,7 @@ import { Empty, Failure, Loading } from '../parts/empty.tsx';
 import { IconButton } from '../parts/icon.tsx';
 import { KindIcon } from '../parts/kind-icon.tsx';
 import { lazy } from '../parts/lazy.tsx';
+import { ObjectLink } from '../parts/object-link.tsx';
 import { Status } from '../parts/status.tsx';
 import { Age } from '../parts/text.tsx';
 import { freshness, hasHistory, kinds } from '../state/cluster.ts';
@@ -95,6 +97,7 @@ function OpenObject({ kind, target }: { readonly kind: Kind; readonly target: Ta
   const health = (explanation && verdictOf(explanation)) ?? row?.health;
   const lastWhole = useRef(whole.value);
   lastWhole.current = whole.value ?? lastWhole.current;
+  const release = object && releaseOfObject(object);
   const content = () => {
     // An edit outlasts the deletion of its object, and a failure to read it.
     if (edits.drawer.value && lastWhole.current)
@@ -158,6 +161,11 @@ function OpenObject({ kind, target }: { readonly kind: Kind; readonly target: Ta
                 {row && <Age ms={row.timeMs} suffix=" old" />}
               </span>
               <Status health={health} />
+              {release && (
+                <ObjectLink to={{ ...releaseType, ...release }} class="chip">
+                  Helm: {release.name}
+                </ObjectLink>
+              )}
             </p>
           </div>
           <ActionMenu actions={actions} />

@@ -7,7 +7,7 @@ export interface Target {
 
 /** All that the address holds, so that a link shows the same to another person. */
 export interface Route {
-  /** A page ('home', 'timeline', 'compare', 'control-plane', 'kinds'), or the key of a kind for its list. */
+  /** A page ('home', 'timeline', 'compare', 'control-plane', 'kinds', 'releases'), or the key of a kind for its list. */
   readonly view: string;
   /** Empty for all namespaces. */
   readonly namespace: string;

@@ -8,7 +8,7 @@ interface Content {
   readonly description?: string;
 }
 
-/** A record with the fields that this project reads. `test/clients` has the tests with real helm. */
+/** A record with the fields that this project and `helm rollback` read. `test/clients` has the tests with real helm. */
 export function recordOf(
   { namespace, name }: ReleaseName,
   number: number,
@@ -16,6 +16,9 @@ export function recordOf(
   { values, objects = [], description }: Content = {},
 ): Secret {
   const release = {
+    name,
+    namespace,
+    version: number,
     info: { status, description },
     chart: { metadata: { name, version: `1.${number}.0` } },
     config: values,

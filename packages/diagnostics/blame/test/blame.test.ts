@@ -8,6 +8,7 @@ import { images } from '@trireme/why/test-cases';
 import {
   applyIn,
   deployment,
+  ingress,
   type Manifest,
   needsPassword,
   object,
@@ -125,9 +126,16 @@ const fussy = {
   program: ({ env }: { env: ReadonlyMap<string, string> }) => (env.get('MODE') === 'good' ? [] : exitAfter(100, 1)),
 };
 
+const login = {
+  program: ({ env }: { env: ReadonlyMap<string, string> }) =>
+    env.get('PASSWORD') === 'right'
+      ? []
+      : [{ type: 'write', stream: 'stderr', text: 'password authentication failed\n' } as const, ...exitAfter(100, 1)],
+};
+
 // A cluster for each test: every trial of `blame` runs a copy of the whole cluster.
 beforeEach(async () => {
-  cluster = await createCluster({ time: 'virtual', images: { ...images, fussy } });
+  cluster = await createCluster({ time: 'virtual', images: { ...images, fussy, login } });
 });
 afterEach(() => cluster.stop());
 
@@ -208,4 +216,52 @@ it('passes on the warning that the history lacks the namespace', async () => {
   };
   const { notes } = await blame({ ...cluster, transport }, { kind: 'svc', name: 'web', namespace: 'default' });
   expect(notes).toContain('Warning: it was full.');
+});
+
+it('names the deleted Service of an Ingress, also if its pods went with it, and tells its steps', async () => {
+  await applyIn(cluster, 'default', [deployment(), service(), ingress()]);
+  const steps: string[] = [];
+  for (const [ref, verdict] of [
+    [api.services, 'confirmed'],
+    [api.deployments, 'likely'],
+  ] as const) {
+    await cluster.sleep(5000);
+    await writer('default').remove(ref, 'web');
+    await cluster.sleep(5000);
+    const found = await blame(
+      cluster,
+      { kind: 'ingress', name: 'web', namespace: 'default' },
+      { onProgress: (step) => steps.push(step) },
+    );
+    expect(found).toMatchObject({ verdict, write: { type: 'deleted', kind: 'Service' } });
+  }
+  expect(steps.join()).toContain('(service/web deleted)');
+});
+
+it('names the Secret whose password is refused, and not a later setting', async () => {
+  const { edit } = writer('default');
+  await applyIn(cluster, 'default', [
+    object('v1', 'Secret', { stringData: { password: 'right' } }, { name: 'db' }),
+    object('v1', 'ConfigMap'),
+    deployment(running({ image: 'login', ...needsPassword, envFrom: [{ configMapRef: { name: 'web' } }] })),
+  ]);
+  await cluster.sleep(5000);
+  await edit(api.secrets, 'db', { stringData: { password: 'rotated' } });
+  await edit(api.configmaps, 'web', { data: { COLOR: 'blue' } });
+  await edit(api.deployments, 'web', { spec: { template: { metadata: { annotations: { restartedAt: '1' } } } } });
+  await cluster.sleep(20_000);
+  expect((await blame(cluster, { kind: 'deploy', name: 'web', namespace: 'default' })).write).toMatchObject({
+    kind: 'Secret',
+    type: 'updated',
+  });
+});
+
+it('names the write that closed a connection', async () => {
+  await applyIn(cluster, 'default', [deployment(), service(), renamed('client', deployment())]);
+  await cluster.sleep(5000);
+  await writer('default').create(api.networkpolicies, policy());
+  await cluster.sleep(1000);
+  expect(
+    await blame(cluster, { kind: 'deploy', name: 'client', namespace: 'default', to: 'svc/web:80' }),
+  ).toMatchObject({ verdict: 'confirmed', write: { kind: 'NetworkPolicy' } });
 });

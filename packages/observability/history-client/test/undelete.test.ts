@@ -134,13 +134,17 @@ it('brings back a definition with its objects and their data, and mends their ow
     group: 'example.com',
     scope: 'Namespaced',
     names,
-    versions: [{ name: 'v1', served: true, storage: true, schema }],
+    versions: [{ name: 'v1', served: true, storage: true, schema, subresources: { status: {} } }],
   };
   const databases = { group: 'example.com', version: 'v1', resource: 'databases', kind: 'Database', namespaced: true };
   await cluster.apply(object('v1', 'Namespace', 'shop'));
   await cluster.apply(object('apiextensions.k8s.io/v1', 'CustomResourceDefinition', 'databases.example.com', { spec }));
   await cluster.waitFor('the kind', () => cluster.client.resource(databases as Ref).list());
   await cluster.apply(own('example.com/v1', 'Database', 'main', { spec: { size: 3 } }));
+  const status = { externalId: 'a1', observedGeneration: 7, conditions: [{ type: 'Ready', status: 'True' }] };
+  await cluster.client
+    .resource(databases as Ref)
+    .patch(inShop('main'), { type: 'merge', body: { status } }, { subresource: 'status' });
   const uidOfMain = async () => (await read(cluster, databases as Ref, 'main')).metadata.uid;
   const ownerReferences = [
     { apiVersion: 'example.com/v1', kind: 'Database', name: 'main', uid: await uidOfMain(), controller: true },
@@ -166,7 +170,9 @@ it('brings back a definition with its objects and their data, and mends their ow
     'shop/database/main',
   ]);
   expect(leftOut).toEqual({ 'shop/service/main': 'left to its Database' });
-  expect(await read(cluster, databases as Ref, 'main')).toMatchObject({ spec: { size: 3 } });
+  expect(await read(cluster, databases as Ref, 'main')).toEqual(
+    expect.objectContaining({ spec: { size: 3 }, status: { externalId: 'a1' } }),
+  );
   expect((await read(cluster, configmaps, 'settings')).metadata.ownerReferences).toEqual([
     { ...ownerReferences[0], uid: await uidOfMain() },
   ]);

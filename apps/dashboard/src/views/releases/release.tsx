@@ -3,12 +3,14 @@ import { readContent } from '@trireme/helm-releases/host';
 import type { HttpTransport } from '@trireme/ports';
 import type { ApiObject } from '@trireme/schema';
 import type { Explanation } from '@trireme/why';
+import { ChevronDown, ChevronRight } from 'lucide';
 import { useState } from 'preact/hooks';
 import { readHost } from '../../api/request.ts';
 import { Why } from '../../drawer/why.tsx';
 import { visibleText } from '../../model/format.ts';
 import type { Level } from '../../model/health.ts';
 import { Card } from '../../parts/card.tsx';
+import { Icon } from '../../parts/icon.tsx';
 import { ObjectLink } from '../../parts/object-link.tsx';
 import { Status } from '../../parts/status.tsx';
 import { Age } from '../../parts/text.tsx';
@@ -45,6 +47,7 @@ function RevisionLine({
   return (
     <details class="comparison" open={isOpen} onToggle={(event) => setOpen(event.currentTarget.open)}>
       <summary class="line">
+        <Icon of={isOpen ? ChevronDown : ChevronRight} />
         <b class="grow">Revision {number}</b>
         <span class="muted">
           <Age ms={Date.parse(record.creationTimestamp ?? '')} suffix=" ago" />

@@ -2,6 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createCluster, type ServedCluster } from '@trireme/cluster/node';
+import { recordOf } from '@trireme/helm-releases/test-records';
 import { readHistoryStatus } from '@trireme/history-client/host';
 import { configmaps, secrets } from '@trireme/schema/resources';
 import { afterAll, beforeAll, expect, it, vi } from 'vitest';
@@ -94,4 +95,57 @@ it('brings a Secret back only with consent, never prints its values, and forgets
   expect(await trireme(`get secret/c --at ${existed} -o json`)).toContain('c2VjcmV0');
   await trireme('history forget secret/c --yes');
   await expect(trireme(`get secret/c --at ${existed} -o json`)).rejects.toThrow('not found');
+});
+
+const mapIn = (namespace: string, name: string) =>
+  ({ apiVersion: 'v1', kind: 'ConfigMap', metadata: { namespace, name } }) as const;
+
+it('explains a Helm release, hides its values, and brings it back as it was before its uninstall', async () => {
+  const [maps, records] = [cluster.client.resource(configmaps), cluster.client.resource(secrets)];
+  const [shop, web] = [{ namespace: 'default', name: 'shop' }, mapIn('default', 'web')];
+  const record = (number: number, status: string) =>
+    recordOf(shop, number, status, {
+      values: { password: `hunter${number}`, users: [{ name: `hunter${number}` }] },
+      objects: [web],
+    });
+  await records.create(record(1, 'deployed'));
+  expect(await trireme('why releases -A')).toContain('configmap/web in default does not exist');
+  await maps.create(web);
+  const { metadata } = await records.create(record(2, 'pending-upgrade'));
+  expect(await trireme('why -n default')).toMatch(/Waiting.*release\/shop is pending-upgrade/s);
+  await records.patch(metadata, { type: 'merge', body: { metadata: { labels: { modifiedAt: '1' } } } });
+  expect(await trireme('why -n default')).toMatch(/refuses all upgrades.*helm rollback shop 1 -n default/s);
+
+  for (const status of ['deployed', 'uninstalling']) await records.update(record(2, status));
+  await maps.delete(web.metadata);
+  await records.deleteCollection({ namespace: 'default', labelSelector: 'owner=helm' });
+  await now();
+  const masked = await trireme('history release/shop -n default -o json');
+  expect(JSON.parse(masked).items).toMatchObject([
+    {},
+    { values: ['password changed', 'users changed'] },
+    { type: 'uninstall' },
+  ]);
+  expect(masked).not.toContain('hunter');
+  expect(await trireme('history release/shop -n default --values')).toContain('+   password: hunter2');
+  expect(await trireme('undelete --since 1h -n default --dry-run')).toContain(metadata.name);
+  expect(await trireme(`undelete secret/${metadata.name} -n default --yes`)).toContain('Created 3 objects');
+  expect(await trireme('why release/shop -n default')).toMatch(/^release\/shop is deployed in revision 2\n/);
+  expect(await trireme('undelete release/shop -n default --yes')).toContain('nothing to create');
+});
+
+it('brings back what was deleted in a period, each in its last version', async () => {
+  const maps = cluster.client.resource(configmaps);
+  const prune = async (name: string, value: string) =>
+    maps.delete((await maps.create({ ...mapIn('kube-system', name), data: { value } })).metadata);
+  await prune('earlier', '1');
+  const since = await now();
+  await prune('a', '1');
+  await prune('a', '2');
+  await prune('b', '1');
+  await now();
+  await expect(trireme(`undelete secrets -A --since ${since}`)).rejects.toThrow('no finished deletion');
+  await expect(trireme('undelete')).rejects.toThrow('or give --since');
+  expect(await trireme(`undelete -A --since ${since} --yes`)).toContain('Created 2 objects');
+  expect((await maps.get({ namespace: 'kube-system', name: 'a' })).data).toEqual({ value: '2' });
 });

@@ -1,9 +1,9 @@
 import { isStatus } from '@trireme/api-machinery';
 import { messageOf } from '@trireme/base';
 import type { ReleaseName } from '@trireme/helm-releases';
-import { getRelease, readContent } from '@trireme/helm-releases/host';
-import type { Explanation } from '../finding.ts';
-import { explainRelease } from '../kinds/release.ts';
+import { getRelease, listReleases, readContent } from '@trireme/helm-releases/host';
+import type { Explanation, Finding } from '../finding.ts';
+import { explainRelease, releaseStates } from '../kinds/release.ts';
 import { createAnswers } from './answers.ts';
 import { createClusterReader, type ReaderDeps } from './cluster-reader.ts';
 
@@ -24,4 +24,16 @@ export async function askRelease(deps: ReaderDeps, wanted: ReleaseName): Promise
     ...sources,
     unread: [...unread, ...sources.unread],
   };
+}
+
+/** The releases of a namespace, or of all. Without `withObjects`, it reads only the metadata of their records. */
+export async function scanReleases(
+  deps: ReaderDeps,
+  namespace: string | undefined,
+  withObjects: boolean,
+): Promise<{ readonly value: readonly Finding[]; readonly unread: readonly string[] }> {
+  if (!withObjects) return await createAnswers(createClusterReader(deps))(releaseStates(namespace, deps.time.now()));
+  const value: Explanation[] = [];
+  for (const release of await listReleases(deps.transport, { namespace })) value.push(await askRelease(deps, release));
+  return { value, unread: value.flatMap(({ unread }) => unread) };
 }

@@ -8,12 +8,12 @@ import type { ApiObject, ResourceRef } from '@trireme/schema';
 import { namespaces } from '@trireme/schema/resources';
 import { explain } from '../explain.ts';
 import type { Finding } from '../finding.ts';
-import { releaseStates } from '../kinds/release.ts';
 import { groupProblems, type ProblemReport } from '../problems.ts';
 import { storedResources } from '../reads.ts';
 import { selectFrom } from '../select-objects.ts';
 import { titleOf } from '../wording.ts';
 import { createAnswers } from './answers.ts';
+import { scanReleases } from './ask-release.ts';
 import type { WhyDeps } from './ask-why.ts';
 import { createBriefAnswers } from './brief-answers.ts';
 import { type ClusterReader, createClusterReader } from './cluster-reader.ts';
@@ -81,11 +81,8 @@ export async function scanForProblems(deps: WhyDeps, { namespace, kind, isBrief 
       }
     },
   );
-  // Not with whole lists, which would fetch the content of all ConfigMaps.
-  const releases = hasReleases
-    ? await createAnswers(createClusterReader(deps))(releaseStates(namespace, options.nowMs))
-    : { value: [], unread: [] };
-  for (const each of releases.unread) unread.add(`Helm releases in ${each}`);
+  const releases = hasReleases ? await scanReleases(deps, namespace, Boolean(kind)) : { value: [], unread: [] };
+  for (const each of releases.unread) unread.add(each);
   const counted = [...lists, ['Helm releases', releases.value] as const];
   return {
     apiVersion: 'trireme.dev/v1alpha1',

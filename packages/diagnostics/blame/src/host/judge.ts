@@ -61,13 +61,23 @@ export async function judge(
   onset: Onset | undefined,
 ): Promise<Verdict> {
   const complaint = complaintOf(explanation);
-  const isProgram = involvesProgram(explanation);
   if (complaint === 'program') return await byInputs(deps, explanation, suspects, onset);
   if (needsOperator(explanation))
     return await byTime(deps, suspects, onset, 'A copy has no controller for this kind, so the write was not tried.');
   if (explanation.object.apiVersion === releaseType.apiVersion)
     return await byTime(deps, suspects, onset, "A copy lacks Helm's records, so the write was not tried.");
-  const replacesPods = !isProgram;
+  if (explanation.reason === 'RequestsFail' && !onset) {
+    // A certificate expires without any write.
+    const recent = suspects.filter(({ change }) => deps.time.now() - Date.parse(change.time) < nearMs);
+    const found = await byTime(deps, recent, onset, '');
+    return {
+      ...found,
+      notes: [
+        'Only the nodes show this fault, so its start is unknown. Writes of the last ten minutes were considered, but not tried.',
+      ],
+    };
+  }
+  const replacesPods = !involvesProgram(explanation);
   deps.onProgress?.('Checking that a copy of the cluster has the trouble');
   const control = await deps.tryWithout({ replacesPods }, deps.subject).catch(messageOf);
   if (typeof control === 'string') return await byTime(deps, suspects, onset, `No copy could be made: ${control}`);
@@ -78,7 +88,17 @@ export async function judge(
       onset,
       'A copy of the cluster does not have the trouble, so the write was not tried.',
     );
+  return await byTrials(deps, { explanation, control }, suspects, onset);
+}
 
+/** `control`: what `why` says in a copy without any revert. */
+async function byTrials(
+  deps: BlameDeps & { readonly subject: BlameSubject },
+  { explanation, control }: Readonly<Record<'explanation' | 'control', Explanation>>,
+  suspects: readonly Suspect[],
+  onset: Onset | undefined,
+): Promise<Verdict> {
+  const [complaint, isProgram] = [complaintOf(explanation), involvesProgram(explanation)];
   // New pods have no log in a copy, so any change of their template would look like a cure.
   const triable = suspects.filter(({ change }) => !isProgram || !isWorkloadOf(change, explanation));
   const others: Blame['others'][number][] = [];
@@ -92,7 +112,7 @@ export async function judge(
     if (!mayMatter(without, explanation)) continue;
     const { revision, kind, name, type } = change;
     deps.onProgress?.(`Trying a copy without revision ${revision} (${kind.toLowerCase()}/${name} ${type})`);
-    const trial = await deps.tryWithout({ without, replacesPods }, deps.subject);
+    const trial = await deps.tryWithout({ without, replacesPods: !isProgram }, deps.subject);
     // A prune or an upgrade makes several faults at once. Deleting a new object only trades one fault for another.
     if (trial && distance === 0 && type !== 'created' && !complaintsOf(trial).includes(complaint))
       partial ??= described(without);
