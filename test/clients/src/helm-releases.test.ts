@@ -9,11 +9,11 @@ import { type Clients, installClients, newestMinor } from './install-clients.ts'
 let clients: Clients;
 let cluster: ServedCluster;
 const directory = mkdtempSync(join(tmpdir(), 'releases-'));
-const service = (host: string) =>
-  `{ apiVersion: v1, kind: Service, metadata: { name: db }, spec: { type: ExternalName, externalName: "${host}" } }`;
+const service = (host: string, port = '80') =>
+  `{ apiVersion: v1, kind: Service, metadata: { name: db }, spec: { ports: [{ name: a, port: ${port} }], type: ExternalName, externalName: "${host}" } }`;
 const chart = {
   'Chart.yaml': '{ apiVersion: v2, name: shop, version: 1.0.0 }',
-  'templates/service.yaml': `# A Service\n${service('{{ .Values.host }}')}`,
+  'templates/service.yaml': `# A Service\n${service('{{ .Values.host }}', '{{ .Values.port | default 80 }}')}`,
   'templates/secret.yaml':
     'apiVersion: v1\nkind: Secret\nmetadata: { name: db }\nstringData: { password: "{{ .Values.password }}" }',
   'templates/kept.yaml':
@@ -78,6 +78,12 @@ it.each([
   expect(await helm('upgrade shop ./shop --set host=c.test,password=hunter3')).toContain('REVISION: 4');
   await helm('rollback shop 1');
   await expect(trireme('undelete release/shop --yes')).rejects.toThrow('has had a new revision');
+
+  await helm('upgrade shop ./shop --set host=10.1.2.3,port=81');
+  expect(await revert('svc/db').catch(String)).toContain(
+    namespace === 'on-server' ? 'Reverted' : 'Use "helm rollback"',
+  );
+  await helm('upgrade shop ./shop --set host=d.test,port=82');
 });
 
 it.each([

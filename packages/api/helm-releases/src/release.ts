@@ -10,7 +10,7 @@ export interface ReleaseName {
   readonly name: string;
 }
 
-/** One record of a release. Its texts are values of labels, so they are safe in a shell. */
+/** One record of a release. Its texts are names and values of labels, so they are safe in a shell. */
 export interface Revision extends ReleaseName {
   readonly number: number;
   /** 'deployed', 'superseded', 'failed', 'pending-install', 'pending-upgrade', 'pending-rollback', 'uninstalling', 'uninstalled'. */

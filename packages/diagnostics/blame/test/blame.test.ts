@@ -130,7 +130,7 @@ const login = {
   program: ({ env }: { env: ReadonlyMap<string, string> }) =>
     env.get('PASSWORD') === 'right'
       ? []
-      : [{ type: 'write', stream: 'stderr', text: 'password authentication failed\n' } as const, ...exitAfter(100, 1)],
+      : [{ do: 'log', stream: 'stderr', line: 'FATAL: password authentication failed' } as const, ...exitAfter(100, 1)],
 };
 
 // A cluster for each test: every trial of `blame` runs a copy of the whole cluster.

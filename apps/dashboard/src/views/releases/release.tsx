@@ -18,7 +18,7 @@ import { kinds, refreshes } from '../../state/cluster.ts';
 import { atMs, href } from '../../state/location.ts';
 import { showDialog } from '../../state/overlays.ts';
 import { can } from '../../state/rights.ts';
-import { useLoad } from '../../state/use-load.ts';
+import { type Loaded, useLoad } from '../../state/use-load.ts';
 import { RevisionChanges } from './revision-changes.tsx';
 import { RollBackRelease } from './roll-back-release.tsx';
 
@@ -104,6 +104,21 @@ function Objects({
   );
 }
 
+/** The list of objects marks the others. */
+const mostCauses = 3;
+
+function Trouble({ value, error }: Loaded<Explanation>) {
+  const unknown = error?.message ?? (value?.state === 'ok' && value.unread.join(', '));
+  if (unknown) return <p class="notice waiting">Not all objects could be checked: {unknown}</p>;
+  if (!value || value.state === 'ok') return null;
+  return (
+    <div class="stack close">
+      <h2>Health</h2>
+      <Why explanation={{ ...value, causes: value.causes?.slice(0, mostCauses) }}>{null}</Why>
+    </div>
+  );
+}
+
 export function ReleasePage({ release, transport }: Props) {
   const { namespace, name, latest, revisions } = release;
   const content = useLoad(latest.record.uid, () => readContent(transport, latest)).value;
@@ -130,8 +145,7 @@ export function ReleasePage({ release, transport }: Props) {
           {content && `, from the chart ${visibleText(content.chart)}`}
         </p>
       </div>
-      {why.error && <p class="notice waiting">The health of its objects is unknown: {why.error.message}</p>}
-      {why.value && why.value.state !== 'ok' && <Why explanation={why.value}>{null}</Why>}
+      <Trouble {...why} />
       <div class="columns">
         <Card title="Revisions">
           {revisions.map((revision) => (

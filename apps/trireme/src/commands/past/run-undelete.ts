@@ -24,9 +24,10 @@ export function runUndelete(object: string | undefined, options: UndeleteOptions
     // The objects of the steps hold the values of Secrets.
     const shown = { ...plan, steps: plan.steps.map(({ label, notes }) => ({ label, notes })) };
     const isFinal = options.dryRun || plan.steps.length === 0;
-    if (!isJson) console.log(formatPlan(plan));
+    const text = `${options.since === undefined ? '' : 'First in this period: '}${formatPlan(plan)}`;
+    if (!isJson) console.log(text);
     else if (isFinal) printJson(shown);
-    else if (!options.yes) console.error(formatPlan(plan));
+    else if (!options.yes) console.error(text);
     if (isFinal) return;
     if (!options.yes && !(await confirm(`\nCreate ${counted(plan.steps.length, 'object')}?`)))
       throw new CodedError('not-confirmed', `${action}: nothing was changed. To go on without a question, add --yes`);

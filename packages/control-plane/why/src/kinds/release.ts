@@ -24,6 +24,10 @@ const patienceMs = 600_000;
 
 const objectOf = ({ namespace, name }: Release): ApiObject => ({ ...releaseType, metadata: { namespace, name } });
 
+/** Faults come first, and among them workloads: Services and claims often only repeat their trouble. */
+const weightOf = ({ state, object }: Finding): number =>
+  2 * Number(state === 'failing') + Number(/^(apps|batch)\//.test(object.apiVersion));
+
 /** The state of each release, by the labels of its records. A scan explains their objects anyway. */
 export function* releaseStates(namespace: string | undefined, nowMs: number): Reading<readonly Finding[]> {
   const records = yield* collect(Object.values(recordResources), function* (ref) {
@@ -102,9 +106,7 @@ export function* explainRelease(
       }),
     ];
   });
-  const causes = found
-    .filter(({ state }) => state !== 'ok')
-    .toSorted((a, b) => Number(b.state === 'failing') - Number(a.state === 'failing'));
+  const causes = found.filter(({ state }) => state !== 'ok').toSorted((a, b) => weightOf(b) - weightOf(a));
   const details = present(
     `chart ${content.chart}, ${counted(content.objects.length, 'object')}`,
     !isDeployed && content.description && `Helm says: ${content.description}`,

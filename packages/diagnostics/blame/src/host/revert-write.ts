@@ -11,6 +11,7 @@ import {
 } from '@trireme/history-client/host';
 import type { Change } from '@trireme/history-client/wire';
 import type { ApiObject } from '@trireme/schema';
+import { needsRollback } from '../needs-rollback.ts';
 import { reverted } from '../reverted.ts';
 
 type Write = Omit<Change, 'before' | 'after'>;
@@ -36,8 +37,13 @@ export async function revertWrite(deps: PastDeps, write: Write): Promise<void> {
   // The list of changes masks the values of Secrets.
   const at = (atRevision: number) =>
     createApiClient(transportAt(transport, { atRevision }), { time }).resource(ref).get(target);
-  const before = await at(write.revision - 1);
-  await setBack(client, write, before, await at(write.revision));
+  const [before, after] = [await at(write.revision - 1), await at(write.revision)];
+  if (needsRollback(before, after, write.author?.manager))
+    throw new CodedError(
+      'not-reverted',
+      `revert the write to ${write.name}: nothing was changed, because the next "helm upgrade" could fail on the restored port, probe or variable. Use "helm rollback"`,
+    );
+  await setBack(client, write, before, after);
   await returnFields(transport, objectPath(ref, target), before);
 }
 

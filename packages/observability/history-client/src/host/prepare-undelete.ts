@@ -56,7 +56,7 @@ export async function prepareReleaseUndelete(deps: PastDeps, { namespace, name }
   return await planFor(search, uninstall.start, { target, ...found });
 }
 
-/** Plans the return of all that users and their tools have deleted in a period, such as by a prune. */
+/** Plans the return of all that users and their tools have deleted in a period, such as by a prune. The plan has the label of the first. */
 export async function prepareUndeleteSince(
   deps: PastDeps,
   period: Pick<ChangeQuery, 'since' | 'until' | 'namespace' | 'group' | 'resource'>,
@@ -96,7 +96,7 @@ export async function prepareUndeleteSince(
     throw new CodedError('not-deleted', `undelete: ${[problem, ...unread.map(({ reason }) => reason)].join('; ')}`);
   }
   return await planFor(search, first.start, {
-    target: 'The first object',
+    target: labelOf(first.start.kind, first.start.namespace, first.start.name),
     content: found.flatMap(({ content }) => content),
     replaced: found.flatMap(({ replaced = [] }) => replaced),
   });
