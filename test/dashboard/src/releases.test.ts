@@ -25,17 +25,14 @@ it.skipIf(!hasPrograms('Helm releases in a browser', 'chromium'))(
     onTestFinished(() => demo.close());
     await installReleases(demo.cluster);
     await using browser = await launchBrowser();
-    const { page, show, load, faults } = await visit(
-      browser,
-      `${await demo.dashboard(administrator('admin'))}#/releases`,
-    );
+    const { page, show, load, faults } = await visit(browser, `${await demo.dashboard(administrator('admin'))}#/`);
     const press = (name: string) => page.getByRole('button', { name, exact: true }).last().click();
     const rollBack = (query: string) =>
       page.evaluate(
         `fetch('./helm/rollback?namespace=default&name=wiki&${query}', { method: 'POST' }).then((each) => each.status)`,
       );
 
-    await page.getByRole('link', { name: 'wiki' }).click();
+    await page.locator('a.problem-title', { hasText: 'wiki' }).click();
     await page.getByText('password changed').waitFor();
     expect(await page.content()).not.toContain('hunter');
     await press('Reveal changed values');

@@ -5,8 +5,8 @@ import type { BrowserContextOptions } from 'playwright-core';
 import { launchBrowser, visit } from './browser.ts';
 import { buildApp } from './built-app.ts';
 import { startDemo, startEmpty } from './demo.ts';
-import { startEveryKind } from './every-kind.ts';
 import { installReleases } from './demo-releases.ts';
+import { startEveryKind } from './every-kind.ts';
 import {
   enter,
   loginScene,

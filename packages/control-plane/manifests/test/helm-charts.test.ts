@@ -33,13 +33,11 @@ afterAll(async () => {
 
 function record(name: string, status: string) {
   const labels = { owner: 'helm', name, status, version: String(++revisions) };
-  return client
-    .resource(secrets)
-    .create({
-      apiVersion: 'v1',
-      kind: 'Secret',
-      metadata: { name: `sh.helm.release.v1.${name}.v${revisions}`, namespace, labels },
-    });
+  return client.resource(secrets).create({
+    apiVersion: 'v1',
+    kind: 'Secret',
+    metadata: { name: `sh.helm.release.v1.${name}.v${revisions}`, namespace, labels },
+  });
 }
 
 for (const [server, { signal }] of servers) {

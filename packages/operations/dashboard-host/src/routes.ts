@@ -2,10 +2,10 @@ import type { HttpHandler, HttpRequest, HttpResponse, HttpTransport, Time } from
 import { failure, failureOf, json } from './answers.ts';
 import { proxyApi, streamApi } from './api-proxy.ts';
 import { readCertificate } from './certificates.ts';
-import type { PortForwards } from './port-forwards.ts';
 import { createSearches, createTrials, explainObject } from './diagnoses.ts';
-import { withRenewedWatches } from './renewed-watches.ts';
 import { rollBackRelease } from './helm-rollback.ts';
+import type { PortForwards } from './port-forwards.ts';
+import { withRenewedWatches } from './renewed-watches.ts';
 import type { StaticFiles } from './static-files.ts';
 
 interface Session {

@@ -31,9 +31,13 @@ export async function scanReleases(
   deps: ReaderDeps,
   namespace: string | undefined,
   withObjects: boolean,
-): Promise<{ readonly value: readonly Finding[]; readonly unread: readonly string[] }> {
+): Promise<{ readonly value: readonly Finding[] } & Readonly<Record<'unread' | 'unchecked', readonly string[]>>> {
   if (!withObjects) return await createAnswers(createClusterReader(deps))(releaseStates(namespace, deps.time.now()));
   const value: Explanation[] = [];
   for (const release of await listReleases(deps.transport, { namespace })) value.push(await askRelease(deps, release));
-  return { value, unread: value.flatMap(({ unread }) => unread) };
+  return {
+    value,
+    unread: value.flatMap(({ unread }) => unread),
+    unchecked: value.flatMap(({ unchecked = [] }) => unchecked),
+  };
 }

@@ -81,8 +81,11 @@ export async function scanForProblems(deps: WhyDeps, { namespace, kind, isBrief 
       }
     },
   );
-  const releases = hasReleases ? await scanReleases(deps, namespace, Boolean(kind)) : { value: [], unread: [] };
+  const releases = hasReleases
+    ? await scanReleases({ ...deps, transport }, namespace, Boolean(kind))
+    : { value: [], unread: [], unchecked: [] };
   for (const each of releases.unread) unread.add(each);
+  for (const each of releases.unchecked) unchecked.add(each);
   const counted = [...lists, ['Helm releases', releases.value] as const];
   return {
     apiVersion: 'trireme.dev/v1alpha1',
