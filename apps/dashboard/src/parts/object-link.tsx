@@ -1,4 +1,4 @@
-import { releaseType } from '@trireme/helm-releases';
+import type { releaseType } from '@trireme/helm-releases';
 import type { ComponentChildren } from 'preact';
 import { kinds, targetOfName } from '../state/cluster.ts';
 import { href, toObject, toRelease } from '../state/location.ts';
@@ -21,7 +21,8 @@ export function ObjectLink({ to, class: className = 'object-link', children }: P
       <Name text={to.name ?? ''} />
     </>
   );
-  if (to.apiVersion === releaseType.apiVersion)
+  // Importing the value would add its whole file to the first download.
+  if (to.apiVersion === ('helm.sh/v3' satisfies typeof releaseType.apiVersion))
     return (
       <a class={className} href={href(toRelease({ namespace: to.namespace ?? '', name: to.name ?? '' }))}>
         {content}

@@ -1,4 +1,3 @@
-// This file imports no schema, so that the dashboard can load it with its first download.
 import type { JsonObject } from '@trireme/base';
 import type { ApiObject, ResourceRef } from '@trireme/schema';
 
