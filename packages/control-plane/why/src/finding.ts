@@ -9,6 +9,8 @@ export interface Finding {
   readonly reason: string;
   /** Continues the object's name to a sentence: 'does not exist'. It has no ages, so it changes only with the facts. */
   readonly message: string;
+  /** The evidence fits this finding, but does not prove it. */
+  readonly isGuess?: boolean | undefined;
   /** Evidence: messages of other components, lines of a log. */
   readonly details?: readonly string[] | undefined;
   /** The scheduler's view of each node: suitable nodes first, the best at the top. */
@@ -53,10 +55,12 @@ export interface Explanation extends Finding {
   readonly unread: readonly string[];
   /** Lists the other sources that the explanation used: 'events', 'pods'. Servers of earlier releases omit this field. */
   readonly checked?: readonly string[] | undefined;
+  /** Evidence that the nodes did not give, each with the reason: 'kills, throttling, mounts and lookups (forbidden)'. */
+  readonly unchecked?: readonly string[] | undefined;
 }
 
 export type Advice = Pick<Finding, 'next' | 'command'>;
-type Extras = Advice & Pick<Finding, 'details' | 'nodes' | 'causes'>;
+type Extras = Advice & Pick<Finding, 'details' | 'nodes' | 'causes' | 'isGuess'>;
 
 function inState(state: Finding['state']) {
   return (object: ApiObject, reason: string, message: string, extras: Extras = {}): Finding => ({

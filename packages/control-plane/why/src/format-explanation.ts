@@ -11,7 +11,7 @@ const maxDetailLength = 300;
 
 /** The explanation as text for a terminal: a tree of causes, then the next steps. */
 export function formatExplanation(explanation: Explanation): string {
-  const { object, unread, state, checked } = explanation;
+  const { object, unread, state, checked, unchecked = [] } = explanation;
   const namespace = object.kind === 'Namespace' ? object.name : object.namespace;
   const steps = nextSteps(explanation);
   const blocks = [
@@ -22,6 +22,7 @@ export function formatExplanation(explanation: Explanation): string {
         checked &&
         `No ${steps.length > 0 ? 'certain ' : ''}fault was found. Checked: ${listed(['the object', ...checked], maxChecked)}`,
       unread.length > 0 && `Could not read: ${listed(unread)}`,
+      unchecked.length > 0 && `Could not check: ${unchecked.join('; ')}`,
     ),
   ];
   return blocks
@@ -55,7 +56,7 @@ function advised(finding: Finding): readonly Finding[] {
 }
 
 export function treeOf(finding: Finding, namespace: string | undefined): readonly string[] {
-  const { object, message, alike, details = [], nodes = [], causes = [] } = finding;
+  const { object, message, isGuess, alike, details = [], nodes = [], causes = [] } = finding;
   const place = object.namespace && object.namespace !== namespace ? ` in ${object.namespace}` : '';
   const evidence = [
     ...details.map(shortened),
@@ -65,7 +66,7 @@ export function treeOf(finding: Finding, namespace: string | undefined): readonl
   const branches = causes.slice(0, maxCauses).map((cause) => treeOf(cause, object.namespace ?? namespace));
   if (causes.length > maxCauses) branches.push([`and ${counted(causes.length - maxCauses, 'more cause')}`]);
   return [
-    `${object.kind.toLowerCase()}/${object.name}${place}${alike ? ` (and ${alike} like it)` : ''} ${message}`,
+    `${object.kind.toLowerCase()}/${object.name}${place}${alike ? ` (and ${alike} like it)` : ''} ${message}${isGuess ? ' (a guess)' : ''}`,
     ...evidence.map((line) => `${causes.length > 0 ? '│' : ' '}  ${line}`),
     ...branches.flatMap((lines, at) => {
       const [first, rest] = at === branches.length - 1 ? ['└─ ', '   '] : ['├─ ', '│  '];

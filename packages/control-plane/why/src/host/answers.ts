@@ -16,6 +16,8 @@ interface Answered<T> {
   readonly unread: readonly string[];
   /** Reads that succeeded: 'events'. */
   readonly checked: readonly string[];
+  /** Evidence that the nodes did not give, with the reason. */
+  readonly unchecked: readonly string[];
 }
 
 /** Runs computations that read the cluster. Each read is sent once, so all of them see the same answers. */
@@ -39,7 +41,7 @@ export function createAnswers(
     return outcome;
   };
   return async (reading) => {
-    const [unread, checked] = [new Set<string>(), new Set<string>()];
+    const [unread, checked, unchecked] = [new Set<string>(), new Set<string>(), new Set<string>()];
     const answer = async (read: ApiRead): Promise<unknown> => {
       const outcome = await once(read);
       if (read.type === 'list' && read.part === 'hint') return outcome.answer;
@@ -55,7 +57,7 @@ export function createAnswers(
       await pause?.();
       step = reading.next(answered);
     }
-    return { value: step.value, unread: [...unread], checked: [...checked] };
+    return { value: step.value, unread: [...unread], checked: [...checked], unchecked: [...unchecked] };
   };
 }
 

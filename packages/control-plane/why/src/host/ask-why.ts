@@ -29,6 +29,6 @@ export async function askWhy(deps: WhyDeps, { kind, name, namespace, to }: Subje
   const object = await reader.get(ref, { name, namespace });
   const destination = to === undefined ? undefined : parseDestination(await reader.resources(), to, namespace);
   const options = { nowMs: deps.time.now(), maxSchedulingCost: deps.maxSchedulingCost };
-  const { value, unread, checked } = await createAnswers(reader, deps.pause)(explain(object, options, destination));
-  return { apiVersion: 'trireme.dev/v1alpha1', kind: 'Explanation', ...value, unread, checked };
+  const { value, ...sources } = await createAnswers(reader, deps.pause)(explain(object, options, destination));
+  return { apiVersion: 'trireme.dev/v1alpha1', kind: 'Explanation', ...value, ...sources };
 }
