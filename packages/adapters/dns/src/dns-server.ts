@@ -62,7 +62,7 @@ async function listenUdp(deps: ListenerDeps, host: string, port: number): Promis
   let open = true;
   const reply = async (message: Uint8Array, toPort: number, toAddress: string): Promise<void> => {
     try {
-      const response = await answer(message, 'udp');
+      const response = await answer(message, 'udp', toAddress);
       if (!open || response.length === 0) return;
       // Send errors are ignored: the client may have gone.
       socket.send(response, toPort, toAddress, () => undefined);

@@ -44,7 +44,7 @@ function serve(socket: Socket, answer: ListenerDeps['answer'], logger: Logger): 
     pending++;
     if (pending >= maxPipelined) socket.pause();
     try {
-      const response = await answer(message, 'tcp');
+      const response = await answer(message, 'tcp', socket.remoteAddress);
       if (response.length > 0 && socket.writable) socket.write(frameOf(response));
     } catch (error) {
       logger.log('error', 'could not answer a DNS query over TCP', { error: String(error) });

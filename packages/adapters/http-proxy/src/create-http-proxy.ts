@@ -10,6 +10,7 @@ import {
   type PortState,
 } from '@trireme/http-routing';
 import type { Logger } from '@trireme/ports';
+import type { RouteEvidence } from '@trireme/telemetry';
 import { type AuthServerDeps, askAuthServer } from './access/ask-auth-server.ts';
 import { isBeyondNode, isOutside, type MayReach } from './access/ask-outside.ts';
 import { BasicLogins, type CheckPassword } from './access/basic-logins.ts';
@@ -19,7 +20,9 @@ import { Deadlines } from './deadlines.ts';
 import { Exchange, type ExchangeContext } from './exchange.ts';
 import { AccessLog } from './observe/access-log.ts';
 import { type Observer, refusedRequest } from './observe/observer.ts';
+import { RecentAnswers } from './observe/recent-answers.ts';
 import { RequestMetrics } from './observe/request-metrics.ts';
+import { servedCertificates } from './observe/served-certificates.ts';
 import { compileListener, noRules, type PortRouting } from './port-routing.ts';
 import { listenOn, type PortServer, type PortServerContext } from './port-server.ts';
 import { createServerCertificates } from './server-certificates.ts';
@@ -47,6 +50,8 @@ export interface HttpProxy extends HttpDataPath {
   logRequests(write: ((lines: string) => void) | undefined): void;
   /** Whether forward authentication may ask servers outside the cluster. At first it may not. */
   allowEgress(isOn: boolean): void;
+  /** `source`: as in `HttpRule`. */
+  evidence(source: string): Promise<RouteEvidence>;
 }
 
 export interface HttpProxyOptions {
@@ -86,10 +91,13 @@ export function createHttpProxy(
   const servers = new Map<string, OpenPort>();
   const backends = new Backends(deadlines);
   const counted = new RequestMetrics(metrics);
+  const answers = new RecentAnswers();
+  let routed: readonly HttpListener[] = [];
   let accessLog: AccessLog | undefined;
   const observer: Observer = {
     onFinished(request) {
       counted.onFinished(request);
+      answers.add(request, Date.now());
       accessLog?.add(request);
     },
     onBackendError: (backend, error) => counted.onBackendError(backend, error),
@@ -164,6 +172,8 @@ export function createHttpProxy(
         else if (formOf(listener) !== form) replaced.push(close(name));
       }
       if (replaced.length > 0) await Promise.all(replaced);
+      routed = listeners;
+      answers.route(listeners);
       const states = await Promise.all([...wanted].map(serve));
       backends.keepRouted({ listeners });
       counted.keepOnly({ listeners });
@@ -178,6 +188,10 @@ export function createHttpProxy(
     allowEgress(isOn) {
       hasEgress = isOn;
     },
+    evidence: async (source) => ({
+      answers: answers.of(source),
+      certificates: thread === 'worker' ? [] : await servedCertificates(routed, certificates, source),
+    }),
     async stop() {
       await Promise.all([...servers.keys()].map(close));
       backends.close();

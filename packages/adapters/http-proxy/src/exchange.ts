@@ -2,6 +2,7 @@ import type { Socket } from 'node:net';
 import { type HeaderChanges, type HttpBackend, type RateLimiter, servicePortKey } from '@trireme/http-routing';
 import type { ResponseHead } from '@trireme/http1';
 import { endToEnd, type Fields, fieldOf } from '@trireme/http1';
+import type { AnswerSign } from '@trireme/telemetry';
 import type { LoginResult } from './access/check-login.ts';
 import type { Forward, Login, OwnAnswer } from './action.ts';
 import { markOf, setAffinityCookie } from './affinity-cookie.ts';
@@ -14,6 +15,7 @@ import { bodyTooLarge, type Decision, decide } from './decide.ts';
 import { limits } from './limits.ts';
 import { Mirror } from './mirror.ts';
 import type { BackendError, Observer } from './observe/observer.ts';
+import { asksForTls, redirectsToItself } from './observe/recent-answers.ts';
 import type { PortRouting } from './port-routing.ts';
 
 export interface ExchangeContext {
@@ -51,6 +53,8 @@ export class Exchange implements ClientListener, BackendListener {
   /** Undefined until the answer begins. */
   #status: number | undefined;
   #answerBytes = 0;
+  #ownText: string | undefined;
+  #sign: AnswerSign | undefined;
   #isOver = false;
   /** For a rate limit or a login. The body waits in `#sent` meanwhile, and its first part pauses the client. */
   #isWaiting = false;
@@ -96,7 +100,10 @@ export class Exchange implements ClientListener, BackendListener {
       if (isWithin) {
         this.#limitKey = key;
         this.#admit(decision, forward);
-      } else this.#answer(matched.rule.rateLimits?.status ?? 503, 'too many requests from this address');
+      } else {
+        this.#sign = 'rate-limit';
+        this.#answer(matched.rule.rateLimits?.status ?? 503, 'too many requests from this address');
+      }
       if (this.#sentBytes > 0 && !this.#isWaiting) this.#client.resume();
     };
     this.#isWaiting = true;
@@ -230,12 +237,14 @@ export class Exchange implements ClientListener, BackendListener {
   onAnswer({ status, fields, framing }: ResponseHead): void {
     this.#sent = undefined;
     clearTimeout(this.#attemptTimer);
+    this.#sign = undefined;
     this.#keepAffinity();
     const passed = endToEnd(fields, fieldOf(fields, 'connection'));
     this.#respond(status, passed, framing.type === 'close' ? 'chunked' : framing.type);
   }
 
   onAnswerBody(bytes: Buffer): void {
+    if (this.#status === 400 && this.#answerBytes === 0 && asksForTls(bytes)) this.#sign = 'wants-tls';
     this.#answerBytes += bytes.length;
     if (!this.#client.write(bytes)) this.#stream?.pause();
   }
@@ -254,6 +263,8 @@ export class Exchange implements ClientListener, BackendListener {
   #respond(status: number, fields: Fields, body: Answer['body']): void {
     this.#status = status;
     const changed = this.#decision?.answerChanges.reduce(changeFields, fields) ?? fields;
+    if (status > 300 && status < 400 && redirectsToItself(this.#client.request, this.#place, changed))
+      this.#sign = 'redirect-loop';
     this.#client.respond({ status, fields: changed, body });
   }
 
@@ -296,6 +307,7 @@ export class Exchange implements ClientListener, BackendListener {
   /** Answers without an endpoint. */
   #answer(status: number, text: OwnAnswer['text'], fields: Fields = []): void {
     this.#release();
+    this.#ownText = typeof text === 'string' ? text : '';
     if (text === '') this.#respond(status, fields, 'none');
     else {
       const isText = typeof text === 'string';
@@ -311,6 +323,7 @@ export class Exchange implements ClientListener, BackendListener {
   }
 
   #report(error: BackendError): void {
+    this.#sign = error;
     const action = this.#decision?.action;
     if (action?.type === 'forward') this.#context.observer.onBackendError(servicePortKey(action.backend), error);
   }
@@ -337,6 +350,8 @@ export class Exchange implements ClientListener, BackendListener {
       sentBytes: this.#answerBytes,
       durationMs: performance.now() - this.#startedMs,
       endpoint: this.#tried.at(-1)?.authority,
+      ownText: this.#ownText,
+      sign: this.#sign,
     });
   }
 }

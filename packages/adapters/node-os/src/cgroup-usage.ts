@@ -1,6 +1,13 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { CgroupDisk, CgroupPressure, CgroupUsage, PressureStall, StallTime } from '@trireme/ports';
+import type {
+  CgroupDisk,
+  CgroupLimitHits,
+  CgroupPressure,
+  CgroupUsage,
+  PressureStall,
+  StallTime,
+} from '@trireme/ports';
 import { type CgroupHierarchies, readCgroupHierarchies } from './cgroup-tree.ts';
 
 /** Reads a file of the group that a controller has: ('cpu', 'cpu.stat'). Empty if it does not exist. */
@@ -12,6 +19,23 @@ export async function cgroupUsage(cgroupPath: string): Promise<CgroupUsage | und
   const read = groupReader(hierarchies, cgroupPath);
   if (read('memory', 'cgroup.controllers') === '' && read('memory', 'memory.stat') === '') return undefined;
   return hierarchies.mode === 'v2' ? unifiedUsage(read) : classicUsage(read);
+}
+
+/** Reads the table of mounts only once, because that table grows with the pods. */
+export function createLimitHitsReader(): (cgroupPath: string) => Promise<CgroupLimitHits | undefined> {
+  let hierarchies: CgroupHierarchies | undefined;
+  return async (cgroupPath) => {
+    if (!hierarchies?.mounts.length) hierarchies = await readCgroupHierarchies();
+    return limitHits(groupReader(hierarchies, cgroupPath), hierarchies.mode);
+  };
+}
+
+/** Undefined if the group does not exist. */
+export function limitHits(read: ReadText, mode: CgroupHierarchies['mode']): CgroupLimitHits | undefined {
+  const memory = read('memory', mode === 'v2' ? 'memory.events' : 'memory.oom_control');
+  if (memory === '') return undefined;
+  const cpu = table(read('cpu', 'cpu.stat'));
+  return { periods: cpu('nr_periods'), throttledPeriods: cpu('nr_throttled'), oomKills: table(memory)('oom_kill') };
 }
 
 function groupReader({ mode, mounts }: CgroupHierarchies, cgroupPath: string): ReadText {

@@ -25,7 +25,7 @@ import { bytesOfString, rawText } from '@trireme/base';
 import type { DiskSpace } from '@trireme/ports';
 import { type FileAccess, type Logger, type NodeFiles, NodeFilesError, silentLogger } from '@trireme/ports';
 import { bindDirectory, unbindDirectory } from './bind-directory.ts';
-import { cgroupUsage } from './cgroup-usage.ts';
+import { cgroupUsage, createLimitHitsReader } from './cgroup-usage.ts';
 import { processCount, removeCgroup, setCgroup } from './cgroups.ts';
 import { attempt, attemptPresent } from './files-error.ts';
 import { mountedBelow } from './mounts.ts';
@@ -118,6 +118,7 @@ export function createNodeFiles(options: NodeFilesOptions = {}): NodeFiles {
     removeCgroup: (path) => attempt('remove cgroup', path, () => removeCgroup(path)),
     processCount,
     cgroupUsage,
+    cgroupLimitHits: createLimitHitsReader(),
   };
 }
 

@@ -26,7 +26,7 @@ export {
 } from './file-system.ts';
 export { createHeapGauge, type HeapGauge } from './heap-gauge.ts';
 export { createLineLogger, type LineLoggerOptions } from './line-logger.ts';
-export { metricsSocket, readMetrics, serveMetrics } from './metrics/metrics-socket.ts';
+export { metricsSocket, readEvidence, readMetrics, serveMetrics } from './metrics/metrics-socket.ts';
 export { addProcessMetrics } from './metrics/process-metrics.ts';
 export { withNeighbourMetrics } from './metrics/with-neighbour-metrics.ts';
 export { isInRanges } from './network/address-ranges.ts';

@@ -5,6 +5,8 @@ import type { ApiObject, ResourceRef } from '@trireme/schema';
 export type ExplainObject = (
   access: {
     readonly transport: HttpTransport;
+    /** Reads the present, if `transport` leads to the past. */
+    readonly presentTransport: HttpTransport | undefined;
     readonly pause: () => Promise<void>;
     /** Stands still at the moment of an explanation of the past. */
     readonly time: Time;

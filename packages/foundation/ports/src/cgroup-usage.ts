@@ -74,3 +74,10 @@ export interface StallTime {
   readonly avg60: number;
   readonly avg300: number;
 }
+
+/** How often a group has hit its limits of CPU and memory, since its creation. */
+export interface CgroupLimitHits {
+  readonly periods: number;
+  readonly throttledPeriods: number;
+  readonly oomKills: number;
+}

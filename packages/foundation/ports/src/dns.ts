@@ -1,7 +1,7 @@
 export type DnsTransport = 'udp' | 'tcp';
 
 /** Answers a DNS message (RFC 1035). Both are without TCP's length prefix. Never rejects. An empty answer means no reply. */
-export type DnsAnswer = (message: Uint8Array, transport: DnsTransport) => Promise<Uint8Array>;
+export type DnsAnswer = (message: Uint8Array, transport: DnsTransport, clientAddress?: string) => Promise<Uint8Array>;
 
 export interface DnsServerAddress {
   readonly host: string;

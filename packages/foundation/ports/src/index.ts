@@ -17,6 +17,7 @@ export type { CertificateIssuer, CertificateOptions, CertificateRequest } from '
 export type {
   CgroupCpu,
   CgroupDisk,
+  CgroupLimitHits,
   CgroupMemory,
   CgroupPressure,
   CgroupUsage,

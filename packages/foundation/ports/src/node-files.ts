@@ -1,6 +1,6 @@
 import type { Bytes } from '@trireme/base';
 import { CodedError } from '@trireme/base';
-import type { CgroupUsage } from './cgroup-usage.ts';
+import type { CgroupLimitHits, CgroupUsage } from './cgroup-usage.ts';
 
 /**
  * The file system of a node, as the kubelet uses it for pod directories, volumes and logs. Paths are absolute and use '/'. A
@@ -83,6 +83,8 @@ export interface NodeFiles {
   processCount?(cgroupPath: string): Promise<number | undefined>;
   /** The usage of a control group. '/' is the group of the whole machine. Undefined if the group does not exist. */
   cgroupUsage?(cgroupPath: string): Promise<CgroupUsage | undefined>;
+  /** A part of `cgroupUsage` that is cheap enough to read all the time. */
+  cgroupLimitHits?(cgroupPath: string): Promise<CgroupLimitHits | undefined>;
 }
 
 /** The limits for a control group with its descendants. Absent values are not changed. A new group has no limits. */

@@ -2,7 +2,7 @@ import { defaultSandboxImage, localImages, type NodePaths } from '@trireme/adapt
 import { createHttpsServer, type ServerTls } from '@trireme/adapter-http';
 import { readMachineFacts } from '@trireme/adapter-node-os';
 import { thisVersion } from '@trireme/adapter-supervisor';
-import { metricsSocket, readMetrics, withNeighbourMetrics } from '@trireme/adapter-system';
+import { metricsSocket, readEvidence, readMetrics, withNeighbourMetrics } from '@trireme/adapter-system';
 import { splitRanges } from '@trireme/base';
 import { kubernetesVersion } from '@trireme/base/kubernetes-release';
 import type { Metrics } from '@trireme/base/metrics';
@@ -124,6 +124,7 @@ export async function startKubelet(
     annotations: place.annotations,
     cloud: place.cloud,
     routes: place.routes,
+    askNeighbour: (process, subject) => readEvidence(metricsSocket(root, process), subject),
     labels: place.labels,
     taints: place.taints,
     rootDirectory: place.seen.rootDirectory,

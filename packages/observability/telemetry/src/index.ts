@@ -1,5 +1,5 @@
 /**
- * The wire types and paths of usage and logs. Pure, and usable in a browser. `@trireme/telemetry/queries` answers requests for them, and
+ * The wire types and paths of usage, logs and evidence. Pure, and usable in a browser. `@trireme/telemetry/queries` answers requests for them, and
  * `@trireme/telemetry/client` reads them.
  *
  * @example
@@ -7,6 +7,22 @@
  *
  * const usage: Usage = await (await fetch(usagePath({ namespace: 'shop' }))).json();
  */
+export {
+  type AnswerSign,
+  type ContainerEvidence,
+  type Episode,
+  type Evidence,
+  episodeGapMs,
+  evidencePath,
+  evidenceRights,
+  extendEpisode,
+  type Lookup,
+  type MountSpace,
+  type PodEvidence,
+  type RouteAnswer,
+  type RouteEvidence,
+  type ServedCertificate,
+} from './evidence.ts';
 export { type LogItem, type LogLine, type LogsQuery, logsPath } from './logs.ts';
 export {
   maxUsagePoints,

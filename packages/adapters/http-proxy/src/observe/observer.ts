@@ -1,3 +1,4 @@
+import type { AnswerSign } from '@trireme/telemetry';
 import type { BackendFailure } from '../backend/backend-stream.ts';
 import type { ClientPlace, ClientRequest } from '../client/client-stream.ts';
 import type { Decision } from '../decide.ts';
@@ -15,6 +16,9 @@ export interface FinishedRequest {
   readonly durationMs: number;
   /** Of the last attempt: '10.244.0.5:8080'. */
   readonly endpoint: string | undefined;
+  /** Set if the data path gave the answer itself. */
+  readonly ownText?: string | undefined;
+  readonly sign?: AnswerSign | undefined;
 }
 
 export type BackendError = BackendFailure['type'] | 'no-endpoint';

@@ -50,6 +50,10 @@ export function createThreadedHttpProxy(
       own.allowEgress(isOn);
       for (const call of others) void call('allowEgress', isOn);
     },
+    async evidence(source) {
+      const all = await Promise.all([own.evidence(source), ...others.map((call) => call('evidence', source))]);
+      return { ...all[0], answers: all.flatMap(({ answers }) => answers) };
+    },
     metricsText: async () =>
       sumMetrics([metrics.text(), ...(await Promise.all(others.map((call) => call('metricsText'))))]),
     async stop() {

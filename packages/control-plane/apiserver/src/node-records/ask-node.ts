@@ -3,7 +3,7 @@ import { withTimeout } from '@trireme/async';
 import { fromUtf8, messageOf } from '@trireme/base';
 import { type CancelSignal, readBody, type Time } from '@trireme/ports';
 import type { Node } from '@trireme/schema/types/core/v1';
-import { readLines } from '@trireme/telemetry/queries';
+import { nodeEvidenceRoute, readLines } from '@trireme/telemetry/queries';
 import { type NodeAccess, sendToKubelet } from '../handlers/proxy/kubelet.ts';
 
 const answerMs = 5000;
@@ -45,6 +45,8 @@ export function askNode(
     });
     if (status === 200) return readLines(body);
     const text = fromUtf8((await readBody(body, 4096)) ?? new Uint8Array()).trim();
+    if (status === 404 && path.startsWith(`/${nodeEvidenceRoute}`))
+      throw new Error("its kubelet keeps no evidence: it is of an earlier release, or not Trireme's");
     if (status === 404) throw new Error('its release keeps no usage and logs; upgrade it, or use kubectl');
     throw new Error(status === 409 ? text : `its kubelet answered ${status}: ${text}`);
   };

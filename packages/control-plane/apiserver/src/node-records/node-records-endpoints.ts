@@ -1,13 +1,14 @@
 import { parseLabelSelector, statusErrors, timeText } from '@trireme/api-machinery';
 import { type Bytes, messageOf, utf8 } from '@trireme/base';
 import type { CancelSignal, HttpResponse } from '@trireme/ports';
-import { namespaces, nodes } from '@trireme/schema/resources';
-import type { Node } from '@trireme/schema/types/core/v1';
-import type { Unread } from '@trireme/telemetry';
+import { namespaces, nodes, pods } from '@trireme/schema/resources';
+import type { Node, Pod } from '@trireme/schema/types/core/v1';
+import type { Evidence, Unread } from '@trireme/telemetry';
 import type { NodeUsageItem, UsageGrid } from '@trireme/telemetry/queries';
 import {
   gridOf,
   jsonLines,
+  nodeEvidenceRoute,
   nodeLogsRoute,
   nodeUsageRoute,
   readLogFilter,
@@ -38,7 +39,7 @@ interface Prepared {
 /** Each answer holds a connection to every node. Logs take no seat, so flow control does not limit their number. */
 const maxRunningPerUser = 32;
 
-/** Finds the routes that merge the usage and the logs of all nodes. Discovery and OpenAPI do not list them. */
+/** Finds the routes that merge the usage, the logs and the evidence of all nodes. Discovery and OpenAPI do not list them. */
 export function createNodeRecordsEndpoints(core: Deps): (info: RequestInfo) => Endpoint | undefined {
   const running = new Set<RequestContext>();
   const respond = (context: RequestContext, { type, body }: Prepared): HttpResponse => {
@@ -74,7 +75,7 @@ export function createNodeRecordsEndpoints(core: Deps): (info: RequestInfo) => E
     const route = nodeRecordsRoute(path);
     // Other verbs keep the group of the path, and are not served.
     if (!route || path.startsWith(`/apis/${group}/`)) return undefined;
-    const prepare = route === 'usage' ? prepareUsage : prepareLogs;
+    const prepare = { usage: prepareUsage, logs: prepareLogs, evidence: prepareEvidence }[route];
     return {
       ...{ group, version, resource, subresource, gvk: { group, version, kind: '' }, namespaced: namespace !== '' },
       ...{ verbs: ['get', 'list'], tables: false, protobuf: false },
@@ -132,6 +133,35 @@ async function prepareLogs(core: Deps, context: RequestContext): Promise<Prepare
     }
   }
   return { type: 'application/x-ndjson', body };
+}
+
+/** Asks the node of a pod. Any node can have served an Ingress or a route. */
+async function prepareEvidence(core: Deps, { query, info: { namespace, name } }: RequestContext): Promise<Prepared> {
+  const kind = query.get('kind') ?? '';
+  if (name === '') throw statusErrors.badRequest('give the name of the object');
+  const pod = kind === pods.kind ? ((await core.store.read(pods, namespace, name))?.object as Pod) : undefined;
+  if (kind === pods.kind && !pod) throw statusErrors.badRequest(`there is no pod ${JSON.stringify(name)}`);
+  const chosen = nodesOf(core).filter(({ metadata }) => !pod || metadata.name === pod.spec.nodeName);
+  if (chosen.length === 0) throw statusErrors.badRequest('there is no node to ask');
+  const path = `/${nodeEvidenceRoute}?${new URLSearchParams({ namespace, kind, name })}`;
+  async function* body(signal: CancelSignal): AsyncGenerator<Bytes> {
+    const all = await Promise.all(chosen.map((node) => evidenceOf(askNode(core, node, path, signal))));
+    yield jsonLines([{ items: all.flatMap(({ items }) => items), unread: all.flatMap(({ unread }) => unread) }]);
+  }
+  return { type: 'application/json', body };
+}
+
+async function evidenceOf(answer: NodeAnswer): Promise<Evidence> {
+  try {
+    for (;;) {
+      const [line] = await answer.next();
+      if (line) return JSON.parse(line) as Evidence;
+    }
+  } catch (error) {
+    return { items: [], unread: [{ node: answer.node, message: messageOf(error) }] };
+  } finally {
+    answer.close();
+  }
 }
 
 /** The parameters for nodes. Only the server sets those of the namespace. Throws for an invalid selector. */

@@ -1,6 +1,7 @@
 import { parseFieldSelector } from '@trireme/api-machinery';
 import { getOwn } from '@trireme/base';
 import { recordsRoot } from '@trireme/history-client/wire';
+import { evidenceRights } from '@trireme/telemetry';
 import { isTrue } from './query-values.ts';
 
 /** The meaning of a request for routing and authorization, read from its method, path and query alone. */
@@ -101,10 +102,11 @@ function nonResourceInfo(method: string, path: string): RequestInfo {
   };
 }
 
-/** The route, if a request reads the usage or the logs that nodes keep. */
-export function nodeRecordsRoute(path: string): 'usage' | 'logs' | undefined {
+/** The route, if a request reads the usage, the logs or the evidence that nodes keep. */
+export function nodeRecordsRoute(path: string): 'usage' | 'logs' | 'evidence' | undefined {
   if (!path.startsWith(recordsRoot)) return undefined;
   const rest = path.slice(recordsRoot.length);
+  if (/^\/namespaces\/[^/]+\/evidence$/.test(rest)) return 'evidence';
   return rest === '/usage' ? 'usage' : /^\/namespaces\/[^/]+\/logs$/.test(rest) ? 'logs' : undefined;
 }
 
@@ -113,6 +115,10 @@ function nodeRecordsInfo(info: RequestInfo, query: URLSearchParams): RequestInfo
   const route = info.verb === 'list' ? nodeRecordsRoute(info.path) : undefined;
   if (!route) return undefined;
   const given = (name: string): string => query.get(name) ?? '';
+  if (route === 'evidence') {
+    const right = getOwn(evidenceRights, given('kind'));
+    return right && { ...info, ...right, verb: 'get', version: 'v1', name: given('name') };
+  }
   if (route === 'logs')
     return { ...info, verb: 'get', group: '', version: 'v1', resource: 'pods', subresource: 'log', name: given('pod') };
   const target =

@@ -5,17 +5,19 @@ import type { DnsAnswer, DnsForwarder, DnsTransport, Logger, Time } from '@trire
 import type { ApiObject } from '@trireme/schema';
 import { configmaps, endpointslices, services } from '@trireme/schema/resources';
 import type { ConfigMap } from '@trireme/schema/types/core/v1';
+import type { Lookup } from '@trireme/telemetry';
 import { answer, type Reaction } from '../answer.ts';
 import { decodeAnswers, encodeAnswer, encodeQuestion } from '../codec.ts';
 import { createDnsIndex } from '../create-dns-index.ts';
 import { createForwardCache } from '../create-forward-cache.ts';
 import { customDnsMaps, parseCustomDns, zoneOf } from '../custom-dns.ts';
+import { createRecentLookups } from '../recent-lookups.ts';
 import { refusal } from '../records.ts';
-import { createDnsMetrics } from './dns-metrics.ts';
+import { codeOf, createDnsMetrics } from './dns-metrics.ts';
 
 export interface DnsHostDeps {
   readonly informers: InformerFactory;
-  readonly time: Pick<Time, 'monotonic'>;
+  readonly time: Pick<Time, 'monotonic' | 'now'>;
   readonly logger: Logger;
   /** Asks other servers for names outside the cluster. Without it, such queries are refused. */
   readonly forwarder?: DnsForwarder | undefined;
@@ -35,6 +37,8 @@ export interface DnsHost {
   start(): Promise<void>;
   stop(): Promise<void>;
   readonly answer: DnsAnswer;
+  /** The latest queries from this address, with those that succeeded. */
+  lookupsOf(clientAddress: string): readonly Lookup[];
 }
 
 const nothing: Uint8Array = new Uint8Array(0);
@@ -43,6 +47,7 @@ export function createDnsHost(deps: DnsHostDeps, options: DnsHostOptions = {}): 
   const { forwarder, logger, time } = deps;
   const metrics = createDnsMetrics(time, options.clusterDomain ?? 'cluster.local', deps.metrics);
   const index = createDnsIndex();
+  const lookups = createRecentLookups();
   let cache = createForwardCache();
   let { custom } = parseCustomDns();
   const unsubscribers: (() => void)[] = [];
@@ -121,7 +126,8 @@ export function createDnsHost(deps: DnsHostDeps, options: DnsHostOptions = {}): 
       ready = false;
       for (const unsubscribe of unsubscribers.splice(0)) unsubscribe();
     },
-    async answer(message, transport) {
+    lookupsOf: lookups.of,
+    async answer(message, transport, clientAddress) {
       const startedMs = time.monotonic();
       const reaction = answer(message, transport, index.view, {
         ...options,
@@ -133,6 +139,10 @@ export function createDnsHost(deps: DnsHostDeps, options: DnsHostOptions = {}): 
       const reply = await react(reaction, message, transport);
       const plugin = reaction.do === 'forward' ? 'forward' : 'kubernetes';
       metrics.answered({ query: reaction.query, transport, plugin, answer: reply, startedMs });
+      const { name, type } = reaction.query;
+      // Programs ask for other types on the chance that they exist.
+      if (clientAddress && (type === 'A' || type === 'AAAA'))
+        lookups.add(clientAddress, name, codeOf(reply), time.now());
       return reply;
     },
   };

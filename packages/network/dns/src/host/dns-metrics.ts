@@ -27,6 +27,11 @@ const namesByNumber: Readonly<Record<string, string>> = { UNKNOWN_64: 'SVCB', UN
 const codes = ['NOERROR', 'FORMERR', 'SERVFAIL', 'NXDOMAIN', 'NOTIMP', 'REFUSED'];
 const sizeBuckets = [0, 100, 200, 300, 400, 511, 1023, 2047, 4095, 8291, 16_000, 32_000, 48_000, 64_000];
 
+export function codeOf(answer: Uint8Array): string {
+  const code = (answer[3] ?? 0) & 15;
+  return codes[code] ?? String(code);
+}
+
 export function createDnsMetrics(
   { monotonic }: Pick<Time, 'monotonic'>,
   clusterDomain: string,
@@ -53,9 +58,8 @@ export function createDnsMetrics(
     answered({ query, transport, plugin, answer, startedMs }) {
       const zone = zoneOf(query.name);
       const type = getOwn(namesByNumber, query.type) ?? query.type;
-      const code = (answer[3] ?? 0) & 15;
       requests.of(server, zone, transport, countedTypes.has(type) ? type : 'other').add(1);
-      responses.of(server, zone, codes[code] ?? String(code), plugin).add(1);
+      responses.of(server, zone, codeOf(answer), plugin).add(1);
       duration.of(server, zone).observe((monotonic() - startedMs) / 1000);
       size.of(server, zone, transport).observe(answer.length);
     },

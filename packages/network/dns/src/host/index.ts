@@ -7,5 +7,5 @@
  *
  * await createDnsHost({ informers, logger }, { clusterDomain: 'cluster.local' }).start();
  */
-export { createDnsHost } from './create-dns-host.ts';
+export { createDnsHost, type DnsHost } from './create-dns-host.ts';
 export { publishClusterDns } from './publish-cluster-dns.ts';

@@ -34,7 +34,7 @@ export async function runHttpProxy(options: HttpProxyOptions): Promise<void> {
     () => new Worker(worker.program, { argv: process.argv.slice(2) }),
   );
   const dataPath = createThreadedHttpProxy({ logger, checkPassword: askWorker(worker) }, place, threads);
-  serveMetrics(metricsSocket(options.directory, 'http'), { text: dataPath.metricsText }, logger);
+  serveMetrics(metricsSocket(options.directory, 'http'), { text: dataPath.metricsText }, logger, dataPath.evidence);
   const outdated = createDeferred<string>();
   const follow = async (socket: Socket): Promise<void> => {
     for await (const request of readMessages<HttpProxyRequest>(socket)) {

@@ -2,7 +2,7 @@ import { networkInterfaces } from 'node:os';
 import { createDnsForwarder, createDnsServer, type Upstream } from '@trireme/adapter-dns';
 import { isInRanges, parseAddress } from '@trireme/adapter-system';
 import { ipFamilyOf } from '@trireme/base';
-import { createDnsHost, publishClusterDns } from '@trireme/dns/host';
+import { createDnsHost, type DnsHost, publishClusterDns } from '@trireme/dns/host';
 import { readMachineResolvConf } from '../machine-resolv-conf.ts';
 import type { NodeContext, NodePart } from './node-part.ts';
 import type { ProxyOptions } from './proxy-options.ts';
@@ -11,7 +11,7 @@ import type { ProxyOptions } from './proxy-options.ts';
 const port = 10053;
 
 /** The node's DNS server. It answers pods and this machine only, and forwards names outside the cluster. */
-export function createNodeDns(context: NodeContext): NodePart {
+export function createNodeDns(context: NodeContext): NodePart & Pick<DnsHost, 'lookupsOf'> {
   const { logger, identity, options } = context;
   const { nodeName, network } = identity;
   const upstreams = (): Promise<readonly Upstream[]> => upstreamsOf(options);
@@ -32,6 +32,7 @@ export function createNodeDns(context: NodeContext): NodePart {
   });
   const parts = [dns, server, publisher];
   return {
+    lookupsOf: dns.lookupsOf,
     async start() {
       await Promise.all(parts.map((part) => part.start()));
       logger.log('info', 'DNS started', { addresses: options.nodeIp, port });

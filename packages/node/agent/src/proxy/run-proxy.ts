@@ -30,9 +30,10 @@ export async function runProxy(options: ProxyOptions): Promise<void> {
   const client = createApiClient(createRequestMetrics(metrics, time).measure('proxy', transport), { time });
   const informers = createInformerFactory({ time, random, logger, client });
   const context = { time, random, logger, client, informers, metrics, identity: identityNow(), options };
-  const parts = [createNodeServices(context), createNodeDns(context), createNodeAddresses(context)];
+  const dns = createNodeDns(context);
+  const parts = [createNodeServices(context), dns, createNodeAddresses(context)];
   const http = createNodeHttp(context);
-  serveMetrics(metricsSocket(options.directory, 'proxy'), metrics, logger);
+  serveMetrics(metricsSocket(options.directory, 'proxy'), metrics, logger, dns.lookupsOf);
   const tasks = createProcessTasks(world);
   // Not awaited: API servers of an older version do not let nodes read Ingresses.
   tasks.start('serve HTTP routes', () => http.start());

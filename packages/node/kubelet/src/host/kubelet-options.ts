@@ -132,6 +132,8 @@ export interface KubeletOptions {
    * streams. Shown at /configz with the kubelet's own.
    */
   readonly hostConfiguration?: Readonly<Record<string, unknown>> | undefined;
+  /** Asks another process of the node: 'proxy' for the lookups of an address, 'http' for a route's evidence. Undefined: no answer. */
+  readonly askNeighbour?: ((process: 'proxy' | 'http', subject: string) => Promise<unknown>) | undefined;
   /** Further routes of the kubelet's API, by the first segment of their path. They get only authorized requests. */
   readonly routes?: ReadonlyMap<string, (request: HttpRequest) => Promise<HttpResponse>> | undefined;
   /** Kernel parameters that pods may set beyond the safe ones: 'net.core.somaxconn', 'kernel.msg*'. Default none. */

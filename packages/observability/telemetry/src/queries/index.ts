@@ -10,7 +10,13 @@
 export { createLastLines, type LastLines } from './last-lines.ts';
 export { type LogFilter, logTime, logTimeAt, readLogFilter } from './log-filter.ts';
 export { byTime, type LogBatches, mergeLogs } from './merge-logs.ts';
-export { type NodeLogItem, type NodeUsageItem, nodeLogsRoute, nodeUsageRoute } from './node-routes.ts';
+export {
+  type NodeLogItem,
+  type NodeUsageItem,
+  nodeEvidenceRoute,
+  nodeLogsRoute,
+  nodeUsageRoute,
+} from './node-routes.ts';
 export { type PodDescription, type PodFilter, readPodFilter } from './pod-filter.ts';
 export { jsonLines, readLines } from './text-lines.ts';
 export {

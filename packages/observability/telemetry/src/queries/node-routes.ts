@@ -1,7 +1,7 @@
 import type { LogItem } from '../logs.ts';
 import type { Unread, UsageSeries } from '../usage.ts';
 
-// Both routes of the kubelet take the parameters of the API's routes, and those of `readPodFilter`. They answer with JSON lines.
+// The kubelet's routes for usage and logs take the parameters of the API's routes, and those of `readPodFilter`. They answer with JSON lines.
 // An empty line shows that the node still works on the answer. An answer without `End` was cut off.
 
 interface End {
@@ -15,3 +15,6 @@ export type NodeUsageItem = UsageSeries | { readonly unread: Unread } | End;
 /** With `follow`, new lines come after `End`. */
 export const nodeLogsRoute = 'logRecords';
 export type NodeLogItem = LogItem | End;
+
+/** Takes `namespace`, `kind` and `name`, and answers with an `Evidence` on one line. */
+export const nodeEvidenceRoute = 'evidenceRecords';

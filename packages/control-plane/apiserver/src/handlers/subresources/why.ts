@@ -34,7 +34,13 @@ export function createWhyEndpoints(
     try {
       const { atMs } = context;
       const clock = atMs === undefined ? time : stoppedAt(time, atMs);
-      const access = { transport: readingAs(context, server), pause: createPause(time), time: clock };
+      const presentTransport = atMs === undefined ? undefined : readingAs(context, server);
+      const access = {
+        transport: readingAs(context, server, atMs),
+        presentTransport,
+        pause: createPause(time),
+        time: clock,
+      };
       return respondObject({ ...context, types }, 200, await explain(access, { kind, name, namespace }));
     } finally {
       running.delete(context);
@@ -73,7 +79,7 @@ const maxReads = 1000;
  * Sends GET requests with the credentials and impersonation headers of the caller. They pass authentication, authorization, flow
  * control and the audit log like the caller's own, so an explanation cannot contain more than the caller may read.
  */
-function readingAs({ request, peer, query, atMs }: RequestContext, server: HttpHandler): HttpTransport {
+function readingAs({ request, peer, query }: RequestContext, server: HttpHandler, atMs?: number): HttpTransport {
   const dated = (path: string): string => {
     if (atMs === undefined) return path;
     return pathAt(

@@ -7,11 +7,12 @@ import type { KubeletOptions, NodePorts } from '../kubelet-options.ts';
 import type { NodeParts, PodParts, VolumeParts } from '../kubelet-parts.ts';
 import { HttpRefusal, integer } from '../server/http-answers.ts';
 import { searchLogs } from './log-search.ts';
+import { createNodeEvidence } from './node-evidence.ts';
 import { createUsageSampler } from './usage-sampler.ts';
 import { createUsageSeries } from './usage-series.ts';
 import { createUsageStore } from './usage-store.ts';
 
-/** The past usage and the logs of a node, for the API server to merge. */
+/** The past usage, the logs and the evidence of a node, for the API server to merge. */
 export interface NodeRecords {
   /** Call it before the workers of the pods start. */
   start(): void;
@@ -20,6 +21,7 @@ export interface NodeRecords {
   measureVolumes(): Promise<void>;
   answerUsage(query: URLSearchParams, request: HttpRequest): HttpResponse;
   answerLogs(query: URLSearchParams, request: HttpRequest): HttpResponse;
+  answerEvidence(query: URLSearchParams): Promise<HttpResponse>;
   /** Ends the answers in progress. */
   stop(): Promise<void>;
 }
@@ -31,14 +33,15 @@ const heartbeatMs = 2000;
 
 export function createNodeRecords(
   { files, time }: NodePorts,
-  { nodeName: node, facts, usageMaxBytes = defaultUsageMaxBytes }: KubeletOptions,
+  { nodeName: node, facts, askNeighbour, usageMaxBytes = defaultUsageMaxBytes }: KubeletOptions,
   { settings, view, usage, keptLogs, apiPods }: NodeParts,
-  { volumeUsage }: VolumeParts,
+  { volumeUsage, volumeGauge }: VolumeParts,
   { pods }: PodParts,
 ): NodeRecords {
   const directory = `${recordsDirectory(settings)}/usage`;
   const store = usageMaxBytes > 0 ? createUsageStore(files, directory, usageMaxBytes) : undefined;
   const sampler = createUsageSampler({ files, time, settings, facts, volumeUsage });
+  const evidence = createNodeEvidence({ files, time, settings, view, pods, volumeGauge, node, askNeighbour });
   const pause = createPace(time, holdMs);
   const usageSeries = createUsageSeries();
   const answers = new Set<AbortController>();
@@ -67,6 +70,7 @@ export function createNodeRecords(
   return {
     start: () => sampler.adopt(apiPods.lister.list()),
     async sample() {
+      await evidence.sample();
       const workers = store ? pods.list() : [];
       const sample = await usage.sample(workers.map(({ uid }) => uid));
       if (store) await store.add(sample.atMs, await sampler.readings(sample, workers));
@@ -83,6 +87,11 @@ export function createNodeRecords(
       const search = { files, time, settings, view, pods, keptLogs, node, pause };
       const [filter, podFilter] = [readLogFilter(query), readPodFilter(query)];
       return answer(request, (signal) => searchLogs({ ...search, filter, podFilter, signal }));
+    },
+    async answerEvidence(query) {
+      const [namespace = '', kind = '', name = ''] = ['namespace', 'kind', 'name'].map((key) => query.get(key) ?? '');
+      const body = jsonLines([await evidence.of(namespace, kind, name)]);
+      return { status: 200, headers: { 'content-type': 'application/json' }, body };
     },
     async stop() {
       for (const ending of answers) ending.abort();

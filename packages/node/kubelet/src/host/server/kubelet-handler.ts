@@ -2,7 +2,7 @@ import { isStatus } from '@trireme/api-machinery';
 import { hasCode, messageOf } from '@trireme/base';
 import type { HttpHandler, HttpRequest, HttpResponse } from '@trireme/ports';
 import { acceptVolumeRoute } from '@trireme/rules/volumes';
-import { nodeLogsRoute, nodeUsageRoute } from '@trireme/telemetry/queries';
+import { nodeEvidenceRoute, nodeLogsRoute, nodeUsageRoute } from '@trireme/telemetry/queries';
 import type { PodSettings } from '../../sandbox/sandbox-config.ts';
 import { sandboxIps } from '../../sync/observed.ts';
 import type { LocalNode } from '../node/local-node.ts';
@@ -24,7 +24,7 @@ interface TunnelDeps extends StreamDeps {
 
 export interface HandlerDeps extends LogDeps, StreamDeps, TunnelDeps, UsageDeps, VolumeRequestDeps {
   readonly settings: PodSettings;
-  readonly records: Pick<NodeRecords, 'answerUsage' | 'answerLogs'>;
+  readonly records: Pick<NodeRecords, 'answerUsage' | 'answerLogs' | 'answerEvidence'>;
   readonly routes?: ReadonlyMap<string, (request: HttpRequest) => Promise<HttpResponse>> | undefined;
   /** The settings of the kubelet as upstream's KubeletConfiguration. */
   readonly configuration: Readonly<Record<string, unknown>>;
@@ -71,6 +71,8 @@ async function route(deps: HandlerDeps, request: HttpRequest): Promise<HttpRespo
       return deps.records.answerUsage(query, request);
     case nodeLogsRoute:
       return deps.records.answerLogs(query, request);
+    case nodeEvidenceRoute:
+      return deps.records.answerEvidence(query);
     case 'removeVolume':
       return removeVolume(deps, rest, request);
     case acceptVolumeRoute:
