@@ -101,3 +101,14 @@ export function distinct(findings: readonly Finding[]): readonly Finding[] {
   const groups = Map.groupBy(findings, ({ object, message }) => JSON.stringify([object, message]));
   return [...groups.values()].flatMap((group) => group.slice(0, 1));
 }
+
+export const asGuess = (finding: Finding): Finding => ({ ...finding, isGuess: true });
+
+/** A guess about an object that may be in order. The reader sees it with its advice, but it counts as no problem. */
+export function asDoubt(finding: Finding): Finding {
+  return { ...finding, state: 'ok', isGuess: true, ...(finding.causes && { causes: finding.causes.map(asDoubt) }) };
+}
+
+export function withDetails(finding: Finding, details: readonly string[]): Finding {
+  return details.length > 0 ? { ...finding, details: [...(finding.details ?? []), ...details] } : finding;
+}

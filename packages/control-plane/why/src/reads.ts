@@ -1,6 +1,8 @@
-import type { PodListener } from '@trireme/rules/pods';
+import { parseTime, timeText } from '@trireme/api-machinery';
+import { containerStatusesOf, type PodListener } from '@trireme/rules/pods';
 import type { ApiObject, ResourceRef } from '@trireme/schema';
 import type { Pod } from '@trireme/schema/types/core/v1';
+import type { Evidence, LogsQuery, PodEvidence, RouteEvidence } from '@trireme/telemetry';
 
 export interface Selection {
   /** Absent: all namespaces. */
@@ -19,6 +21,8 @@ export type Read =
     }
   | ListRead
   | LogRead
+  | KeptLogRead
+  | EvidenceRead
   | { readonly type: 'listeners'; readonly name: string; readonly namespace: string | undefined }
   | { readonly type: 'resources' }
   | { readonly type: 'pause' };
@@ -36,6 +40,21 @@ export interface LogRead {
   readonly namespace: string | undefined;
   readonly container: string;
   readonly previous: boolean;
+  /** The times of that run, by which the logs of the past are found. */
+  readonly run: Pick<LogsQuery, 'since' | 'until'>;
+}
+
+export interface KeptLogRead {
+  readonly type: 'kept-log';
+  readonly namespace: string;
+  readonly query: LogsQuery;
+}
+
+export interface EvidenceRead {
+  readonly type: 'evidence';
+  readonly kind: string;
+  readonly name: string;
+  readonly namespace: string;
 }
 
 /** A computation that reads the cluster. Undefined never means that something is absent, only that it is unknown. */
@@ -73,13 +92,37 @@ export function* listenersOf({ metadata: { name, namespace } }: Pod): Reading<re
   return (yield { type: 'listeners', name, namespace }) as readonly PodListener[] | undefined;
 }
 
+function* evidenceOf<Item>({ kind, metadata: { name, namespace = '' } }: ApiObject): Reading<readonly Item[]> {
+  return ((yield { type: 'evidence', kind, name, namespace }) as Evidence<Item> | undefined)?.items ?? [];
+}
+
+export function* podEvidence(pod: Pod): Reading<PodEvidence | undefined> {
+  return (yield* evidenceOf<PodEvidence>(pod))[0];
+}
+
+/** One item for each node that tells about the Ingress or the route. */
+export const routeEvidence = evidenceOf<RouteEvidence>;
+
 /** Patterns are searched in each line. */
 const maxLineLength = 1000;
 
 /** The last lines that a container wrote. */
-export function* logTail({ metadata }: Pod, container: string, previous: boolean): Reading<readonly string[]> {
-  const { name, namespace } = metadata;
-  const text = (yield { type: 'log', name, namespace, container, previous }) as string | undefined;
+export function* logTail(pod: Pod, container: string, previous: boolean): Reading<readonly string[]> {
+  const { name, namespace } = pod.metadata;
+  const status = containerStatusesOf(pod).find((each) => each.name === container);
+  const { terminated, running } = (previous ? status?.lastState : status?.state) ?? {};
+  const endMs = parseTime(terminated?.finishedAt);
+  // The status has whole seconds.
+  const run = { since: (terminated ?? running)?.startedAt, until: endMs ? timeText(endMs + 1000) : undefined };
+  return linesOf((yield { type: 'log', name, namespace, container, previous, run }) as string | undefined);
+}
+
+/** The last lines of the selected pods, also of deleted ones. Only nodes of Trireme keep them. */
+export function* keptLog(namespace: string, labelSelector: string): Reading<readonly string[]> {
+  return linesOf((yield { type: 'kept-log', namespace, query: { labelSelector } }) as string | undefined);
+}
+
+function linesOf(text: string | undefined): readonly string[] {
   return (text ?? '')
     .split(/\r?\n/)
     .filter((line) => line.trim() !== '')

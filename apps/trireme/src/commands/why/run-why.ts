@@ -35,7 +35,10 @@ export async function runWhy(object: string | undefined, options: WhyOptions): P
   const { namespace: own = 'default' } = accessOf(target);
   const namespace = options.namespace ?? own;
   const present = { transport, time: createSystemTime() };
-  const deps = at === undefined ? present : readAt(present, { at: new Date(at).toISOString() }, at);
+  const deps =
+    at === undefined
+      ? present
+      : { ...readAt(present, { at: new Date(at).toISOString() }, at), presentTransport: transport };
   const ask = (): Promise<Answer> =>
     subject
       ? askWhy(deps, { ...subject, namespace, to })

@@ -1,7 +1,7 @@
 import { type ApiObject, isKind, parseGvk } from '@trireme/schema';
 import { namespaces } from '@trireme/schema/resources';
 import { currentWarning, lastWriteMs } from '../events.ts';
-import { distinct, type Finding, failing, ok, waiting } from '../finding.ts';
+import { asGuess, distinct, type Finding, failing, ok, waiting } from '../finding.ts';
 import type { Inquiry } from '../inquiry.ts';
 import type { Reading } from '../reads.ts';
 import { listed, present, titleOf } from '../wording.ts';
@@ -28,7 +28,7 @@ export function* explainAnyKind(object: ApiObject, inquiry: Inquiry): Reading<Fi
     reference.isCertain || details.some((line) => line.split(/[^\w.-]+/).includes(reference.name));
   const known = distinct([...broken.filter(isMeant).map(({ finding }) => finding), ...owned]);
   const guessed = broken.filter((each) => !isMeant(each));
-  const causes = known.length > 0 || isReady ? known : distinct(guessed.map(({ finding }) => finding));
+  const causes = known.length > 0 || isReady ? known : distinct(guessed.map(({ finding }) => asGuess(finding)));
 
   const stale = yield* staleStatus(object, inquiry, details);
   if (stale) return stale;
@@ -89,9 +89,10 @@ function* troubledControllers(object: ApiObject, inquiry: Inquiry): Reading<read
 function* withoutStatus(object: ApiObject, inquiry: Inquiry, details: readonly string[]): Reading<Finding | undefined> {
   const definition = yield* definitionOf(object);
   if (!definition || !mayHaveStatus(definition)) return undefined;
-  const { workloads, causes } = yield* controllersOf(definition, inquiry);
+  const { workloads, causes } = yield* controllersOf(definition, inquiry, object.metadata.namespace);
   const names = workloads.map((each) => `${titleOf(each)} in ${each.metadata.namespace}`);
   const absent = waiting(definition, 'NoController', 'seems to have no controller', {
+    isGuess: true,
     details: [`no Deployment or StatefulSet was found whose roles name ${definition.metadata.name}`],
     next: 'Install or start the operator of this kind. If it runs, check its permissions and the namespaces that it watches.',
   });

@@ -3,8 +3,9 @@ import * as api from '@trireme/schema/resources';
 import type { CustomResourceDefinition } from '@trireme/schema/types/apiextensions/v1';
 import type { Deployment, StatefulSet } from '@trireme/schema/types/apps/v1';
 import type { ClusterRole, Role } from '@trireme/schema/types/rbac/v1';
-import type { Finding } from '../finding.ts';
+import { type Finding, failing } from '../finding.ts';
 import type { Inquiry } from '../inquiry.ts';
+import { variablesOf } from '../pod/settings.ts';
 import { collect, get, list, type Reading, servedResources } from '../reads.ts';
 import { scaledToZero } from '../workloads/replicas.ts';
 
@@ -30,8 +31,15 @@ export interface Controllers {
   readonly causes: readonly Finding[];
 }
 
-/** The likely controllers of a custom kind: the workloads whose account may watch it by a role that names its API group. */
-export function* controllersOf({ spec }: CustomResourceDefinition, inquiry: Inquiry): Reading<Controllers> {
+/**
+ * The likely controllers of a custom kind: the workloads whose account may watch it by a role that names its API group.
+ * `watched`: a namespace in which they have not reported on an object.
+ */
+export function* controllersOf(
+  { spec }: CustomResourceDefinition,
+  inquiry: Inquiry,
+  watched?: string,
+): Reading<Controllers> {
   const has = (values: readonly string[] | undefined, wanted: string) =>
     values?.some((each) => each === wanted || each === '*');
   const watches = ({ rules }: Role | ClusterRole): boolean =>
@@ -54,7 +62,11 @@ export function* controllersOf({ spec }: CustomResourceDefinition, inquiry: Inqu
     .flatMap(({ subjects, metadata }) =>
       (subjects ?? [])
         .filter(({ kind }) => kind === 'ServiceAccount')
-        .map(({ name, namespace }) => ({ name, namespace: namespace ?? metadata.namespace })),
+        .map(({ name, namespace }) => ({
+          name,
+          namespace: namespace ?? metadata.namespace,
+          reach: metadata.namespace,
+        })),
     );
   const workloads = yield* collect(new Set(accounts.map(({ namespace }) => namespace)), (namespace) =>
     collect([api.deployments, api.statefulsets], function* (ref) {
@@ -67,5 +79,43 @@ export function* controllersOf({ spec }: CustomResourceDefinition, inquiry: Inqu
   const causes = yield* collect(workloads, function* (workload) {
     return workload.spec.replicas === 0 ? [scaledToZero(workload)] : yield* inquiry.follow(workload);
   });
-  return { workloads, causes };
+  if (causes.length > 0 || !watched) return { workloads, causes };
+  const isPermitted = accounts.some(({ reach = watched }) => reach === watched);
+  const elsewhere = yield* collect(workloads, function* (workload) {
+    const scope =
+      (yield* narrowScope(workload, watched)) ??
+      (isPermitted ? undefined : `no binding lets it watch ${spec.names.plural} there`);
+    const next = `Let the operator watch ${watched}, or move the object to a namespace that it watches.`;
+    const extras = { isGuess: true, details: [scope ?? ''], next };
+    return scope ? [failing(workload, 'NamespaceNotWatched', `does not watch the namespace ${watched}`, extras)] : [];
+  });
+  return { workloads, causes: elsewhere.length === workloads.length ? elsewhere : [] };
+}
+
+/** The variable or the flag that keeps an operator out of the namespace. */
+function* narrowScope({ metadata, spec }: Deployment | StatefulSet, namespace: string): Reading<string | undefined> {
+  const settings = yield* collect(spec.template.spec?.containers ?? [], function* (container) {
+    const { env = [], command = [], args = [] } = container;
+    const variables = [
+      ...(yield* variablesOf({ metadata }, container)),
+      ...env
+        .filter(({ valueFrom }) => valueFrom?.fieldRef?.fieldPath === 'metadata.namespace')
+        .map(({ name }) => ({ name, value: metadata.namespace ?? '' })),
+    ];
+    const line = [...command, ...args]
+      .join(' ')
+      .replace(/\$\((\w+)\)/g, (_, name) => variables.find((each) => each.name === name)?.value ?? '');
+    const flags = [...line.matchAll(/(--(?:watch-)?namespaces?)[= ](\w[\w,-]*)/g)].map(([, name = '', value = '']) => ({
+      name,
+      value,
+    }));
+    return [
+      ...variables.filter(({ name }) => /(WATCH|WATCHED|TARGET)_NAMESPACE|NAMESPACES?_TO_WATCH/.test(name)),
+      ...flags,
+    ];
+  });
+  const isWatched = settings.some(({ value }) =>
+    value.split(/[, ]+/).some((each) => ['', '*', namespace].includes(each)),
+  );
+  return settings[0] && !isWatched ? `it has ${settings[0].name}=${settings[0].value}` : undefined;
 }

@@ -1,6 +1,8 @@
 import { isStatus } from '@trireme/api-machinery';
-import { messageOf } from '@trireme/base';
+import { hasCode, messageOf } from '@trireme/base';
+import type { Evidence } from '@trireme/telemetry';
 import type { Read, Reading } from '../reads.ts';
+import { listed } from '../wording.ts';
 import type { ClusterReader } from './cluster-reader.ts';
 
 type ApiRead = Exclude<Read, { readonly type: 'pause' }>;
@@ -8,6 +10,8 @@ type ApiRead = Exclude<Read, { readonly type: 'pause' }>;
 interface Outcome {
   readonly answer?: unknown;
   readonly problem?: string;
+  /** The read has worked, but the nodes do not have the data. */
+  readonly isNotKept?: boolean;
 }
 
 interface Answered<T> {
@@ -35,7 +39,10 @@ export function createAnswers(
         (error: unknown) =>
           read.type === 'get' && isStatus(error, 'NotFound')
             ? { answer: 'absent' }
-            : { problem: isStatus(error, 'Forbidden') ? 'forbidden' : messageOf(error) },
+            : {
+                problem: isStatus(error, 'Forbidden') ? 'forbidden' : messageOf(error),
+                isNotKept: hasCode(error, 'not-kept'),
+              },
       );
     snapshot.set(key, outcome);
     return outcome;
@@ -45,10 +52,14 @@ export function createAnswers(
     const answer = async (read: ApiRead): Promise<unknown> => {
       const outcome = await once(read);
       if (read.type === 'list' && read.part === 'hint') return outcome.answer;
-      if (outcome.problem === undefined && read.type !== 'resources') checked.add(subjectOf(read));
+      const { problem, isNotKept } = outcome;
+      const gaps =
+        problem !== undefined ? [problem] : read.type === 'evidence' ? gapsOf(outcome.answer as Evidence) : [];
+      if (gaps.length === 0 && read.type !== 'resources') checked.add(subjectOf(read));
+      const isEvidence = isNotKept || read.type === 'evidence' || read.type === 'kept-log';
       // Few nodes tell what listens, and the findings say where that is unknown.
-      if (outcome.problem !== undefined && read.type !== 'listeners')
-        unread.add(`${titleOf(read)} (${outcome.problem})`);
+      for (const gap of read.type === 'listeners' ? [] : gaps)
+        (isEvidence ? unchecked : unread).add(`${titleOf(read)} (${gap})`);
       return outcome.answer;
     };
     let step = reading.next();
@@ -69,6 +80,10 @@ async function perform(reader: ClusterReader, read: ApiRead): Promise<unknown> {
       return await reader.list(read);
     case 'log':
       return await reader.log(read);
+    case 'kept-log':
+      return await reader.keptLog(read);
+    case 'evidence':
+      return await reader.evidence(read);
     case 'listeners':
       return await reader.listeners(read);
     case 'resources':
@@ -76,11 +91,26 @@ async function perform(reader: ClusterReader, read: ApiRead): Promise<unknown> {
   }
 }
 
+/** Nodes with the same reason share a text. */
+function gapsOf({ unread }: Evidence): readonly string[] {
+  return [...Map.groupBy(unread, ({ message }) => message)].map(
+    ([message, all]) =>
+      `${listed(
+        all.map(({ node }) => node),
+        3,
+      )}: ${message}`,
+  );
+}
+
 function subjectOf(read: ApiRead): string {
+  if (read.type === 'evidence')
+    return read.kind === 'Pod' ? 'kills, throttling, mounts and lookups' : 'answers and served certificates';
+  if (read.type === 'kept-log') return 'logs of deleted pods';
+  if ('ref' in read && read.ref.kind === 'Secret') return 'secrets without their values';
   if (read.type === 'resources') return 'the list of kinds';
   return 'ref' in read ? read.ref.resource : `pods/${read.type}`;
 }
 
 function titleOf(read: ApiRead): string {
-  return `${subjectOf(read)}${'ref' in read && read.ref.namespaced && !read.namespace ? ' of all namespaces' : ''}`;
+  return `${'ref' in read ? read.ref.resource : subjectOf(read)}${'ref' in read && read.ref.namespaced && !read.namespace ? ' of all namespaces' : ''}`;
 }

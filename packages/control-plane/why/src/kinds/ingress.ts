@@ -17,7 +17,8 @@ import { ingressclasses, secrets, services } from '@trireme/schema/resources';
 import type { Service } from '@trireme/schema/types/core/v1';
 import type { Ingress, IngressBackend, IngressServiceBackend } from '@trireme/schema/types/networking/v1';
 import { eventsOf, lastWarning, lastWriteMs, occurredSince } from '../events.ts';
-import { type Finding, failing, named, notFound, ok, waiting } from '../finding.ts';
+import { withRouteEvidence } from '../evidence/route-answers.ts';
+import { type Finding, failing, named, notFound, ok, waiting, withDetails } from '../finding.ts';
 import { missingPort } from '../general/follow-references.ts';
 import { followName, type Inquiry } from '../inquiry.ts';
 import { missingKey, missingObject } from '../missing.ts';
@@ -39,17 +40,42 @@ export function* explainIngress(ingress: Ingress, inquiry: Inquiry): Reading<Fin
     });
   }
   const ignored = messagesOf('SettingIgnored');
-  const finding = yield* explainRoutes(ingress, inquiry);
+  const finding = yield* withAnswers(ingress, yield* explainRoutes(ingress, inquiry), inquiry);
   const lost = messagesOf('CanaryIgnored', 'PathInvalid', 'PathConflict', 'BackendUnsupported', 'CertificateInvalid');
   if (lost.length > 0) {
     return failing(ingress, 'NotServedAsWritten', 'is not served as it is written', {
       details: [...lost, ...ignored],
-      causes: finding.causes,
+      causes: finding.causes?.filter(({ state }) => state !== 'ok'),
       next: 'Correct or remove these settings.',
       command: kubectlOn(ingress, 'edit'),
     });
   }
-  return ignored.length > 0 ? { ...finding, details: [...(finding.details ?? []), ...ignored] } : finding;
+  return withDetails(finding, ignored);
+}
+
+function* withAnswers(ingress: Ingress, finding: Finding, inquiry: Inquiry): Reading<Finding> {
+  if (!(yield* evaluate((view) => isOurs(ingress, view))))
+    return withDetails(
+      finding,
+      present(
+        finding.state === 'ok' && 'not checked: its answers and certificates, because another controller serves it',
+      ),
+    );
+  const ports = yield* evaluate((view) => servedPorts(ingress, backendsOf(ingress), view));
+  const backends = ports.map(([{ metadata }, port]) => ({
+    namespace: metadata.namespace ?? '',
+    service: metadata.name,
+    port,
+  }));
+  const found = yield* withRouteEvidence(ingress, finding, backends, inquiry);
+  const paths = (ingress.spec.rules ?? []).flatMap(({ host = '', http }) =>
+    (http?.paths ?? []).map(({ path = '', pathType }) => `${host}${path} (${pathType})`),
+  );
+  return withDetails(found, present(finding.state === 'ok' && paths.length > 0 && `its rules: ${listed(paths)}`));
+}
+
+function backendsOf({ spec: { defaultBackend, rules = [] } }: Ingress): readonly (IngressBackend | undefined)[] {
+  return [defaultBackend, ...rules.flatMap(({ http }) => (http?.paths ?? []).map(({ backend }) => backend))];
 }
 
 /** The values of Secrets are not read, so they all look empty here. The controller has read them, and warns of the wrong ones. */
@@ -110,12 +136,11 @@ function* listIfAny(ref: ResourceRef<ApiObject>, namespace: string | undefined):
 }
 
 function* explainRoutes(ingress: Ingress, inquiry: Inquiry): Reading<Finding> {
-  const { defaultBackend, rules = [] } = ingress.spec;
   const ingressClassName = classNameOf(ingress);
   const addresses = (ingress.status?.loadBalancer?.ingress ?? []).flatMap(({ ip, hostname }) =>
     present(ip ?? hostname),
   );
-  const backends = [defaultBackend, ...rules.flatMap(({ http }) => (http?.paths ?? []).map(({ backend }) => backend))];
+  const backends = backendsOf(ingress);
   const byService = Map.groupBy(
     backends.flatMap((backend) => backend?.service ?? []),
     ({ name }) => name,

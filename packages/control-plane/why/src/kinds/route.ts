@@ -1,7 +1,9 @@
 import { getOwn } from '@trireme/base';
 import { type AnyRoute, gatewayController } from '@trireme/gateway-api';
 import { services } from '@trireme/schema/resources';
-import { distinct, type Finding, failing, waiting } from '../finding.ts';
+import { evidenceRights } from '@trireme/telemetry';
+import { withRouteEvidence } from '../evidence/route-answers.ts';
+import { distinct, type Finding, failing, waiting, withDetails } from '../finding.ts';
 import { explainAnyKind } from '../general/any-kind.ts';
 import { referencesOf } from '../general/references.ts';
 import { statusSigns } from '../general/status-signs.ts';
@@ -46,6 +48,10 @@ export function* explainGatewayApi(object: AnyRoute, inquiry: Inquiry): Reading<
   const simulated = finding.reason === 'ConditionUnmet' && lacksOnlyAddress && (yield* withoutDataPath(object));
   // That is no cause of the trouble of a route.
   if (simulated) return inquiry.isSubject ? simulated : { ...simulated, state: 'ok' };
+  if (object.kind === 'Gateway' && finding.state === 'ok')
+    return withDetails(finding, [
+      'not checked: its answers and certificates. To check them, ask about one of its routes',
+    ]);
   if (finding.state === 'failing' || !object.kind.endsWith('Route')) return finding;
   if (!object.spec?.parentRefs?.length)
     return failing(object, 'NoParent', 'names no Gateway, so it gets no requests', { next: 'Set spec.parentRefs.' });
@@ -62,7 +68,10 @@ export function* explainGatewayApi(object: AnyRoute, inquiry: Inquiry): Reading<
       ? yield* closedByPolicies(service, port, object.kind === 'UDPRoute' ? 'UDP' : undefined)
       : (yield* accessTo(service)).causes;
   });
-  if (causes.length === 0) return finding;
+  if (causes.length === 0)
+    return isOurs && getOwn(evidenceRights, object.kind)
+      ? yield* withRouteEvidence(object, finding, [], inquiry)
+      : finding;
   return waiting(object, 'RoutesAffected', 'depends on objects that are not in order', {
     causes: distinct([...causes, ...(finding.causes ?? [])]),
   });

@@ -5,6 +5,7 @@ import { backendsOf, samplesOf, slicesOf } from '../network/endpoints.ts';
 import { closedPort } from '../network/listening.ts';
 import { collect, type Reading } from '../reads.ts';
 import { kubectlOn, listed, present, titleOf } from '../wording.ts';
+import { workloadOf } from '../workloads/owned.ts';
 
 const portsOf = ({ spec }: Pod) => containersOf(spec).flatMap((container) => container.ports ?? []);
 
@@ -124,11 +125,4 @@ export function mixedPods(service: Service, selected: readonly Pod[], areServing
     details,
     next: 'If only one of them should answer, narrow spec.selector.',
   });
-}
-
-function workloadOf(pod: Pod): string {
-  const [owner] = pod.metadata.ownerReferences ?? [];
-  const hash = pod.metadata.labels?.['pod-template-hash'];
-  if (owner?.kind === 'ReplicaSet' && hash) return `deployment/${owner.name.slice(0, -hash.length - 1)}`;
-  return titleOf(owner ?? pod);
 }

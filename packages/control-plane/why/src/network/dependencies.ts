@@ -1,11 +1,14 @@
-import { getOwn } from '@trireme/base';
-import { configmaps, networkpolicies } from '@trireme/schema/resources';
+import { networkpolicies, services } from '@trireme/schema/resources';
 import type { Container, Pod } from '@trireme/schema/types/core/v1';
 import { isolationOf } from '@trireme/service-proxy';
-import { distinct, type Finding } from '../finding.ts';
+import type { Lookup } from '@trireme/telemetry';
+import { isCurrent } from '../evidence/pod-limits.ts';
+import { asGuess, distinct, type Finding, failing, withDetails } from '../finding.ts';
 import type { Inquiry } from '../inquiry.ts';
 import { isErrorLine } from '../pod/log-lines.ts';
-import { collect, get, list, type Reading } from '../reads.ts';
+import { variablesOf } from '../pod/settings.ts';
+import { collect, hintedNames, list, podEvidence, type Reading } from '../reads.ts';
+import { listed, present } from '../wording.ts';
 import {
   type Address,
   addressesIn,
@@ -16,13 +19,14 @@ import {
 } from './addresses-in.ts';
 import { deniedBy } from './policies.ts';
 import { reach } from './reach.ts';
-import { dnsObstacles } from './resolve-name.ts';
+import { dnsObstacles, resolveName } from './resolve-name.ts';
 
 const maxAddresses = 5;
 
 /**
  * Finds the reasons why a container cannot reach its dependencies. The function checks the addresses in the network errors of the
- * log. If these errors name no address, or if the log has no error, it checks the addresses in the command and the variables.
+ * log. If these errors name no address, or if the log has no error, it checks the names that the node's DNS could not
+ * answer, and then the addresses in the command and the variables.
  */
 export function* unreachableDependencies(
   pod: Pod,
@@ -31,13 +35,24 @@ export function* unreachableDependencies(
   inquiry: Inquiry,
 ): Reading<readonly Finding[]> {
   const errors = log.filter(isNetworkError);
-  if (errors.length === 0 && log.some(isErrorLine)) return [];
   const logged = distinctAddresses(withoutSearchPath(errors.toReversed().flatMap(addressesIn), pod));
   const check = (addresses: readonly Address[]) =>
     collect(addresses.slice(0, maxAddresses), function* (address) {
       return (yield* reach(pod, address, inquiry)).causes;
     });
-  const causes = yield* check(logged.length > 0 ? logged : yield* configuredAddresses(pod, container));
+  const ofLog = yield* check(logged);
+  if (ofLog.length > 0) return distinct(ofLog);
+  const lookups = yield* failingLookups(
+    pod,
+    log,
+    inquiry,
+    logged.length > 0 || (errors.length === 0 && log.some(isErrorLine)),
+  );
+  if (lookups.length > 0 || (errors.length === 0 && log.some(isErrorLine))) return lookups;
+  const configured = logged.length > 0 ? [] : yield* check(yield* configuredAddresses(pod, container));
+  // Nothing shows that the program has tried these addresses.
+  const causes =
+    errors.length > 0 ? configured : configured.filter(({ reason }) => reason !== 'WaitsForItself').map(asGuess);
   if (causes.length > 0 || errors.length === 0) return distinct(causes);
   const dns = errors.some(isLookupError) ? yield* dnsObstacles(pod, inquiry) : [];
   if (dns.length > 0 || logged.length > 0) return dns;
@@ -48,6 +63,45 @@ export function* unreachableDependencies(
   );
   const isClosed = egress.policies.length > 0 && egress.rules.length === 0;
   return isClosed ? [deniedBy({ ...egress, direction: 'egress', isByPort: false }, pod, 'anything')] : [];
+}
+
+/**
+ * The causes of the lookups that the node has seen fail. Many programs try names that they do not need, so a name that the log
+ * does not have is only a guess, and is left out with `onlyLogged`.
+ */
+export function* failingLookups(
+  pod: Pod,
+  log: readonly string[],
+  inquiry: Inquiry,
+  onlyLogged: boolean,
+): Reading<readonly Finding[]> {
+  const failed = ((yield* podEvidence(pod))?.failedLookups ?? []).filter((each) => isCurrent(each, inquiry));
+  const words = new Set(log.flatMap((line) => line.toLowerCase().split(/[^\w.-]+|\.+(?!\w)/)));
+  const logged = failed.filter(({ name }) => words.has(name));
+  const chosen = logged.length > 0 || onlyLogged ? logged : failed;
+  const causes = yield* collect(chosen.slice(0, 2), (lookup) => explainLookup(pod, lookup, inquiry));
+  return distinct(logged.length > 0 ? causes : causes.map(asGuess));
+}
+
+function* explainLookup(pod: Pod, { name, code }: Lookup, inquiry: Inquiry): Reading<readonly Finding[]> {
+  const seen = `the DNS of ${pod.spec.nodeName} answers ${code} for ${name}`;
+  const resolved = yield* resolveName(pod, name);
+  if (resolved.type === 'failure') return resolved.causes.map((cause) => withDetails(cause, [seen]));
+  // The name exists by now, unless its Service is headless and has no ready pod.
+  if (resolved.type === 'service' && !/\.svc\.(?!cluster\.local$)/.test(name))
+    return (yield* reach(pod, { host: name }, inquiry)).causes;
+  const [first] = name.split('.');
+  const meant = (yield* hintedNames(services, {})).filter(({ metadata }) => metadata.name === first);
+  const names = meant.map(({ metadata }) => `${first}.${metadata.namespace}.svc`);
+  return [
+    failing(pod, 'NameNotResolved', `looks up ${name}, and gets no address`, {
+      details: present(seen, names.length > 0 && `similar names of Services: ${listed(names)}`),
+      next:
+        code === 'NXDOMAIN' || names.length > 0
+          ? 'Correct the name, with its namespace and its domain.'
+          : 'Correct the name. If it is one outside the cluster, check the DNS servers of the node, and that egress is on.',
+    }),
+  ];
 }
 
 /** A resolver can log one name for each search domain. This function replaces these names with the name that the program requested. */
@@ -67,7 +121,7 @@ function withoutSearchPath(addresses: readonly Address[], { metadata }: Pod): re
 }
 
 function* configuredAddresses(pod: Pod, container: Container): Reading<readonly Address[]> {
-  const variables = yield* variablesOf(pod, container);
+  const variables = new Map((yield* variablesOf(pod, container)).map(({ name, value }) => [name, value]));
   const known = new Map([
     ['KUBERNETES_SERVICE_HOST', 'kubernetes.default.svc'],
     ['KUBERNETES_SERVICE_PORT', '443'],
@@ -87,20 +141,4 @@ function* configuredAddresses(pod: Pod, container: Container): Reading<readonly 
   return distinctAddresses([...addressesIn(command), ...fromVariables]).filter(
     ({ host }) => !isLoopback(host) && host !== '0.0.0.0',
   );
-}
-
-/** The variables whose values are in the pod or in ConfigMaps. */
-function* variablesOf({ metadata }: Pod, { env = [], envFrom = [] }: Container): Reading<ReadonlyMap<string, string>> {
-  function* dataOf(name: string | undefined): Reading<Readonly<Record<string, string>>> {
-    const map = name ? yield* get(configmaps, name, metadata.namespace) : undefined;
-    return (typeof map === 'object' && map.data) || {};
-  }
-  const variables = new Map<string, string>();
-  for (const { configMapRef, prefix = '' } of envFrom)
-    for (const [key, value] of Object.entries(yield* dataOf(configMapRef?.name))) variables.set(prefix + key, value);
-  for (const { name, value, valueFrom: { configMapKeyRef: from } = {} } of env) {
-    const text = value ?? (from && getOwn(yield* dataOf(from.name), from.key));
-    if (typeof text === 'string') variables.set(name, text);
-  }
-  return variables;
 }

@@ -1,5 +1,5 @@
 import { parseIp } from '@trireme/base';
-import { isPodTerminal } from '@trireme/rules/pods';
+import { isPodReady, isPodTerminal } from '@trireme/rules/pods';
 import { pods, services } from '@trireme/schema/resources';
 import type { Pod, Service, ServicePort } from '@trireme/schema/types/core/v1';
 import { distinct, type Finding, failing } from '../finding.ts';
@@ -8,7 +8,7 @@ import type { Inquiry } from '../inquiry.ts';
 import { collect, list, listenersOf, type Reading } from '../reads.ts';
 import { listed, present, titleOf } from '../wording.ts';
 import { type Address, isLoopback } from './addresses-in.ts';
-import { type Backend, backendsOf, samplesOf } from './endpoints.ts';
+import { type Backend, backendsOf, podsOf, samplesOf } from './endpoints.ts';
 import { closedPort } from './listening.ts';
 import { deniedConnection } from './policies.ts';
 import { dnsObstacles, resolveName } from './resolve-name.ts';
@@ -82,6 +82,8 @@ function* reachService(from: Pod, service: Service, port: number | undefined, in
   const isHeadless = clusterIP === 'None';
   const wrongPort = port === undefined || isHeadless ? [] : missingPort(service, port, 'the client');
   if (wrongPort.length > 0) return { causes: wrongPort, steps: [] };
+  const circle = yield* waitsForItself(from, service);
+  if (circle) return { causes: [circle], steps: [] };
   // What listens is checked below, for the port of this connection alone.
   const troubles = (yield* inquiry.follow(service)).filter(
     ({ reason }) => !['PortNotServed', 'SelectorTooWide'].includes(reason),
@@ -130,6 +132,19 @@ function* reachService(from: Pod, service: Service, port: number | undefined, in
     causes: distinct([...troubles, ...verdicts.flatMap(({ causes }) => causes)]),
     steps: [...new Set(verdicts.flatMap(({ steps }) => steps))],
   };
+}
+
+function* waitsForItself(from: Pod, service: Service): Reading<Finding | undefined> {
+  const members = isPodReady(from) || service.spec?.publishNotReadyAddresses ? [] : ((yield* podsOf(service)) ?? []);
+  if (members.some(isPodReady) || !members.some(({ metadata }) => metadata.uid === from.metadata.uid)) return undefined;
+  return failing(
+    service,
+    'WaitsForItself',
+    'leads only to ready pods, but its own pods need it before they are ready',
+    {
+      next: 'If the pods must find each other first, set publishNotReadyAddresses in the Service. Otherwise correct its selector.',
+    },
+  );
 }
 
 /** Without a port: the ports that the pod declares. */

@@ -1,6 +1,8 @@
+import { parseTime } from '@trireme/api-machinery';
 import { containerStatusesOf, containersOf, isSidecar } from '@trireme/rules/pods';
 import type { Pod } from '@trireme/schema/types/core/v1';
-import { type Finding, failing, waiting } from '../finding.ts';
+import { changesAtOnset, isUnexplained } from '../evidence/changes.ts';
+import { type Finding, failing, waiting, withDetails } from '../finding.ts';
 import type { Inquiry } from '../inquiry.ts';
 import { volumesWithoutData } from '../kinds/volume.ts';
 import { logTail, type Reading } from '../reads.ts';
@@ -18,7 +20,9 @@ import { awaitedProbe } from './probes.ts';
 export function* containerProblem(pod: Pod, inquiry: Inquiry): Reading<Finding | undefined> {
   let awaited: Finding | undefined;
   for (const container of suspectsOf(pod)) {
-    const finding = yield* problemOf(container, inquiry);
+    const found = yield* problemOf(container, inquiry);
+    const finding =
+      found && isUnexplained(found) ? withDetails(found, yield* changesAtOnset(container, inquiry)) : found;
     if (finding?.state === 'failing') return finding;
     awaited ??= finding;
   }
@@ -26,7 +30,7 @@ export function* containerProblem(pod: Pod, inquiry: Inquiry): Reading<Finding |
 }
 
 /** In the order of their start, but ready containers last. */
-function suspectsOf(pod: Pod): readonly PodContainer[] {
+export function suspectsOf(pod: Pod): readonly PodContainer[] {
   const statuses = new Map(containerStatusesOf(pod).map((status) => [status.name, status]));
   const containers = containersOf(pod.spec).flatMap((spec, at) => {
     const status = statuses.get(spec.name);
@@ -48,7 +52,13 @@ function* problemOf(container: PodContainer, inquiry: Inquiry): Reading<Finding 
   }
   if (!running) return yield* notStarted(container, inquiry);
   const before = status.lastState?.terminated;
-  if (before && restartedLately(status, inquiry.nowMs)) return yield* explainExit(container, before, inquiry);
+  if (before && restartedLately(status, inquiry.nowMs)) {
+    // A run that has long outlived the one before has another trouble than that one had.
+    const ranMs = (parseTime(before.finishedAt) ?? 0) - (parseTime(before.startedAt) ?? 0);
+    const hasOutlived = inquiry.nowMs - (parseTime(running.startedAt) ?? 0) > 2 * ranMs + 30_000;
+    const newer = hasOutlived && !status.ready ? yield* awaitedProbe(container, inquiry) : undefined;
+    return newer?.state === 'failing' ? newer : yield* explainExit(container, before, inquiry);
+  }
   if (!isInit) return status.ready ? undefined : yield* awaitedProbe(container, inquiry);
   const log = yield* logTail(pod, spec.name, false);
   return waiting(pod, 'Initializing', `waits for its ${title} to end`, {

@@ -1,20 +1,26 @@
 import { containersOf } from '@trireme/rules/pods';
 import { nodes } from '@trireme/schema/resources';
 import type { VolumeMount } from '@trireme/schema/types/core/v1';
-import { type Finding, failing } from '../finding.ts';
+import { heldVolume, isLockError } from '../evidence/held-volume.ts';
+import { exhaustedLimits, mountWithoutSpace } from '../evidence/pod-limits.ts';
+import { asGuess, type Finding, failing } from '../finding.ts';
 import type { Inquiry } from '../inquiry.ts';
+import { isNetworkError } from '../network/addresses-in.ts';
 import { unreachableDependencies } from '../network/dependencies.ts';
 import { get, listenersOf, type Reading } from '../reads.ts';
 import { kubectl, listed, present } from '../wording.ts';
 import { deniedAccess } from './denied-access.ts';
+import { isErrorLine, isMildLine } from './log-lines.ts';
 import { missingFile } from './missing-file.ts';
 import type { PodContainer } from './pod-container.ts';
 import { mountOf, pathsIn } from './pod-container.ts';
 import { missingSubPaths } from './pod-needs.ts';
+import { refusedSetting } from './refused-setting.ts';
 
 /**
  * The causes behind the trouble of a container. `lines`: the errors of its runtime, and its log. The operating system words its
  * errors alike for all programs, so a line tells the kind of fault, and the pod's specification tells the setting behind it.
+ * The node's measurements come first, then the newest line that has an explanation, then guesses.
  */
 export function* diagnose(
   container: PodContainer,
@@ -24,17 +30,46 @@ export function* diagnose(
   const { pod, spec } = container;
   const subPaths = yield* missingSubPaths(pod.spec, spec, pod.metadata.namespace);
   if (subPaths.length > 0) return subPaths;
-  const denied = yield* deniedAccess(lines, inquiry);
-  if (denied.length > 0) return denied;
-  for (const line of lines.toReversed()) {
-    const cause =
-      (yield* wrongPlatform(container, line)) ??
-      (yield* portInUse(container, line)) ??
-      (yield* missingFile(container, line)) ??
-      bySettings(container, line);
-    if (cause) return [cause];
+  const measured = yield* exhaustedLimits(container, inquiry);
+  if (measured.length > 0) return measured;
+  const lastError = lines.findLastIndex((line) => isErrorLine(line) && !isMildLine(line));
+  const lastNetworkError = lines.findLastIndex(isNetworkError);
+  let older: readonly Finding[] = [];
+  for (const [at, line] of [...lines.entries()].reverse()) {
+    const own = yield* causesOfLine(container, line, inquiry);
+    const causes =
+      own.length === 0 && at === lastNetworkError ? yield* unreachableDependencies(pod, spec, lines, inquiry) : own;
+    // The program has outlived a warning. Only warnings of retries lead to the error that follows.
+    const isWarning = isMildLine(line) && own.length > 0;
+    if (causes.length === 0 || (isWarning && at < lastError)) continue;
+    if (!isWarning && lastError - at <= linesOfOneError) return causes;
+    older = causes.map(asGuess);
+    break;
   }
-  return yield* unreachableDependencies(pod, spec, lines, inquiry);
+  const refused = yield* refusedSetting(
+    container,
+    lines.filter((line) => !isMildLine(line) && !isNetworkError(line)),
+  );
+  if (refused || older.length > 0) return [...(refused ? [refused] : []), ...older];
+  const held = yield* heldVolume(container, false);
+  if (held) return [held];
+  return lastNetworkError < 0 ? yield* unreachableDependencies(pod, spec, lines, inquiry) : [];
+}
+
+/** A program reports one failure in several lines. An error further down is likely to be another one. */
+const linesOfOneError = 3;
+
+function* causesOfLine(container: PodContainer, line: string, inquiry: Inquiry): Reading<readonly Finding[]> {
+  const denied = yield* deniedAccess([line], inquiry);
+  if (denied.length > 0) return denied;
+  const cause =
+    (yield* wrongPlatform(container, line)) ??
+    (yield* portInUse(container, line)) ??
+    (yield* mountWithoutSpace(container, line)) ??
+    (yield* missingFile(container, line)) ??
+    bySettings(container, line) ??
+    (isLockError(line) ? yield* heldVolume(container, true) : undefined);
+  return cause ? [cause] : [];
 }
 
 type Rule = (container: PodContainer, line: string) => Finding | undefined;
@@ -189,6 +224,9 @@ const foreignFiles: Rule = (container, line) => {
   const path = isDenial(line) ? pathsIn(line).at(-1) : undefined;
   if (path === undefined) return undefined;
   const { pod, spec } = container;
+  const isRoot = !(spec.securityContext?.runAsUser ?? pod.spec.securityContext?.runAsUser);
+  // Root changes owners and modes by its capabilities.
+  if (isRoot && spec.securityContext?.capabilities?.drop && /not permitted|EPERM/i.test(line)) return undefined;
   const mount = mountOf(container, path);
   if (mount) {
     const volume = pod.spec.volumes?.find(({ name }) => name === mount.name);
@@ -204,7 +242,7 @@ const foreignFiles: Rule = (container, line) => {
       },
     );
   }
-  if (!(spec.securityContext?.runAsUser ?? pod.spec.securityContext?.runAsUser)) return undefined;
+  if (isRoot) return undefined;
   return failing(
     pod,
     'ImageNotPermitted',

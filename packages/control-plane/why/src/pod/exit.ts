@@ -1,12 +1,13 @@
 import { counted } from '@trireme/base';
 import type { Container, ContainerStateTerminated } from '@trireme/schema/types/core/v1';
 import { occurredSince } from '../events.ts';
-import { type Finding, failing } from '../finding.ts';
+import { isSpaceError, memoryFacts } from '../evidence/pod-limits.ts';
+import { asGuess, type Finding, failing } from '../finding.ts';
 import type { Inquiry } from '../inquiry.ts';
 import { logTail, type Reading } from '../reads.ts';
 import { kubectlOn, present } from '../wording.ts';
 import { diagnose } from './diagnose.ts';
-import { shownLog } from './log-lines.ts';
+import { isErrorLine, shownLog } from './log-lines.ts';
 import { containerEvent, type PodContainer } from './pod-container.ts';
 import { probeEvidence } from './probes.ts';
 import { settingNotes } from './setting-notes.ts';
@@ -21,7 +22,7 @@ export function* explainExit(
     return yield* startFailure(container, exit.message ?? '', inquiry);
   const finding =
     exit.reason === 'OOMKilled'
-      ? outOfMemory(container)
+      ? yield* outOfMemory(container)
       : ((yield* killedByKubelet(container, exit, inquiry)) ?? (yield* ownExit(container, exit, inquiry)));
   const { restartCount } = container.status;
   return restartCount === 0
@@ -57,17 +58,13 @@ export function* startFailure(container: PodContainer, message: string, inquiry:
   );
 }
 
-function outOfMemory({ pod, spec, title }: PodContainer): Finding {
-  const limit = spec.resources?.limits?.memory ?? pod.spec.resources?.limits?.memory;
+function* outOfMemory(container: PodContainer): Reading<Finding> {
+  const { limitText, ...extras } = yield* memoryFacts(container);
   return failing(
-    pod,
+    container.pod,
     'OOMKilled',
-    `ran out of memory in its ${title}, which has ${limit ? `a limit of ${limit}` : 'no limit'}`,
-    {
-      next: limit
-        ? 'Raise resources.limits.memory, or make the program use less.'
-        : `Set resources.requests.memory to what the program needs: ${pod.spec.nodeName} had too little left.`,
-    },
+    `ran out of memory in its ${container.title}, which has ${limitText}`,
+    extras,
   );
 }
 
@@ -85,7 +82,7 @@ function* killedByKubelet(
   if (kill.reason === 'FailedPostStartHook') return yield* startFailure(container, kill.message, inquiry);
   const kind = kill.message.includes('liveness probe') ? 'Liveness' : 'Startup';
   const message = `fails the ${kind.toLowerCase()} probe of its ${container.title}, so the kubelet stops the container`;
-  const { details, causes } = yield* probeEvidence(container, kind, inquiry);
+  const { details, causes } = yield* probeEvidence(container, kind, inquiry, !container.status.state?.terminated);
   return failing(container.pod, `${kind}ProbeFailed`, message, {
     details,
     causes,
@@ -114,19 +111,23 @@ function* ownExit(
   if (exitCode === 0) {
     return failing(pod, 'ExitsWithoutError', `restarts its ${title}, which exits with code 0`, {
       details,
+      // A script can end well although its program has failed.
+      causes: log.slice(-3).some(isErrorLine) ? (yield* diagnose(container, log, inquiry)).map(asGuess) : [],
       next: shellAdvice(spec) ?? 'Keep the program in the foreground. For work that ends, use a Job.',
     });
   }
   const exited = `exited with ${present(`code ${exitCode}`, codeMeanings[exitCode]).join(', ')}`;
-  if (details.some((line) => /no space left on device/i.test(line))) {
+  const causes = yield* diagnose(container, [...present(message), ...log], inquiry);
+  if (details.some(isSpaceError)) {
     return failing(pod, 'NoSpaceLeft', `has no space left to write: its ${title} ${exited}`, {
       details,
+      causes,
       next: `Enlarge the volume that the program writes to, or free space in it or on ${pod.spec.nodeName}.`,
     });
   }
   return failing(pod, 'Crashed', `crashed: its ${title} ${exited}`, {
     details,
-    causes: yield* diagnose(container, [...present(message), ...log], inquiry),
+    causes,
     next: shellAdvice(spec) ?? 'Find the error in the log of that run.',
     command: kubectlOn(pod, 'logs', '-c', spec.name, ...present(previous && '--previous')),
   });

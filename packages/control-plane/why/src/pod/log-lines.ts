@@ -1,8 +1,14 @@
 const errorLike =
-  /\b(error|exception|fatal|panic|fail(ed|ure)?|denied|refused|forbidden|cannot|can't|unable)\b|Error\b|Exception\b/i;
+  /\b(error|exception|fatal|panic|fail(ed|ure)?|denied|refused|forbidden|cannot|can't|could not|unable|emerg|invalid|not permitted|no space left|no such file|read-only file system)\b|Error\b|Exception\b/i;
 const shownLines = 5;
 
 export const isErrorLine = (line: string): boolean => errorLike.test(line);
+
+/** True for a line whose level says that the program goes on. */
+export const isMildLine = (line: string): boolean =>
+  /^(warn(ing)?|info|notice|debug)$/i.test(
+    /\b(warn(ing)?|info|notice|debug|error|fatal|emerg|panic)(?![\w./-])/i.exec(line.slice(0, 80))?.[0] ?? '',
+  );
 
 /** The end of a log, for the details of a finding. A stack trace can push the error itself out of the end, so that is added. */
 export function shownLog(log: readonly string[]): readonly string[] {

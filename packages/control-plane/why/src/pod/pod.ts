@@ -9,12 +9,13 @@ import { counted } from '@trireme/base';
 import { containerStatusesOf, containersOf, isPodReady } from '@trireme/rules/pods';
 import type { Pod } from '@trireme/schema/types/core/v1';
 import { eventsOf } from '../events.ts';
+import { claimSharers } from '../evidence/held-volume.ts';
 import { type Finding, failing, ok, waiting } from '../finding.ts';
 import type { Inquiry } from '../inquiry.ts';
 import { lostNodeOf } from '../kinds/node.ts';
 import { volumesWithoutData } from '../kinds/volume.ts';
 import type { Reading } from '../reads.ts';
-import { listed, present } from '../wording.ts';
+import { listed, present, titleOf } from '../wording.ts';
 import { containerProblem } from './container.ts';
 import { missingReference } from './missing-reference.ts';
 import { simulationNote } from './pod-container.ts';
@@ -118,8 +119,11 @@ function* starting(pod: Pod): Reading<Finding> {
   if (volumeEvents.includes(reason)) {
     const causes = yield* volumesWithoutData(pod);
     if (causes.length > 0) return failing(pod, 'MountFailed', 'cannot mount a volume', { details, causes });
+    const holders = (yield* claimSharers(pod)).map(
+      ({ other, claim }) => `${titleOf(other)} on ${other.spec.nodeName} has the claim ${claim}`,
+    );
     return failing(pod, 'MountFailed', 'cannot mount a volume', {
-      details,
+      details: [...details, ...holders],
       causes: yield* missingReference(pod, message),
       next: message.includes('Multi-Attach')
         ? 'The volume can be on one node at a time. Stop the pod that has it, and give a Deployment the strategy Recreate.'

@@ -1,11 +1,12 @@
 import type { Event, Probe } from '@trireme/schema/types/core/v1';
-import { type Finding, failing, waiting } from '../finding.ts';
+import { throttling } from '../evidence/pod-limits.ts';
+import { asGuess, type Finding, failing, waiting } from '../finding.ts';
 import type { Inquiry } from '../inquiry.ts';
 import { closedPort } from '../network/listening.ts';
 import { logTail, type Reading } from '../reads.ts';
 import { kubectlOn, listed, present, titleOf } from '../wording.ts';
 import { diagnose } from './diagnose.ts';
-import { isErrorLine } from './log-lines.ts';
+import { shownLog } from './log-lines.ts';
 import { containerEvent, type PodContainer } from './pod-container.ts';
 
 const fields = { Startup: 'startupProbe', Liveness: 'livenessProbe', Readiness: 'readinessProbe' } as const;
@@ -38,21 +39,78 @@ interface ProbeEvidence {
   readonly causes: readonly Finding[];
 }
 
-/** What the probe does, its latest failure, and the cause of that. */
-export function* probeEvidence(container: PodContainer, kind: ProbeKind, inquiry: Inquiry): Reading<ProbeEvidence> {
-  const { pod, spec, status } = container;
+/** What the probe does, its latest failure, and the cause of that. `previous`: the run before the present one failed it. */
+export function* probeEvidence(
+  container: PodContainer,
+  kind: ProbeKind,
+  inquiry: Inquiry,
+  previous = false,
+): Reading<ProbeEvidence> {
+  const { pod, spec } = container;
   const probe = spec[fields[kind]];
   const failure = yield* containerEvent(container, new RegExp(`^${kind} probe `));
   const details = present(probe && `probe: ${actionOf(probe)}`, failure?.message);
   if (!probe) return { failure, details, causes: [] };
   const message = failure?.message ?? '';
-  const mistake = (yield* wrongPort(container, kind, probe)) ?? wrongRequest(container, kind, message);
-  if (mistake) return { failure, details, causes: [mistake] };
-  const log = yield* logTail(pod, spec.name, status.state?.waiting !== undefined);
-  const error = log.slice(-10).findLast(isErrorLine);
+  const log = yield* logTail(pod, spec.name, previous);
+  const because = (...causes: readonly Finding[]): ProbeEvidence => ({
+    failure,
+    details: [...details, ...shownLog(log)],
+    causes,
+  });
+  const mistake =
+    (yield* wrongPort(container, kind, probe)) ??
+    refusedRequest(container, kind, probe, [message, ...log.slice(-10)]) ??
+    wrongRequest(container, kind, message);
+  // A closed port and a refused page can also mean that the program still waits for something.
+  if (
+    mistake &&
+    !['NotListening', 'ProbePortUndeclared', 'ProbePathNotFound', 'ProbeNotAuthorized'].includes(mistake.reason)
+  )
+    return because(mistake);
   const found = failure ? yield* diagnose(container, log, inquiry) : [];
-  const causes = found.length > 0 ? found : tooLittleTime(container, kind, probe, message);
-  return { failure, details: [...details, ...present(error && `log: ${error}`)], causes };
+  const isCertain = found.some(({ isGuess }) => !isGuess);
+  if (mistake?.reason === 'ProbePathNotFound' && found[0]?.reason === 'HiddenByMount')
+    return because(mistake, ...found.map(asGuess));
+  if (isCertain) return because(...found, ...(mistake && !mistake.isGuess ? [asGuess(mistake)] : []));
+  if (mistake && !mistake.isGuess)
+    return because(mistake, ...found.filter(({ reason }) => reason === 'HostnameNotReady'));
+  const slowed = failure && !/statuscode: 4/.test(message) ? yield* throttling(container, inquiry) : [];
+  return because(...slowed, ...found, ...(mistake ? [mistake] : tooLittleTime(container, kind, probe, message)));
+}
+
+/** For an answer that refuses the form of the request. `lines`: the failure of the probe, then the end of the log. */
+function refusedRequest(
+  { pod }: PodContainer,
+  kind: ProbeKind,
+  { httpGet }: Probe,
+  lines: readonly string[],
+): Finding | undefined {
+  const [, status] = /statuscode: (\d+)/.exec(lines[0] ?? '') ?? [];
+  if (!httpGet) return undefined;
+  const says = (pattern: RegExp): boolean => lines.some((line) => pattern.test(line));
+  const isTlsLogged = says(/plain HTTP|HTTP request to an HTTPS/);
+  const isCutOff = status === '400' || /EOF|reset|hang up/.test(lines[0] ?? '');
+  if (httpGet.scheme !== 'HTTPS' && isCutOff && (isTlsLogged || /443$|https/.test(String(httpGet.port)))) {
+    return failing(pod, 'ProbeSchemeWrong', 'probes with HTTP, but its program speaks HTTPS', {
+      isGuess: !isTlsLogged,
+      next: `Set scheme: HTTPS in the ${fields[kind]}.`,
+    });
+  }
+  const isHostLogged = says(
+    /(allowed|invalid|trusted|blocked|unknown|bad)[ _]?(http_)?(host|domain)|host header|host\b.{0,40}not allowed/i,
+  );
+  const hasHost = httpGet.httpHeaders?.some(({ name }) => name.toLowerCase() === 'host');
+  if (hasHost || !status || !(isHostLogged || status === '400' || status === '421')) return undefined;
+  return failing(
+    pod,
+    'ProbeHostRefused',
+    "probes with the pod's address as the Host header, which its program refuses",
+    {
+      isGuess: !isHostLogged,
+      next: `Set a Host that the program accepts in httpHeaders of the ${fields[kind]}, or let the program accept the pod's address.`,
+    },
+  );
 }
 
 function actionOf({ httpGet, tcpSocket, grpc, exec }: Probe): string {
@@ -82,10 +140,12 @@ function* wrongPort(
   if (closed?.length === 0) return undefined;
   // A program that listens on no port has not started yet.
   const measured = closed?.find(({ details = [] }) => !details.includes('it listens on no port'));
-  if (measured) return measured;
+  // With the declared port, the probe is likely to be right, and the program late.
+  if (measured) return declared && measured.reason === 'NotListening' ? asGuess(measured) : measured;
   const refused = yield* containerEvent({ pod, spec }, new RegExp(`^${kind} probe .*refused`));
   if (declared || (number !== undefined && (ports.length === 0 || !refused))) return undefined;
   return failing(pod, 'ProbePortUndeclared', `probes port ${port}, which its ${title} does not declare`, {
+    isGuess: number !== undefined,
     details: [`its ports: ${listed(ports.flatMap(({ name, containerPort }) => present(String(containerPort), name)))}`],
     next: `Correct ${setting}.`,
   });
@@ -99,10 +159,16 @@ const requestErrors: readonly (readonly [pattern: RegExp, reason: string, messag
     'Correct the path of the PROBE.',
   ],
   [
-    /statuscode: 40[13]/,
+    /statuscode: 401/,
     'ProbeNotAuthorized',
     'probes a path that needs a login',
     'Give the PROBE a path without a login, or httpHeaders.',
+  ],
+  [
+    /statuscode: 403/,
+    'ProbeNotAuthorized',
+    'probes a path that its program forbids',
+    'The program may want a login, another Host header or client address, or an index file. Give the PROBE another path, or httpHeaders.',
   ],
   [
     /HTTP response to HTTPS|wrong version number/,
@@ -136,8 +202,8 @@ function tooLittleTime(
   failure: string,
 ): readonly Finding[] {
   const { initialDelaySeconds = 0, periodSeconds = 10, failureThreshold = 3, timeoutSeconds = 1 } = probe;
+  const limit = spec.resources?.limits?.cpu;
   if (/timed? ?out|deadline exceeded/i.test(failure)) {
-    const limit = spec.resources?.limits?.cpu;
     return [
       failing(pod, 'ProbeTimeout', `does not answer its probe within ${timeoutSeconds} s`, {
         details: present(limit && `its limit of CPU: ${limit}`),
@@ -153,6 +219,7 @@ function tooLittleTime(
       'NotListeningInTime',
       `does not listen on the port of its probe within the ${seconds} s that the probe allows`,
       {
+        details: present(limit && `its limit of CPU: ${limit}`),
         next: `If the program starts slowly, allow it more time in a startupProbe. Otherwise correct the port of the ${fields[kind]}.`,
       },
     ),

@@ -8,25 +8,11 @@ import { collect, get, type Reading } from '../reads.ts';
 import { present, titleOf } from '../wording.ts';
 
 /** The settings that a container does not have, although nothing reports an error: optional ones that are missing, and outdated ones. */
-export function* settingNotes(
-  pod: Pod,
-  { name, env = [], envFrom = [], volumeMounts = [] }: Container,
-): Reading<readonly string[]> {
+export function* settingNotes(pod: Pod, container: Container): Reading<readonly string[]> {
+  const { name } = container;
   const status = pod.status?.containerStatuses?.find((each) => each.name === name);
   const startedMs = parseTime(status?.state?.running?.startedAt) ?? Number.POSITIVE_INFINITY;
-  const sources = [
-    ...envFrom.map(({ configMapRef: map, secretRef: secret }) => ({ map, secret, isFixed: true })),
-    ...env.map(({ valueFrom }) => ({
-      map: valueFrom?.configMapKeyRef,
-      secret: valueFrom?.secretKeyRef,
-      isFixed: true,
-    })),
-    ...volumeMounts.map((mount) => {
-      const { configMap: map, secret } = pod.spec.volumes?.find((volume) => volume.name === mount.name) ?? {};
-      return { map, secret: secret && { ...secret, name: secret.secretName }, isFixed: mount.subPath !== undefined };
-    }),
-  ];
-  const notes = yield* collect(sources, function* ({ map, secret, isFixed }) {
+  const notes = yield* collect(sourcesOf(pod, container), function* ({ map, secret, isFixed }) {
     const [source, ref] = [map ?? secret, map ? configmaps : secrets];
     if (!source?.name || !(isFixed || source.optional)) return [];
     const title = titleOf({ kind: ref.kind, name: source.name });
@@ -41,4 +27,20 @@ export function* settingNotes(
     );
   });
   return [...new Set(notes)];
+}
+
+/** The ConfigMaps and Secrets that a container reads. `isFixed`: only at its start. */
+export function sourcesOf(pod: Pod, { env = [], envFrom = [], volumeMounts = [] }: Container) {
+  return [
+    ...envFrom.map(({ configMapRef: map, secretRef: secret }) => ({ map, secret, isFixed: true })),
+    ...env.map(({ valueFrom }) => ({
+      map: valueFrom?.configMapKeyRef,
+      secret: valueFrom?.secretKeyRef,
+      isFixed: true,
+    })),
+    ...volumeMounts.map((mount) => {
+      const { configMap: map, secret } = pod.spec.volumes?.find((volume) => volume.name === mount.name) ?? {};
+      return { map, secret: secret && { ...secret, name: secret.secretName }, isFixed: mount.subPath !== undefined };
+    }),
+  ];
 }

@@ -3,7 +3,8 @@ import { counted } from '@trireme/base';
 import { isPodTerminal } from '@trireme/rules/pods';
 import { replicasets } from '@trireme/schema/resources';
 import type { Deployment, ReplicaSet } from '@trireme/schema/types/apps/v1';
-import { type Finding, failing, firstCauses, waiting } from '../finding.ts';
+import { isUnexplained, templateChanges } from '../evidence/changes.ts';
+import { type Finding, failing, firstCauses, waiting, withDetails } from '../finding.ts';
 import type { Inquiry } from '../inquiry.ts';
 import { tryNodes } from '../pod/try-nodes.ts';
 import { collect, type Reading } from '../reads.ts';
@@ -35,7 +36,9 @@ export function* explainDeployment(deployment: Deployment, inquiry: Inquiry): Re
   }
   const sets = (yield* ownedBy(deployment, replicasets, selector)).toSorted((a, b) => revisionOf(b) - revisionOf(a));
   // Earlier revisions are on their way out, so they matter only if the latest one has no problem.
-  const latest = yield* collect(sets.slice(0, 1), inquiry.follow);
+  const latest = (yield* collect(sets.slice(0, 1), inquiry.follow)).map((finding) =>
+    withDetails(finding, isUnexplained(finding) ? templateChanges(sets, inquiry) : []),
+  );
   const causes = latest.length > 0 ? latest : yield* collect(sets.slice(1), inquiry.follow);
   if (replicas <= updatedReplicas) return availability(deployment, wanted, availableReplicas, causes);
   const deadlock = yield* blockedByOldPods(deployment, sets, latest, inquiry);

@@ -1,13 +1,14 @@
-import { isConditionTrue } from '@trireme/api-machinery';
+import { isConditionTrue, selectorOf } from '@trireme/api-machinery';
 import { counted } from '@trireme/base';
 import { pods } from '@trireme/schema/resources';
 import type { CronJob, Job } from '@trireme/schema/types/batch/v1';
 import { type Finding, failing, ok, waiting } from '../finding.ts';
 import type { Inquiry } from '../inquiry.ts';
 import { lostNodeOf } from '../kinds/node.ts';
+import { shownLog } from '../pod/log-lines.ts';
 import { simulationNote } from '../pod/pod-container.ts';
 import { followPods } from '../pod/pod-status.ts';
-import type { Reading } from '../reads.ts';
+import { keptLog, type Reading } from '../reads.ts';
 import { kubectlOn, present } from '../wording.ts';
 import { ownedBy } from './owned.ts';
 import { lastRefusal } from './refused-creation.ts';
@@ -23,6 +24,7 @@ export function* explainJob(job: Job, inquiry: Inquiry): Reading<Finding> {
   );
   if (failure?.reason === 'DeadlineExceeded') {
     return failing(job, failure.reason, `ran longer than its deadline of ${activeDeadlineSeconds} s`, {
+      details: yield* lastWords(job),
       next: 'Create the Job again with a higher activeDeadlineSeconds.',
     });
   }
@@ -31,7 +33,7 @@ export function* explainJob(job: Job, inquiry: Inquiry): Reading<Finding> {
   const causes = yield* followPods(owned, inquiry);
   if (failure) {
     return failing(job, 'JobFailed', 'has failed', {
-      details: present(failure.message),
+      details: present(failure.message, ...(owned.length === 0 ? yield* lastWords(job) : [])),
       // The garbage collector deletes the pods of a missing node, so only the template shows this cause.
       causes: causes.length > 0 ? causes : yield* lostNodeOf(job.spec.template),
       next: 'Create the Job again. With restartPolicy: Never, failed pods stay and show the cause.',
@@ -48,6 +50,11 @@ export function* explainJob(job: Job, inquiry: Inquiry): Reading<Finding> {
       { causes, details, ...(details.length > 0 && inquiry.isSubject && { next: simulatedNext }) },
     )
   );
+}
+
+/** The end of the log of the pods that the Job's controller has deleted. */
+function* lastWords({ metadata, spec }: Job): Reading<readonly string[]> {
+  return shownLog(yield* keptLog(metadata.namespace ?? '', selectorOf(spec.selector ?? {}).toString()));
 }
 
 export function suspended(object: Job | CronJob): Finding {

@@ -6,6 +6,7 @@ import type { Pod } from '@trireme/schema/types/core/v1';
 import type { LabelSelector } from '@trireme/schema/types/meta/v1';
 import { type Finding, waiting } from '../finding.ts';
 import { list, type Reading } from '../reads.ts';
+import { titleOf } from '../wording.ts';
 
 /** The objects that the owner controls. */
 export function* ownedBy<T extends ApiObject>(
@@ -31,4 +32,12 @@ export function unobserved(workload: ApiObject, observedGeneration = 0): Finding
   return waiting(workload, 'NotObserved', 'waits for its controller to see its latest change', {
     next: 'If this lasts, check that the controllers of the cluster run.',
   });
+}
+
+/** 'deployment/web'. */
+export function workloadOf(pod: Pod): string {
+  const [owner] = pod.metadata.ownerReferences ?? [];
+  const hash = pod.metadata.labels?.['pod-template-hash'];
+  if (owner?.kind === 'ReplicaSet' && hash) return `deployment/${owner.name.slice(0, -hash.length - 1)}`;
+  return titleOf(owner ?? pod);
 }

@@ -112,7 +112,7 @@ export const programCases: Readonly<Record<string, Case>> = {
     objects: [settings, pod({ envFrom: [{ configMapRef: { name: 'web' } }] })],
     later: [{ ...settings, data: { more: '' } }],
     ask: 'pod/web',
-    chain: 'Ready',
+    chain: 'Ready > SettingsNotApplied',
     says: 'configmap/web has changed since "app" started',
     state: 'ok',
   },

@@ -1,0 +1,82 @@
+import { isPodReady } from '@trireme/rules/pods';
+import type { Pod } from '@trireme/schema/types/core/v1';
+import { asDoubt, distinct, type Finding, ok } from '../finding.ts';
+import type { Inquiry } from '../inquiry.ts';
+import { isNetworkError } from '../network/addresses-in.ts';
+import { failingLookups, unreachableDependencies } from '../network/dependencies.ts';
+import { suspectsOf } from '../pod/container.ts';
+import { deniedAccess } from '../pod/denied-access.ts';
+import { diagnose } from '../pod/diagnose.ts';
+import { isErrorLine, isMildLine } from '../pod/log-lines.ts';
+import type { PodContainer } from '../pod/pod-container.ts';
+import { settingNotes } from '../pod/setting-notes.ts';
+import { collect, logTail, type Reading } from '../reads.ts';
+import { kubectlOn, present } from '../wording.ts';
+import { exhaustedLimits, throttling } from './pod-limits.ts';
+
+const maxPods = 3;
+const maxContainers = 3;
+/** Earlier errors are likely to be over. */
+const recentLines = 10;
+
+interface Trouble {
+  readonly details: readonly string[];
+  /** Faults, or else doubts. */
+  readonly causes: readonly Finding[];
+}
+
+export const isServing = (pod: Pod): boolean => isPodReady(pod) && !pod.metadata.deletionTimestamp;
+
+/** What the nodes and the logs tell about pods whose status is in order. The answer is that for the first pod with a fault. */
+export function* runningTrouble(pods: readonly Pod[], inquiry: Inquiry): Reading<Trouble> {
+  let best: Trouble | undefined;
+  for (const pod of pods.filter(isServing).slice(0, inquiry.isScan ? 1 : maxPods)) {
+    const containers = suspectsOf(pod)
+      .filter(({ isInit }) => !isInit)
+      .slice(0, maxContainers);
+    const all = yield* collect(containers, function* (container) {
+      return [yield* troubleOf(container, inquiry)];
+    });
+    const [details, causes] = [all.flatMap((each) => each.details), distinct(all.flatMap((each) => each.causes))];
+    const faults = causes.filter(({ state }) => state !== 'ok');
+    if (faults.length > 0) return { details, causes: faults };
+    if (!best || causes.length > best.causes.length) best = { details, causes };
+  }
+  return best ?? { details: [], causes: [] };
+}
+
+function* troubleOf(container: PodContainer, inquiry: Inquiry): Reading<Trouble> {
+  const { pod, spec, title } = container;
+  const log = (yield* logTail(pod, spec.name, false)).slice(-recentLines);
+  const errors = log.filter((line) => isErrorLine(line) || isNetworkError(line));
+  const details = present(errors.length > 0 && `log of "${spec.name}": ${errors.at(-1)}`);
+  const notes = yield* settingNotes(pod, spec);
+  const faults = [
+    ...(yield* exhaustedLimits(container, inquiry)),
+    ...(yield* deniedAccess(errors, inquiry)),
+    ...(log.some(isNetworkError) ? yield* unreachableDependencies(pod, spec, log, inquiry) : []),
+  ].map((cause) => (cause.isGuess ? asDoubt(cause) : cause));
+  if (faults.length > 0 || inquiry.isScan) return { details: [...notes, ...details], causes: faults };
+  const explained = errors.length > 0 ? yield* diagnose(container, log, inquiry) : [];
+  const doubts = [
+    ...(explained.length > 0 ? explained : yield* failingLookups(pod, log, inquiry, false)),
+    ...(yield* throttling(container, inquiry)),
+  ];
+  if (notes.length > 0) {
+    doubts.unshift(
+      ok(pod, 'SettingsNotApplied', `runs its ${title} without some of its settings`, {
+        details: notes,
+        next: 'If the program needs them, create what is missing, and restart the pod.',
+      }),
+    );
+  }
+  if (doubts.length === 0 && errors.some((line) => !isMildLine(line))) {
+    doubts.push(
+      ok(pod, 'LogsErrors', `has errors at the end of the log of its ${title}`, {
+        next: 'Read the log.',
+        command: kubectlOn(pod, 'logs', '-c', spec.name),
+      }),
+    );
+  }
+  return { details, causes: doubts.map(asDoubt) };
+}

@@ -1,0 +1,96 @@
+import { type Finding, failing } from '../finding.ts';
+import type { Reading } from '../reads.ts';
+import { kubectlOn, present } from '../wording.ts';
+import { type PodContainer, pathsIn } from './pod-container.ts';
+import { mountedFiles, type Setting, variablesOf } from './settings.ts';
+
+const complaint =
+  /invalid|illegal|unknown|unrecognized|unsupported|unexpected|malformed|syntax|pars(e|ing)|unmarshal|convert|NumberFormat|ValueError|\bbad\b|not (an? |valid|allowed|defined|supported)|must |expected|out of range|duplicate|empty|emerg/i;
+const maxFileLines = 2000;
+
+/** Traces a program's complaint to the variable, the argument or the line of a mounted file that the complaint quotes. */
+export function* refusedSetting(container: PodContainer, log: readonly string[]): Reading<Finding | undefined> {
+  const { pod, spec, title } = container;
+  const complaints = log
+    .filter((line) => complaint.test(line))
+    .slice(-3)
+    .toReversed();
+  if (complaints.length === 0) return undefined;
+  const [variables, files] = [yield* variablesOf(pod, spec), yield* mountedFiles(pod, spec)];
+  for (const line of complaints) {
+    const words = new Set(wordsOf(line));
+    const quoted = [...line.matchAll(/(?<!\w)["'`‘]([^"'`’]{2,100})["'`’]/g)].map(([, text = '']) =>
+      text.replace(/\\+n?\\*$/, ''),
+    );
+    // Plain words and small numbers are in many lines by chance.
+    const isCited = (text: string): boolean =>
+      quoted.includes(text) || (words.has(text) && text.length > 3 && /[^a-z]/i.test(text));
+    const file = files.find(
+      ({ name }) => pathsIn(line).includes(name) || (name.includes('.') && words.has(name.replace(/.*\//, ''))),
+    );
+    if (file) {
+      const [, number] = /(?:\bline:? |\.[a-z]+:)(\d+)/i.exec(line.replace(/\.(go|java|rs):/g, '')) ?? [];
+      const rows = file.value.split('\n', maxFileLines);
+      return refused(container, file, rows[Number(number) - 1] ?? rows.find((row) => wordsOf(row).some(isCited)));
+    }
+    const isNamed = (name: string): boolean => words.has(name) && /^[A-Z\d_]{4,}$/.test(name);
+    const variable =
+      variables.find(({ name }) => isNamed(name)) ??
+      variables.find(({ value }) => isCited(value.trim().replace(/^["']|["']$/g, '')));
+    if (variable) return refused(container, variable, `${variable.name}=${JSON.stringify(variable.value)}`);
+    const secret = spec.env?.find(({ name }) => isNamed(name))?.valueFrom?.secretKeyRef;
+    if (secret) {
+      return failing(
+        pod,
+        'SettingRefused',
+        `takes a value that its program refuses from the key "${secret.key}" of secret/${secret.name}`,
+        {
+          isGuess: true,
+          next: 'Check the value for a newline at its end, for quotes, and for being encoded twice.',
+        },
+      );
+    }
+    const argument = [...(spec.command ?? []).slice(1), ...(spec.args ?? [])].find(
+      (each) => each.startsWith('-') && [each, ...each.split('='), each.replace(/^-|=.*/g, '')].some(isCited),
+    );
+    if (argument) {
+      return failing(
+        pod,
+        'SettingRefused',
+        `gives its ${title} the argument "${argument}", which the program refuses`,
+        {
+          isGuess: true,
+          next: adviceFor(argument) ?? `Correct or remove the argument, as ${spec.image} expects it.`,
+        },
+      );
+    }
+    // A script has the text of its own messages.
+    for (const each of files.filter(({ name, value }) => !/\.(sh|py|js)$/.test(name) && !value.startsWith('#!'))) {
+      const row = each.value.split('\n', maxFileLines).find((text) => wordsOf(text).some(isCited));
+      if (row) return refused(container, each, row);
+    }
+  }
+  return undefined;
+}
+
+const wordsOf = (text: string): readonly string[] => text.slice(0, 1000).split(/[\s"'`‘’=,;()[\]\\]+|[:.](?=\s|$)/);
+
+function refused({ pod, title }: PodContainer, { name, source }: Setting, text = ''): Finding {
+  const message = source
+    ? `has a value in its key "${source.key}" that the ${title} gets as ${name}, and refuses`
+    : `sets ${name} to a value that its ${title} refuses`;
+  return failing(source?.map ?? pod, 'SettingRefused', message, {
+    isGuess: true,
+    details: present(!/pass|secret|token|:\/\/\S*@/i.test(text.slice(0, 300)) && text.slice(0, 300)),
+    next: adviceFor(text) ?? 'Correct the value.',
+    command: source && kubectlOn(source.map, 'edit'),
+  });
+}
+
+function adviceFor(text: string): string | undefined {
+  if (/\de\+\d\d/.test(text))
+    return 'Write the number in digits. Helm prints large numbers with an exponent: quote the value, or pipe it to int64 in the template.';
+  if (/\$\{?[A-Z_]{2}/.test(text))
+    return 'Kubernetes expands only $(NAME), and only in "env", "command" and "args". Correct the value.';
+  return /^-[\w-]+ /.test(text) ? 'Write a flag and its value as separate items, or join them with "=".' : undefined;
+}
