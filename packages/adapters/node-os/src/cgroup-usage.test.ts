@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { classicUsage, unifiedUsage } from './cgroup-usage.ts';
+import { classicUsage, limitHits, unifiedUsage } from './cgroup-usage.ts';
 
 const stall = (someUs: number, fullUs: number) =>
   `some avg10=1.50 avg60=0.25 avg300=0.05 total=${someUs}\nfull avg10=0.00 avg60=0.00 avg300=0.00 total=${fullUs}\n`;
@@ -104,4 +104,14 @@ it('has no limits for a group without limits', () => {
   };
   const { cpu, memory } = classicUsage((_, file) => free[file] ?? '');
   expect([cpu?.quotaUs, memory?.limitBytes]).toEqual([undefined, undefined]);
+});
+
+it.each([
+  ['v1', 'memory.oom_control', 'oom_kill_disable 0\nunder_oom 0\noom_kill 3\n'],
+  ['v2', 'memory.events', 'max 9\noom 4\noom_kill 3\noom_group_kill 0\n'],
+] as const)('reads the hits of limits on cgroup %s', (mode, name, text) => {
+  const read = (_: string, file: string) =>
+    file === name ? text : file === 'cpu.stat' ? 'nr_periods 40\nnr_throttled 4\n' : '';
+  expect(limitHits(read, mode)).toEqual({ periods: 40, throttledPeriods: 4, oomKills: 3 });
+  expect(limitHits(() => '', mode)).toBeUndefined();
 });

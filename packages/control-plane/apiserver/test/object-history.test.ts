@@ -118,6 +118,7 @@ it('counts ages and explains from the moment', async () => {
   expect(rows[0].cells.slice(2, 5)).toEqual(['Running', '0', expect.stringMatching(/^\ds$/)]);
   const why = await send(pathAt(`${web}/why`, { at: moments.broken }));
   expect([why.at, why.text]).toEqual([moments.broken, expect.stringContaining('exit')]);
+  expect(why.text).toContain('log: cannot reach the database');
   expect((await send(`${web}/why`)).status).toBe(404);
 });
 

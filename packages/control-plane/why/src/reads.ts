@@ -97,7 +97,7 @@ function* evidenceOf<Item>({ kind, metadata: { name, namespace = '' } }: ApiObje
 }
 
 export function* podEvidence(pod: Pod): Reading<PodEvidence | undefined> {
-  return (yield* evidenceOf<PodEvidence>(pod))[0];
+  return pod.kind === 'Pod' && pod.spec.nodeName ? (yield* evidenceOf<PodEvidence>(pod))[0] : undefined;
 }
 
 /** One item for each node that tells about the Ingress or the route. */

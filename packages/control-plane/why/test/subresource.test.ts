@@ -1,6 +1,7 @@
 import { emptyBytes, fromUtf8 } from '@trireme/base';
 import { type AuditEvent, createCluster, type SimulatedCluster } from '@trireme/cluster/node';
 import { type Headers, type HttpTransport, readBody } from '@trireme/ports';
+import { evidencePath } from '@trireme/telemetry';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { askWhy } from '../src/host/index.ts';
 import { images } from './cases/index.ts';
@@ -62,11 +63,27 @@ it.each([
 });
 
 it.each([
+  ['viewer', 'node-1: it is simulated'],
+  ['narrow', 'forbidden'],
+])('tells %s which evidence is missing', async (user, reason) => {
+  const { unchecked, checked } = (await ask(why('pods/crashes'), user)).json;
+  expect(unchecked).toEqual([`kills, throttling, mounts and lookups (${reason})`]);
+  expect(checked.join()).not.toContain('kills');
+});
+
+it.each([
   [404, why('pods/none'), undefined, 'GET'],
   [405, why('pods/large'), undefined, 'DELETE'],
   [403, why('pods/large'), 'only-why', 'GET'],
   [403, why('pods/large'), 'only-pods', 'GET'],
   [403, why('secrets/db'), 'viewer', 'GET'],
+  [200, evidencePath('default', 'Pod', 'crashes'), 'viewer', 'GET'],
+  [200, evidencePath('default', 'Ingress', 'web'), 'viewer', 'GET'],
+  [403, evidencePath('default', 'Pod', 'crashes'), 'only-pods', 'GET'],
+  [403, evidencePath('default', 'Ingress', 'web'), 'narrow', 'GET'],
+  [403, evidencePath('kube-system', 'Ingress', 'web'), 'viewer', 'GET'],
+  [400, evidencePath('default', 'Ingress', ''), undefined, 'GET'],
+  [404, evidencePath('default', 'Secret', 'db'), undefined, 'GET'],
 ])('answers %i at %s for %s', async (status, path, user, method) => {
   expect((await ask(path, user, {}, method)).status).toBe(status);
 });

@@ -67,8 +67,8 @@ export function* memoryFacts({ pod, spec }: PodContainer) {
   };
 }
 
-/** Most programs are throttled while they start, which says nothing about a container that has run on for this long. */
-const throttledLatelyMs = 60_000;
+/** Two samples of the node. Most programs are throttled while they start, which says nothing about the time after. */
+const throttledLatelyMs = 25_000;
 
 export function* throttling(container: PodContainer, inquiry: Inquiry): Reading<readonly Finding[]> {
   const { pod, spec, status, title } = container;
@@ -76,6 +76,7 @@ export function* throttling(container: PodContainer, inquiry: Inquiry): Reading<
   const seen = limit && (yield* ownEvidence(container))?.throttling;
   if (!seen || !isCurrent(seen, inquiry)) return [];
   if (!status.lastState?.terminated && inquiry.nowMs - seen.lastMs > throttledLatelyMs) return [];
+  if (status.ready && !status.lastState?.terminated && seen.count < 2) return [];
   const finding = failing(pod, 'CpuThrottled', `is slowed down by the CPU limit of its ${title}, which is ${limit}`, {
     details: present(
       `the kernel throttles it in ${seen.percent}% of the periods, since ${timeText(seen.firstMs)}`,

@@ -55,7 +55,7 @@ function* troubleOf(container: PodContainer, inquiry: Inquiry): Reading<Trouble>
     ...(yield* exhaustedLimits(container, inquiry)),
     ...(yield* deniedAccess(errors, inquiry)),
     ...(log.some(isNetworkError) ? yield* unreachableDependencies(pod, spec, log, inquiry) : []),
-  ].map((cause) => (cause.isGuess ? asDoubt(cause) : cause));
+  ].map((cause) => (cause.isGuess || cause.reason === 'NameNotResolved' ? asDoubt(cause) : cause));
   if (faults.length > 0 || inquiry.isScan) return { details: [...notes, ...details], causes: faults };
   const explained = errors.length > 0 ? yield* diagnose(container, log, inquiry) : [];
   const doubts = [

@@ -11,11 +11,11 @@ import { get, listenersOf, type Reading } from '../reads.ts';
 import { kubectl, listed, present } from '../wording.ts';
 import { deniedAccess } from './denied-access.ts';
 import { isErrorLine, isMildLine } from './log-lines.ts';
-import { missingFile } from './missing-file.ts';
+import { missingFile, namedMount } from './missing-file.ts';
 import type { PodContainer } from './pod-container.ts';
 import { mountOf, pathsIn } from './pod-container.ts';
 import { missingSubPaths } from './pod-needs.ts';
-import { refusedSetting } from './refused-setting.ts';
+import { refusedSetting, unsetVariable } from './refused-setting.ts';
 
 /**
  * The causes behind the trouble of a container. `lines`: the errors of its runtime, and its log. The operating system words its
@@ -46,10 +46,8 @@ export function* diagnose(
     older = causes.map(asGuess);
     break;
   }
-  const refused = yield* refusedSetting(
-    container,
-    lines.filter((line) => !isMildLine(line) && !isNetworkError(line)),
-  );
+  const complaints = lines.filter((line) => !isMildLine(line) && !isNetworkError(line));
+  const refused = (yield* namedMount(container, lines)) ?? (yield* refusedSetting(container, complaints));
   if (refused || older.length > 0) return [...(refused ? [refused] : []), ...older];
   const held = yield* heldVolume(container, false);
   if (held) return [held];
@@ -68,6 +66,7 @@ function* causesOfLine(container: PodContainer, line: string, inquiry: Inquiry):
     (yield* mountWithoutSpace(container, line)) ??
     (yield* missingFile(container, line)) ??
     bySettings(container, line) ??
+    (yield* unsetVariable(container, line)) ??
     (isLockError(line) ? yield* heldVolume(container, true) : undefined);
   return cause ? [cause] : [];
 }
@@ -84,7 +83,6 @@ const bySettings: Rule = (container, line) =>
     missingRight,
     missingToken,
     serviceLink,
-    unsetVariable,
     refusedLogin,
   ]
     .map((rule) => rule(container, line))
@@ -224,9 +222,10 @@ const foreignFiles: Rule = (container, line) => {
   const path = isDenial(line) ? pathsIn(line).at(-1) : undefined;
   if (path === undefined) return undefined;
   const { pod, spec } = container;
-  const isRoot = !(spec.securityContext?.runAsUser ?? pod.spec.securityContext?.runAsUser);
+  const hasNoUser = !(spec.securityContext?.runAsUser ?? pod.spec.securityContext?.runAsUser);
   // Root changes owners and modes by its capabilities.
-  if (isRoot && spec.securityContext?.capabilities?.drop && /not permitted|EPERM/i.test(line)) return undefined;
+  const mayBeRoot = hasNoUser && !(spec.securityContext?.runAsNonRoot ?? pod.spec.securityContext?.runAsNonRoot);
+  if (mayBeRoot && spec.securityContext?.capabilities?.drop && /not permitted|EPERM/i.test(line)) return undefined;
   const mount = mountOf(container, path);
   if (mount) {
     const volume = pod.spec.volumes?.find(({ name }) => name === mount.name);
@@ -242,7 +241,7 @@ const foreignFiles: Rule = (container, line) => {
       },
     );
   }
-  if (isRoot) return undefined;
+  if (hasNoUser) return undefined;
   return failing(
     pod,
     'ImageNotPermitted',
@@ -283,25 +282,6 @@ const serviceLink: Rule = ({ pod }, line) =>
         },
       )
     : undefined;
-
-const unsetVariable: Rule = ({ pod, spec, title }, line) => {
-  const names = spec.env?.map(({ name }) => name) ?? [];
-  const [, unexpanded] = /\$\(([A-Z]\w+)\)/.exec(line) ?? [];
-  const [, unset] = /not (set|specified|defined)|unset|missing|required|must (be set|specify)|KeyError/i.test(line)
-    ? (/\b([A-Z][A-Z0-9]*(?:_[A-Z0-9]+)+)\b/.exec(line) ?? [])
-    : [];
-  if (unexpanded && names.includes(unexpanded)) {
-    return failing(pod, 'VariableNotExpanded', `uses $(${unexpanded}) before it defines the variable`, {
-      next: 'Move the variable up in "env": a value can use only the variables above it.',
-    });
-  }
-  const name = unexpanded ?? unset;
-  if (!name || names.includes(name) || spec.envFrom?.length) return undefined;
-  return failing(pod, 'VariableNotSet', `sets no variable ${name} for its ${title}`, {
-    details: [`its variables: ${listed(names)}`],
-    next: 'If the program needs this variable, add it to "env".',
-  });
-};
 
 /** `why` does not read the values of Secrets, so it can only name the keys and the usual fault. */
 const refusedLogin: Rule = ({ pod, spec }, line) => {

@@ -1,5 +1,5 @@
 import { counted } from '@trireme/base';
-import type { Container, ContainerStateTerminated } from '@trireme/schema/types/core/v1';
+import type { ContainerStateTerminated } from '@trireme/schema/types/core/v1';
 import { occurredSince } from '../events.ts';
 import { isSpaceError, memoryFacts } from '../evidence/pod-limits.ts';
 import { asGuess, type Finding, failing } from '../finding.ts';
@@ -11,6 +11,7 @@ import { isErrorLine, shownLog } from './log-lines.ts';
 import { containerEvent, type PodContainer } from './pod-container.ts';
 import { probeEvidence } from './probes.ts';
 import { settingNotes } from './setting-notes.ts';
+import { shellAdvice } from './shell-advice.ts';
 
 /** Explains the end of a container that should have kept running, or should have succeeded. */
 export function* explainExit(
@@ -131,15 +132,4 @@ function* ownExit(
     next: shellAdvice(spec) ?? 'Find the error in the log of that run.',
     command: kubectlOn(pod, 'logs', '-c', spec.name, ...present(previous && '--previous')),
   });
-}
-
-/** For `sh -c sleep 60`, where the shell takes the later items for its own arguments, and for syntax of a shell without one. */
-function shellAdvice({ command = [], args = [] }: Container): string | undefined {
-  const words = [...command, ...args];
-  const [shell = '', flag, script = '', ...rest] = words;
-  if (/sh$/.test(shell) && flag === '-c' && rest.length > 0 && !/\$[@*\d]/.test(script))
-    return 'sh -c runs only the one item that follows it. Write the whole command line as that item.';
-  const syntax = words.find((word) => /^(&&|\|\|?|>>?|;)$|\$\{?[A-Z_]{2}/.test(word));
-  if (syntax === undefined || command.length === 0 || words.some((word) => /^-\w*c$/.test(word))) return undefined;
-  return 'No shell reads the command, so $NAME, && and | are plain text. Write $(NAME) for a variable, or run the line with sh -c.';
 }

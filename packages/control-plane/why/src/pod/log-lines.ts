@@ -12,7 +12,7 @@ export const isMildLine = (line: string): boolean =>
 
 /** The end of a log, for the details of a finding. A stack trace can push the error itself out of the end, so that is added. */
 export function shownLog(log: readonly string[]): readonly string[] {
-  const last = log.slice(-shownLines);
+  const last = log.filter((line, at) => line !== log[at + 1]).slice(-shownLines);
   const error = last.some(isErrorLine) ? undefined : log.findLast(isErrorLine);
   return [...(error ? [error, '…'] : []), ...last].map((line) => `log: ${line}`);
 }

@@ -1,6 +1,6 @@
 import type { ApiObject } from '@trireme/schema';
 import { configmaps, secrets } from '@trireme/schema/resources';
-import type { VolumeMount } from '@trireme/schema/types/core/v1';
+import type { Volume, VolumeMount } from '@trireme/schema/types/core/v1';
 import { type Finding, failing } from '../finding.ts';
 import { keysOf } from '../missing.ts';
 import { get, type Reading } from '../reads.ts';
@@ -32,6 +32,7 @@ export function* missingFile(container: PodContainer, line: string): Reading<Fin
         'HiddenByMount',
         `mounts the volume "${mount.name}" over ${mount.mountPath}, where it hides the image's files and has no ${inside}`,
         {
+          isGuess: !files,
           details: present(files && `files of the volume: ${listed(files)}`),
           next: 'If the file is in the image, mount the volume elsewhere, or only single files of it with subPath. Otherwise add the file, or correct its name.',
         },
@@ -43,6 +44,55 @@ export function* missingFile(container: PodContainer, line: string): Reading<Fin
         next: `Correct the mountPath of the volume "${mount.name}", or the path in the program.`,
       });
     }
+  }
+  return undefined;
+}
+
+/** The ways in which a mount differs from a plain path, by the errors that they cause. */
+const mountEffects: readonly (readonly [error: RegExp, next: string])[] = [
+  [
+    /is a directory|EISDIR|not a (regular )?file/i,
+    'A volume is mounted as a directory. For one file, set subPath to its key, or mount the volume at the directory above.',
+  ],
+  [
+    /resource busy|EBUSY|cross-device|EXDEV/i,
+    'A mount point cannot be renamed or removed, and no file can be renamed into it. Work in a directory below the mount, or on a copy in an emptyDir.',
+  ],
+  [/not empty|lost\+found/i, 'Let the program use a directory below the mount, or set subPath.'],
+  [
+    /permissions|ownership|owned by|too open|world[- ]/i,
+    'Set the mode and the owner that the program demands, with defaultMode or an init container. fsGroup adds rights for the group at each mount.',
+  ],
+];
+
+/** A guess, if one of the last errors names a path on a volume: the facts of that mount. */
+export function* namedMount(container: PodContainer, lines: readonly string[]): Reading<Finding | undefined> {
+  const { pod } = container;
+  for (const line of lines.slice(-5).toReversed()) {
+    const [, next] = mountEffects.find(([error]) => error.test(line)) ?? [];
+    const path = pathsIn(line).findLast((each) => mountOf(container, each));
+    const mount = path && mountOf(container, path);
+    if (!mount || !next) continue;
+    const { name, ...source } = pod.spec.volumes?.find((volume) => volume.name === mount.name) ?? { name: mount.name };
+    const { configMap, secret, projected }: Partial<Volume> = source;
+    const mode = (configMap ?? secret ?? projected)?.defaultMode;
+    const [files, group] = [yield* filesOf(container, mount), pod.spec.securityContext?.fsGroup];
+    const facts = present(
+      ...Object.keys(source),
+      mount.subPath && `subPath ${mount.subPath}`,
+      mode !== undefined && `defaultMode 0${mode.toString(8)}`,
+      group !== undefined && `fsGroup ${group}`,
+    );
+    return failing(
+      pod,
+      'MountUnsuitable',
+      `cannot use ${path} as the volume "${name}" at ${mount.mountPath} provides it`,
+      {
+        isGuess: true,
+        details: present(`the volume: ${facts.join(', ')}`, files && `its files: ${listed(files)}`),
+        next,
+      },
+    );
   }
   return undefined;
 }

@@ -8,6 +8,7 @@ import { kubectlOn, listed, present, titleOf } from '../wording.ts';
 import { diagnose } from './diagnose.ts';
 import { shownLog } from './log-lines.ts';
 import { containerEvent, type PodContainer } from './pod-container.ts';
+import { shellAdvice } from './shell-advice.ts';
 
 const fields = { Startup: 'startupProbe', Liveness: 'livenessProbe', Readiness: 'readinessProbe' } as const;
 type ProbeKind = keyof typeof fields;
@@ -49,7 +50,7 @@ export function* probeEvidence(
   const { pod, spec } = container;
   const probe = spec[fields[kind]];
   const failure = yield* containerEvent(container, new RegExp(`^${kind} probe `));
-  const details = present(probe && `probe: ${actionOf(probe)}`, failure?.message);
+  const details = [...present(probe && `probe: ${actionOf(probe)}`, failure?.message)];
   if (!probe) return { failure, details, causes: [] };
   const message = failure?.message ?? '';
   const log = yield* logTail(pod, spec.name, previous);
@@ -69,12 +70,22 @@ export function* probeEvidence(
   )
     return because(mistake);
   const found = failure ? yield* diagnose(container, log, inquiry) : [];
-  const isCertain = found.some(({ isGuess }) => !isGuess);
-  if (mistake?.reason === 'ProbePathNotFound' && found[0]?.reason === 'HiddenByMount')
-    return because(mistake, ...found.map(asGuess));
-  if (isCertain) return because(...found, ...(mistake && !mistake.isGuess ? [asGuess(mistake)] : []));
-  if (mistake && !mistake.isGuess)
-    return because(mistake, ...found.filter(({ reason }) => reason === 'HostnameNotReady'));
+  // Many programs work without the outside names that they try, and a wrong path makes a web server log a missing file.
+  const isCertain = found.some(
+    ({ isGuess, reason }) => !isGuess && !(mistake && ['NameNotResolved', 'HiddenByMount'].includes(reason)),
+  );
+  if (mistake && !mistake.isGuess && !isCertain) return because(mistake, ...found.map(asGuess));
+  if (isCertain) {
+    details.push(...present(mistake && `it also ${mistake.message}`, ...(mistake?.details ?? [])));
+    return because(...found);
+  }
+  const next = failure && probe.exec && shellAdvice(probe.exec);
+  if (next)
+    return because(
+      asGuess(
+        failing(pod, 'ProbeCommandWrong', 'has a probe whose command needs a shell to read it as one line', { next }),
+      ),
+    );
   const slowed = failure && !/statuscode: 4/.test(message) ? yield* throttling(container, inquiry) : [];
   return because(...slowed, ...found, ...(mistake ? [mistake] : tooLittleTime(container, kind, probe, message)));
 }

@@ -1,6 +1,9 @@
+import type { ApiObject } from '@trireme/schema';
+import { configmaps, secrets } from '@trireme/schema/resources';
 import { type Finding, failing } from '../finding.ts';
-import type { Reading } from '../reads.ts';
-import { kubectlOn, present } from '../wording.ts';
+import { keysOf } from '../missing.ts';
+import { get, type Reading } from '../reads.ts';
+import { kubectlOn, listed, present, titleOf } from '../wording.ts';
 import { type PodContainer, pathsIn } from './pod-container.ts';
 import { mountedFiles, type Setting, variablesOf } from './settings.ts';
 
@@ -93,4 +96,38 @@ function adviceFor(text: string): string | undefined {
   if (/\$\{?[A-Z_]{2}/.test(text))
     return 'Kubernetes expands only $(NAME), and only in "env", "command" and "args". Correct the value.';
   return /^-[\w-]+ /.test(text) ? 'Write a flag and its value as separate items, or join them with "=".' : undefined;
+}
+
+/** A finding if the line misses a variable that neither "env" nor "envFrom" gives. */
+export function* unsetVariable({ pod, spec, title }: PodContainer, line: string): Reading<Finding | undefined> {
+  const names = spec.env?.map(({ name }) => name) ?? [];
+  const [, unexpanded] = /\$\(([A-Z]\w+)\)/.exec(line) ?? [];
+  const [, unset] = /not (set|specified|defined)|unset|unbound|missing|required|must (be set|specify)|KeyError/i.test(
+    line,
+  )
+    ? (/\b([A-Z][A-Z0-9]*(?:_[A-Z0-9]+)+)\b/.exec(line) ?? [])
+    : [];
+  if (unexpanded && names.includes(unexpanded)) {
+    return failing(pod, 'VariableNotExpanded', `uses $(${unexpanded}) before it defines the variable`, {
+      next: 'Move the variable up in "env": a value can use only the variables above it, and nothing expands the values of a ConfigMap.',
+    });
+  }
+  const name = unexpanded ?? unset;
+  if (!name || names.includes(name)) return undefined;
+  const details = [`its variables: ${listed(names)}`];
+  for (const { configMapRef, secretRef, prefix = '' } of spec.envFrom ?? []) {
+    const source = yield* get<ApiObject>(
+      configMapRef ? configmaps : secrets,
+      (configMapRef ?? secretRef)?.name ?? '',
+      pod.metadata.namespace,
+    );
+    if (source === 'absent') continue;
+    const given = source && keysOf(source)?.map((key) => prefix + key);
+    if (!source || !given || given.includes(name)) return undefined;
+    details.push(`${titleOf(source)} gives one variable for each key: ${listed(given)}`);
+  }
+  return failing(pod, 'VariableNotSet', `sets no variable ${name} for its ${title}`, {
+    details,
+    next: `If the program needs this variable, add it to "env"${spec.envFrom ? ', or give it a key of its own in a source of "envFrom"' : ''}.`,
+  });
 }

@@ -2,7 +2,7 @@ import type { ApiObject, ResourceRef } from '@trireme/schema';
 import { deployment, type Manifest, needsPassword, object, running, workload } from '../objects.ts';
 import type { Case } from './case.ts';
 
-export const definitions: readonly Manifest[] = ['Database', 'Queue'].map((kind) => {
+export const definitions: readonly Manifest[] = ['Database', 'Queue', 'Topic'].map((kind) => {
   const plural = `${kind.toLowerCase()}s`;
   const schema = { openAPIV3Schema: { type: 'object', 'x-kubernetes-preserve-unknown-fields': true } };
   const versions = [{ name: 'v1', served: true, storage: true, schema }];
@@ -23,6 +23,17 @@ const conditions = (status: string, ...types: string[]) => ({
   conditions: types.map((type) => ({ type, status, message: 'as reported' })),
 });
 const rbac = 'rbac.authorization.k8s.io';
+const withOperator = (kind: string, container: Readonly<Record<string, unknown>>) => [
+  object(`${rbac}/v1`, 'Role', {
+    rules: [{ apiGroups: ['example.com'], resources: [`${kind.toLowerCase()}s`], verbs: ['watch'] }],
+  }),
+  object(`${rbac}/v1`, 'RoleBinding', {
+    roleRef: { apiGroup: rbac, kind: 'Role', name: 'web' },
+    subjects: [{ kind: 'ServiceAccount', name: 'default' }],
+  }),
+  deployment(running(container)),
+  object('example.com/v1', kind),
+];
 
 export const customResourceCases: Readonly<Record<string, Case>> = {
   'unmet condition': {
@@ -52,19 +63,14 @@ export const customResourceCases: Readonly<Record<string, Case>> = {
     state: 'waiting',
   },
   'broken operator': {
-    objects: [
-      object(`${rbac}/v1`, 'Role', {
-        rules: [{ apiGroups: ['example.com'], resources: ['queues'], verbs: ['watch'] }],
-      }),
-      object(`${rbac}/v1`, 'RoleBinding', {
-        roleRef: { apiGroup: rbac, kind: 'Role', name: 'web' },
-        subjects: [{ kind: 'ServiceAccount', name: 'default' }],
-      }),
-      deployment(running({ image: 'typo' })),
-      object('example.com/v1', 'Queue'),
-    ],
+    objects: withOperator('Queue', { image: 'typo' }),
     chain: 'NoStatus > PodsUnavailable > PodsUnavailable > ImageNotFound',
     says: 'deployment/web has 0 of 1',
+  },
+  'operator of another namespace': {
+    objects: withOperator('Topic', { env: [{ name: 'WATCH_NAMESPACE', value: 'other' }] }),
+    chain: 'NoStatus > NamespaceNotWatched',
+    says: 'WATCH_NAMESPACE=other',
   },
   'reference of a custom resource': {
     objects: [database(conditions('False', 'Ready'), { backup: { passwordSecretRef: { name: 'bucket' } } })],

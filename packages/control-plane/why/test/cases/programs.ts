@@ -116,6 +116,19 @@ export const programCases: Readonly<Record<string, Case>> = {
     says: 'configmap/web has changed since "app" started',
     state: 'ok',
   },
+  'crash after a rollout': {
+    objects: [deployment()],
+    later: [deployment(running({ image: 'crashes' }), { minReadySeconds: 5 })],
+    chain: 'RollingOut > PodsUnavailable > Crashed',
+    says: 'changes containers[app].image from web to crashes',
+  },
+  'crash after a new setting': {
+    objects: [settings, pod(says('bye', mounted('/etc/app')), fromSettings)],
+    later: [{ ...settings, data: { more: '' } }],
+    ask: 'pod/web',
+    chain: 'Crashed',
+    says: 'configmap/web was written',
+  },
   'wrong sub path': {
     objects: [
       settings,
