@@ -132,7 +132,7 @@ function* judgeAnswer(
   const finding = failing(object, reason, message, { isGuess, next, details: behind?.details, causes });
   const isFault =
     !isOver &&
-    (sign === 'wants-tls' ||
+    (reason === 'BackendProtocolWrong' ||
       (count >= leastErrors && sign !== 'rate-limit' && (status >= 500 || sign === 'redirect-loop')));
   return [isFault ? finding : { ...asDoubt(finding), isGuess }];
 }

@@ -68,10 +68,20 @@ function* withAnswers(ingress: Ingress, finding: Finding, inquiry: Inquiry): Rea
     port,
   }));
   const found = yield* withRouteEvidence(ingress, finding, backends, inquiry);
+  const rewrite = ingress.metadata.annotations?.['nginx.ingress.kubernetes.io/rewrite-target'];
   const paths = (ingress.spec.rules ?? []).flatMap(({ host = '', http }) =>
     (http?.paths ?? []).map(({ path = '', pathType }) => `${host}${path} (${pathType})`),
   );
-  return withDetails(found, present(finding.state === 'ok' && paths.length > 0 && `its rules: ${listed(paths)}`));
+  // A path that equals the target is not rewritten.
+  const rewritten = ingress.spec.rules?.flatMap(({ http }) => http?.paths ?? []).find(({ path }) => path !== rewrite);
+  const notes = present(
+    paths.length > 0 && `its rules: ${listed(paths)}`,
+    rewrite &&
+      rewritten &&
+      !rewrite.includes('$') &&
+      `rewrite-target has no group such as $2, so every path that matches ${rewritten.path} becomes ${rewrite}`,
+  );
+  return withDetails(found, finding.state === 'ok' ? notes : []);
 }
 
 function backendsOf({ spec: { defaultBackend, rules = [] } }: Ingress): readonly (IngressBackend | undefined)[] {
