@@ -1,20 +1,26 @@
 import { containersOf } from '@trireme/rules/pods';
 import { nodes } from '@trireme/schema/resources';
 import type { VolumeMount } from '@trireme/schema/types/core/v1';
-import { type Finding, failing } from '../finding.ts';
+import { heldVolume, isLockError } from '../evidence/held-volume.ts';
+import { exhaustedLimits, mountWithoutSpace } from '../evidence/pod-limits.ts';
+import { asGuess, type Finding, failing } from '../finding.ts';
 import type { Inquiry } from '../inquiry.ts';
+import { isNetworkError } from '../network/addresses-in.ts';
 import { unreachableDependencies } from '../network/dependencies.ts';
 import { get, listenersOf, type Reading } from '../reads.ts';
 import { kubectl, listed, present } from '../wording.ts';
 import { deniedAccess } from './denied-access.ts';
-import { missingFile } from './missing-file.ts';
+import { isErrorLine, isMildLine } from './log-lines.ts';
+import { missingFile, namedMount } from './missing-file.ts';
 import type { PodContainer } from './pod-container.ts';
 import { mountOf, pathsIn } from './pod-container.ts';
 import { missingSubPaths } from './pod-needs.ts';
+import { refusedSetting, unsetVariable } from './refused-setting.ts';
 
 /**
  * The causes behind the trouble of a container. `lines`: the errors of its runtime, and its log. The operating system words its
  * errors alike for all programs, so a line tells the kind of fault, and the pod's specification tells the setting behind it.
+ * The node's measurements come first, then the newest line that has an explanation, then guesses.
  */
 export function* diagnose(
   container: PodContainer,
@@ -24,17 +30,45 @@ export function* diagnose(
   const { pod, spec } = container;
   const subPaths = yield* missingSubPaths(pod.spec, spec, pod.metadata.namespace);
   if (subPaths.length > 0) return subPaths;
-  const denied = yield* deniedAccess(lines, inquiry);
-  if (denied.length > 0) return denied;
-  for (const line of lines.toReversed()) {
-    const cause =
-      (yield* wrongPlatform(container, line)) ??
-      (yield* portInUse(container, line)) ??
-      (yield* missingFile(container, line)) ??
-      bySettings(container, line);
-    if (cause) return [cause];
+  const measured = yield* exhaustedLimits(container, inquiry);
+  if (measured.length > 0) return measured;
+  const lastError = lines.findLastIndex((line) => isErrorLine(line) && !isMildLine(line));
+  const lastNetworkError = lines.findLastIndex(isNetworkError);
+  let older: readonly Finding[] = [];
+  for (const [at, line] of [...lines.entries()].reverse()) {
+    const own = yield* causesOfLine(container, line, inquiry);
+    const causes =
+      own.length === 0 && at === lastNetworkError ? yield* unreachableDependencies(pod, spec, lines, inquiry) : own;
+    // The program has outlived a warning. Only warnings of retries lead to the error that follows.
+    const isWarning = isMildLine(line) && own.length > 0;
+    if (causes.length === 0 || (isWarning && at < lastError)) continue;
+    if (!isWarning && lastError - at <= linesOfOneError) return causes;
+    older = causes.map(asGuess);
+    break;
   }
-  return yield* unreachableDependencies(pod, spec, lines, inquiry);
+  const complaints = lines.filter((line) => !isMildLine(line) && !isNetworkError(line));
+  const refused = (yield* namedMount(container, lines)) ?? (yield* refusedSetting(container, complaints));
+  if (refused || older.length > 0) return [...(refused ? [refused] : []), ...older];
+  const held = yield* heldVolume(container, false);
+  if (held) return [held];
+  return lastNetworkError < 0 ? yield* unreachableDependencies(pod, spec, lines, inquiry) : [];
+}
+
+/** A program reports one failure in several lines. An error further down is likely to be another one. */
+const linesOfOneError = 3;
+
+function* causesOfLine(container: PodContainer, line: string, inquiry: Inquiry): Reading<readonly Finding[]> {
+  const denied = yield* deniedAccess([line], inquiry);
+  if (denied.length > 0) return denied;
+  const cause =
+    (yield* wrongPlatform(container, line)) ??
+    (yield* portInUse(container, line)) ??
+    (yield* mountWithoutSpace(container, line)) ??
+    (yield* missingFile(container, line)) ??
+    bySettings(container, line) ??
+    (yield* unsetVariable(container, line)) ??
+    (isLockError(line) ? yield* heldVolume(container, true) : undefined);
+  return cause ? [cause] : [];
 }
 
 type Rule = (container: PodContainer, line: string) => Finding | undefined;
@@ -49,7 +83,6 @@ const bySettings: Rule = (container, line) =>
     missingRight,
     missingToken,
     serviceLink,
-    unsetVariable,
     refusedLogin,
   ]
     .map((rule) => rule(container, line))
@@ -189,6 +222,10 @@ const foreignFiles: Rule = (container, line) => {
   const path = isDenial(line) ? pathsIn(line).at(-1) : undefined;
   if (path === undefined) return undefined;
   const { pod, spec } = container;
+  const hasNoUser = !(spec.securityContext?.runAsUser ?? pod.spec.securityContext?.runAsUser);
+  // Root changes owners and modes by its capabilities.
+  const mayBeRoot = hasNoUser && !(spec.securityContext?.runAsNonRoot ?? pod.spec.securityContext?.runAsNonRoot);
+  if (mayBeRoot && spec.securityContext?.capabilities?.drop && /not permitted|EPERM/i.test(line)) return undefined;
   const mount = mountOf(container, path);
   if (mount) {
     const volume = pod.spec.volumes?.find(({ name }) => name === mount.name);
@@ -204,7 +241,7 @@ const foreignFiles: Rule = (container, line) => {
       },
     );
   }
-  if (!(spec.securityContext?.runAsUser ?? pod.spec.securityContext?.runAsUser)) return undefined;
+  if (hasNoUser) return undefined;
   return failing(
     pod,
     'ImageNotPermitted',
@@ -245,25 +282,6 @@ const serviceLink: Rule = ({ pod }, line) =>
         },
       )
     : undefined;
-
-const unsetVariable: Rule = ({ pod, spec, title }, line) => {
-  const names = spec.env?.map(({ name }) => name) ?? [];
-  const [, unexpanded] = /\$\(([A-Z]\w+)\)/.exec(line) ?? [];
-  const [, unset] = /not (set|specified|defined)|unset|missing|required|must (be set|specify)|KeyError/i.test(line)
-    ? (/\b([A-Z][A-Z0-9]*(?:_[A-Z0-9]+)+)\b/.exec(line) ?? [])
-    : [];
-  if (unexpanded && names.includes(unexpanded)) {
-    return failing(pod, 'VariableNotExpanded', `uses $(${unexpanded}) before it defines the variable`, {
-      next: 'Move the variable up in "env": a value can use only the variables above it.',
-    });
-  }
-  const name = unexpanded ?? unset;
-  if (!name || names.includes(name) || spec.envFrom?.length) return undefined;
-  return failing(pod, 'VariableNotSet', `sets no variable ${name} for its ${title}`, {
-    details: [`its variables: ${listed(names)}`],
-    next: 'If the program needs this variable, add it to "env".',
-  });
-};
 
 /** `why` does not read the values of Secrets, so it can only name the keys and the usual fault. */
 const refusedLogin: Rule = ({ pod, spec }, line) => {
