@@ -44,7 +44,7 @@ export const longFiles: readonly string[] = [
   'test/etcd-compatibility/src/*.test.ts',
   'test/fault-injection/src/{disks,machines,members,network,processes}.test.ts',
   'test/machines/src/!(upgrade|disk-image).test.ts',
-  'test/simulation/src/**/{calibrate,plant}.test.ts',
+  'test/simulation/src/**/{calibrate,plant,power}.test.ts',
   'test/store-backup/src/*.test.ts',
   'tools/installed/*.test.ts',
 ];

@@ -24,6 +24,7 @@ export interface Guest {
   /** Returns at once. Each guest has a second disk, /dev/ubdb, with an empty file system. */
   powerOn(): Promise<void>;
   untilReachable(): Promise<void>;
+  untilOff(): Promise<void>;
   /** Kills the kernel, so the guest loses all that it has not written to its disks. */
   powerOff(): Promise<void>;
   /** Asks logind to power off, and waits for that. */
@@ -92,6 +93,9 @@ export function createGuest(plan: RunPlan, name: string, card: Card, processor: 
     async shutDown() {
       // The connection may end before the answer.
       await guest.run('sudo systemctl poweroff');
+      await guest.untilOff();
+    },
+    async untilOff() {
       await eventually(`${name} powers off`, async () => (isOn() ? undefined : true), limitMs);
     },
     async wipeDisks() {

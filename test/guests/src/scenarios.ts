@@ -2,6 +2,7 @@ import { deepEqual } from 'node:assert/strict';
 import { consoleBlocks } from '@trireme/machines';
 import { accidentStages } from './accident-stages.ts';
 import { offerProgram } from './fill-nas.ts';
+import { rebootStages } from './reboot-stages.ts';
 import { faultStages } from './replicas/fault-stages.ts';
 import { featureStages } from './replicas/feature-stages.ts';
 import { operationStages } from './replicas/operation-stages.ts';
@@ -13,6 +14,7 @@ import { type Rig, readGuide, type Stage } from './rig.ts';
 export const scenarios: ReadonlyMap<string, (rig: Rig) => readonly Stage[]> = new Map([
   ['database', (rig: Rig) => [bootStage(rig), ...accidentStages(rig)]],
   ['guide', (rig: Rig) => [bootStage(rig), ...guideStages(rig)]],
+  ['reboot', rebootStages],
   [
     'replicas',
     (rig: Rig) => [bootStage(rig), ...replicaStages(rig, { ...featureStages, ...speedStages, ...operationStages })],

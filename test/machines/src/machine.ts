@@ -50,7 +50,7 @@ export interface Machine {
 }
 
 export interface MachineOptions {
-  /** It has the stand-in in systemd/, which `setup` needs. */
+  /** It has the stand-in in systemd/, which `setup` needs, and a new boot id at each boot. */
   readonly systemd: boolean;
   /** Its disk is a file system of its own, which forgets unsynced writes at a power cut. /var/log is not on it. */
   readonly diskImage?: boolean;
@@ -86,6 +86,8 @@ done
 mount --bind "$1.system/log" /var/log
 mount --bind "$disk" /var/lib
 [ -z "$2" ] || mount --bind "$2" /usr/local/bin/node
+cat /proc/sys/kernel/random/uuid > /run/boot-id
+[ -z "$2" ] || mount --bind /run/boot-id /proc/sys/kernel/random/boot_id
 # As systemd does. These mounts are private to the machine until here, so it shares nothing with others.
 mount --make-rshared /
 hostname "$0"

@@ -27,6 +27,7 @@ import { registerNode } from './node/command.ts';
 import { registerDiff, registerGet, registerHistory, registerUndelete } from './past/command.ts';
 import { registerProbe } from './probe/command.ts';
 import { registerProxy } from './proxy/command.ts';
+import { registerReboot, registerShutdown } from './reboot/command.ts';
 import { registerRecover } from './recover/command.ts';
 import { registerRegistries } from './registries/command.ts';
 import { registerServer } from './server/command.ts';
@@ -71,7 +72,8 @@ export const commandGroups: Readonly<Record<string, readonly ((program: Command)
     registerWhatIf,
   ],
   Maintain: [
-    ...[registerBackup, registerRecover, registerUpgrade, registerToken, registerMember, registerNode, registerUser],
+    ...[registerBackup, registerRecover, registerUpgrade, registerReboot, registerShutdown],
+    ...[registerToken, registerMember, registerNode, registerUser],
     ...[registerVolume, registerCertificate, registerEncryption, registerRegistries, registerUninstall],
   ],
   Test: [registerEnvtest, registerTestCluster, registerSimulate, registerTypes],

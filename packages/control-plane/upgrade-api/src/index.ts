@@ -17,4 +17,5 @@ export {
   upgradePaths,
   versionPath,
 } from './messages.ts';
+export { type Machine, type PowerGoal, type PowerOrder, type RebootNeed, stoppedAnnotation } from './power-messages.ts';
 export { isForeignNode, isOlder, kubeletVersionOf, newestFormat, versionOfKubelet, versionText } from './versions.ts';

@@ -1,3 +1,5 @@
+import type { MachineState } from './power-messages.ts';
+
 export type Role = 'member' | 'node';
 
 /** GET, with any client certificate of the cluster, returns `{ version }`. */
@@ -6,12 +8,16 @@ export const versionPath = '/trireme/v1/version';
 /** For administrators, at a member and at a kubelet: GET returns a `PartState`, and POST starts an `Order`. */
 export const upgradePath = '/trireme/v1/upgrade';
 
-/** Routes below `upgradePath`. Kubelets have only the first two. */
+/** Routes below `upgradePath`. Kubelets have only the first three. */
 export const upgradePaths = {
   /** PUT stores the archive of a program. The header `x-trireme-sha256` has its checksum. */
   program: `${upgradePath}/program`,
   /** PUT stores an executable of Node.js, with the same header. Since 0.4. */
   nodeJs: `${upgradePath}/nodejs`,
+  /** GET returns a `RebootNeed`, and POST carries out a `PowerOrder`. Since 0.4. */
+  machine: `${upgradePath}/machine`,
+  /** As `start`, for a `PowerGoal`. Since 0.4. */
+  startPower: `${upgradePath}/start-power`,
   /** POST of a `Goal` starts a process on the member's machine that upgrades the whole cluster. */
   start: `${upgradePath}/start`,
   /** POST makes another member the leader. */
@@ -20,7 +26,7 @@ export const upgradePaths = {
   finalize: `${upgradePath}/finalize`,
 } as const;
 
-/** A member passes requests for this path, and for `/program` and `/nodejs` below it, to the node. */
+/** A member passes requests for this path, and for the kubelets' routes below it, to the node. */
 export function nodeUpgradePath(nodeName: string): string {
   return `${upgradePath}/nodes/${nodeName}`;
 }
@@ -91,6 +97,8 @@ export interface Change {
 }
 
 export interface PartState {
+  /** Since 0.4. */
+  readonly machine?: MachineState | undefined;
   /** The last order. */
   readonly job?: Job | undefined;
   /** The newest first. */

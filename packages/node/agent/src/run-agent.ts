@@ -40,7 +40,7 @@ import { labelsOf, maxPodsOf, taintsOf } from './registration.ts';
 import { withClusterRegistries } from './registries/with-cluster-registries.ts';
 import { podsAtEnd, shutdownGrace } from './shutdown-grace.ts';
 import { kubeletSettings, startKubelet } from './start-kubelet.ts';
-import { suspendNode } from './suspend-node.ts';
+import { reportStop, suspendNode } from './suspend-node.ts';
 import { enterMountNamespace, ownPaths, takePaths } from './take-paths.ts';
 import { startInstants } from './volume-backups/instant/start-instants.ts';
 import { createReplicatedData, withRestoreGuard } from './volume-backups/replicated-data.ts';
@@ -194,7 +194,8 @@ export async function runAgent(flags: AgentOptions): Promise<void> {
   const lost = Promise.race([name.lost, moved, changed]).then((error) => giveUp(world, supervisor, error, noteEnd));
   const isAsked = await Promise.race([tasks.untilEnd().then((why) => why.startsWith('SIG')), lost.then(() => false)]);
   const askedMs = time.monotonic();
-  const end = isAsked ? await podsAtEnd(options) : ({ type: 'leave' } as const);
+  const order = kubelet.powerOrder();
+  const end = isAsked ? await podsAtEnd({ ...options, isOrdered: order !== undefined }) : ({ type: 'leave' } as const);
   if (end.type === 'end') await kubelet.shutDown(end.grace);
   if (end.type === 'leave') logger.log('info', 'ending; containers keep running');
   supervisor.release();
@@ -203,6 +204,7 @@ export async function runAgent(flags: AgentOptions): Promise<void> {
   if (end.type === 'suspend') await suspendNode({ time, logger, client }, node, stopped, askedMs + end.limitMs);
   else await stopped;
   if (end.type !== 'leave') await replication?.release();
+  if (isAsked && order) await reportStop({ time, logger, client }, nodeName, order.id);
   runtime.close();
   process.exit();
 }

@@ -42,16 +42,16 @@ const reserveMs = 5000;
 
 /**
  * systemd also ends services to restart them, so only its state tells a shutdown. Without systemd, every signal counts as one
- * if --shutdown-grace-period is given, and none otherwise.
+ * if --shutdown-grace-period is given, and none otherwise. `isOrdered`: the agent has taken the order of `reboot` or `shutdown`.
  */
 export async function podsAtEnd(
-  options: AgentOptions,
+  options: AgentOptions & { readonly isOrdered?: boolean },
   ask: Systemctl | false = existsSync('/run/systemd/system') && systemctl,
 ): Promise<PodsAtEnd> {
   const grace = shutdownGrace(options);
   if (!ask) return grace ? { type: 'end', grace } : { type: 'leave' };
   if (options.shutdownGracePeriod === 0) return { type: 'leave' };
-  const state = (await ask('is-system-running')) ?? (await ask('is-system-running'));
+  const state = options.isOrdered ? 'stopping' : ((await ask('is-system-running')) ?? (await ask('is-system-running')));
   // A needless stop only restarts the containers. A missed shutdown kills them without their hooks.
   if (state === undefined) return suspendWithin(assumedStopTimeoutMs);
   if (state !== 'stopping') return { type: 'leave' };

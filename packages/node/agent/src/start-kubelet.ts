@@ -13,8 +13,8 @@ import type { BuiltInStorage, HttpHandler, World } from '@trireme/ports';
 import type { CloudNode } from '@trireme/rules/nodes';
 import type { Taint } from '@trireme/schema/types/core/v1';
 import { defaults } from '@trireme/settings';
-import { kubeletVersionOf } from '@trireme/upgrade-api';
-import { withUpgradeRoutes } from '@trireme/upgrade-api/node';
+import { kubeletVersionOf, type PowerOrder } from '@trireme/upgrade-api';
+import { createMachinePower, withUpgradeRoutes } from '@trireme/upgrade-api/node';
 import { type AgentOptions, cloudNodeOf } from './agent-options.ts';
 import type { HeldIdentity } from './identity/held-identity.ts';
 import type { NodeIdentity } from './identity/node-identity.ts';
@@ -101,7 +101,7 @@ export async function startKubelet(
     readonly sites: SiteDeps;
   },
   place: KubeletPlace,
-): Promise<Pick<NodeAgent, 'stop' | 'shutDown'>> {
+): Promise<Pick<NodeAgent, 'stop' | 'shutDown'> & { powerOrder(): PowerOrder | undefined }> {
   const { held, paths, addresses, port, podCidr, reserved, externalIps, maxPods } = place;
   const { root } = paths;
   const { nodeName, network } = held.current();
@@ -145,10 +145,12 @@ export async function startKubelet(
     podCidrs: splitRanges(podCidr),
   });
   const withVolumes = withVolumeTransfers(time, sites, withVolumeCommands(backups, agent.handler));
-  const routes = withUpgradeRoutes({ time, logger }, root, withVolumes);
+  const power = createMachinePower('node');
+  const routes = withUpgradeRoutes({ time, logger, power }, root, withVolumes);
   handler = withNeighbourMetrics(routes, () => readProxyMetrics(root));
   await agent.start();
   return {
+    powerOrder: power.taken,
     shutDown: agent.shutDown,
     async stop() {
       await agent.stop();

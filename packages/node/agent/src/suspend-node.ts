@@ -6,6 +6,7 @@ import { type SuspendedNode, suspendPods } from '@trireme/kubelet/host';
 import type { Logger, Time } from '@trireme/ports';
 import { isPodReady } from '@trireme/rules/pods';
 import { nodes, pods } from '@trireme/schema/resources';
+import { stoppedAnnotation } from '@trireme/upgrade-api';
 
 interface SuspendDeps {
   readonly time: Time;
@@ -40,6 +41,15 @@ export async function suspendNode(
   for (const problem of problems) logger.log('warn', 'a pod did not stop in order', { problem });
   if (killed.length > 0) logger.log('warn', 'containers did not exit in time', { containers: killed.join(', ') });
   logger.log('info', 'stopped the pods; they run again after the boot', { pods });
+}
+
+/** The servers of a cluster that shuts down wait for this. */
+export async function reportStop({ time, logger, client }: SuspendDeps, name: string, orderId: string): Promise<void> {
+  const body = { metadata: { annotations: { [stoppedAnnotation]: orderId } } };
+  const report = (signal: AbortSignal) => client.resource(nodes).patch({ name }, { type: 'merge', body }, { signal });
+  await withTimeout(time, 3 * reportMs, report, () => Promise.reject(new Error('no server answers'))).catch((error) =>
+    logger.log('warn', 'cannot tell the cluster that this node has stopped', { error: messageOf(error) }),
+  );
 }
 
 /** Keeps new pods and the traffic of Services away. The next kubelet reports the true conditions. */

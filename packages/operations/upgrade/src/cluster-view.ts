@@ -1,4 +1,5 @@
 import type { ReplicaHealth } from '@trireme/rules/volumes';
+import type { Node } from '@trireme/schema/types/core/v1';
 import { type Change, type Goal, isOlder, type PartState, type Role, versionText } from '@trireme/upgrade-api';
 
 /** A member or a node. */
@@ -14,6 +15,8 @@ export interface Part {
   readonly problem?: string | undefined;
   readonly isLeader?: boolean;
   readonly isVoter?: boolean;
+  /** The last revision that a member has applied. */
+  readonly revision?: number | undefined;
   /** It is on the driver's machine, so it takes orders whatever its release and its health. */
   readonly isLocal: boolean;
   /** Absent if it cannot be asked. */
@@ -24,6 +27,8 @@ export interface Part {
 
 export interface ClusterView {
   readonly parts: readonly Part[];
+  /** Of all kubelets. Absent if they cannot be listed. */
+  readonly nodes?: readonly Node[] | undefined;
   /** The names of the nodes of other kubelets. They are no parts. */
   readonly foreignNodes?: readonly string[];
   /** The replicated volumes, or why they cannot be read. Absent on a machine with only a node, which may not read them. */
@@ -40,7 +45,7 @@ export function labelOf({ role, name }: Part): string {
   return `${role} ${name}`;
 }
 
-export function withoutNodes(view: ClusterView, names: readonly string[] = []): ClusterView {
+export function withoutNodes<View extends ClusterView>(view: View, names: readonly string[] = []): View {
   return { ...view, parts: view.parts.filter(({ role, name }) => role !== 'node' || !names.includes(name)) };
 }
 

@@ -22,6 +22,7 @@ import {
   upgradeObstacle,
   withoutNodes,
 } from './cluster-view.ts';
+import { finish, mostLostOrders, type Decision as PlanDecision, wait } from './decision.ts';
 
 /** The memory of one run. A run that starts anew finds the rest in the cluster. */
 export interface Run {
@@ -51,18 +52,13 @@ export interface Run {
 
 export const firstRun: Run = { prepared: [], orders: 0, lostOrders: 0 };
 
-export type Action =
-  | { readonly type: 'wait' | 'back-up' }
+export type Step =
+  | { readonly type: 'back-up' }
   | { readonly type: 'hand-over'; readonly part: Part }
-  | { readonly type: 'order'; readonly part: Part; readonly order: Order }
-  | { readonly type: 'finish'; readonly isSuccess: boolean };
+  | { readonly type: 'order'; readonly part: Part; readonly order: Order };
 
-export interface Decision {
-  readonly run: Run;
-  readonly action: Action;
-  /** For the operator. */
-  readonly text?: string;
-}
+type Decision = PlanDecision<Run, Step>;
+export type Action = Decision['action'];
 
 interface Moment {
   readonly goal: Goal;
@@ -71,8 +67,6 @@ interface Moment {
   readonly nowMs: number;
 }
 
-const wait = { type: 'wait' } as const;
-const mostLostOrders = 5;
 /** Before the first restart, a short wait is enough to outlast an election. */
 const firstPatienceMs = 10_000;
 
@@ -266,10 +260,6 @@ function stop(run: Run, problem: string): Decision {
   const remedy =
     'See ./trireme status. Then run ./trireme upgrade --rollback, on its own machine if a member or node is down';
   return finish(run, false, `The upgrade has stopped halfway: ${problem}. ${remedy}`);
-}
-
-function finish(run: Run, isSuccess: boolean, text: string): Decision {
-  return { run, action: { type: 'finish', isSuccess }, text };
 }
 
 function keptNodeJsText(version: string, problem: string): string {

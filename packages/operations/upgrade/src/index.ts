@@ -7,3 +7,4 @@
  */
 
 export type { Action } from './decide.ts';
+export { planReboot, planShutdown } from './power/plan-power.ts';

@@ -1,6 +1,15 @@
-import { existsSync, globSync, mkdirSync, readdirSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
+import {
+  existsSync,
+  globSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { createServer } from 'node:net';
-import { createService, journalDirectory, type Service } from './service.ts';
+import { createService, haltFile, journalDirectory, type Service } from './service.ts';
 import { parseUnit, startOrder, type Unit, unitDirectory } from './unit.ts';
 
 // A stand-in for systemd inside a test machine. It starts the enabled units, and then answers `systemctl`. It knows only units whose
@@ -50,6 +59,10 @@ function start(names: readonly string[]): void {
 }
 
 async function answer(args: readonly string[]): Promise<Answer> {
+  if (args[0] === '--no-block') {
+    setTimeout(answer, 200, args.slice(1));
+    return { code: 0, output: '' };
+  }
   const [verb, ...given] = args.filter((word) => !word.startsWith('-'));
   const names = given.map((name) => (name.includes('.') ? name : `${name}.service`));
   const [first = ''] = names;
@@ -86,9 +99,11 @@ async function answer(args: readonly string[]): Promise<Answer> {
       if (verb === 'enable') for (const name of names) symlinkSync(`${unitDirectory}/${name}`, `${wants}/${name}`);
       await (verb === 'enable' ? start(now) : stop(now));
       break;
+    case 'reboot':
     case 'poweroff':
       isStopping = true;
       await stop([...services.keys()]);
+      writeFileSync(haltFile, verb);
       break;
     default:
       throw new Error(`The stand-in for systemd does not know: ${args.join(' ')}`);

@@ -5,6 +5,8 @@ import { appendFileSync, closeSync, openSync, readdirSync, readFileSync } from '
 import { environmentOf, type Unit } from './unit.ts';
 
 export const journalDirectory = '/var/log/journal';
+/** Has `reboot` or `poweroff` once all services have stopped for that. */
+export const haltFile = '/run/systemd/halted';
 
 export interface Service {
   start(): void;

@@ -3,6 +3,7 @@
  */
 
 export { type ClusterFormat, finalizeFormat, followFormat, isFinalized, releaseRules } from './cluster-format.ts';
+export { createMachinePower } from './machine-power.ts';
 export { memberUpgradeRoutes } from './member-routes.ts';
 export {
   readPartState,

@@ -6,6 +6,7 @@ import { readJsonFile, syncDirectory, writeFileDurably } from '@trireme/adapter-
 import { CodedError } from '@trireme/base';
 import type { Time } from '@trireme/ports';
 import type { Change, Goal, Job, NodeJs, Order, PartPlace, PartState } from '../messages.ts';
+import type { PowerGoal } from '../power-messages.ts';
 
 export const thisNodeJs: NodeJs = { version: process.versions.node, platform: `${process.platform}-${process.arch}` };
 
@@ -25,6 +26,8 @@ export function upgradeFiles(partDirectory: string) {
     lock: join(directory, 'worker.lock'),
     /** The progress of an upgrade that this machine drives. */
     progress: join(directory, 'progress.json'),
+    /** The state of a driver that reboots its own machine. */
+    reboot: join(directory, 'reboot.json'),
     log: join(partDirectory, 'logs', 'upgrade.log'),
   } as const;
 }
@@ -34,7 +37,9 @@ export type WorkerTask =
   /** `isAfterBoot`: the machine has booted while this order ran. */
   | { readonly type: 'job'; readonly place: PartPlace; readonly order: Order; readonly isAfterBoot?: boolean }
   /** `place.source` is the new program. */
-  | { readonly type: 'drive'; readonly place: PartPlace; readonly goal: Goal };
+  | { readonly type: 'drive'; readonly place: PartPlace; readonly goal: Goal }
+  /** Without a goal, the driver continues after the reboot of its own machine. */
+  | { readonly type: 'power'; readonly place: PartPlace; readonly goal?: PowerGoal };
 
 interface WorkerProcess {
   readonly pid: number;

@@ -7,13 +7,15 @@ import { silentLogger } from '@trireme/ports';
 import { createVirtualTime } from '@trireme/testkit';
 import { expect, it, onTestFinished } from 'vitest';
 import { upgradePath, upgradePaths } from '../messages.ts';
+import { createMachinePower } from './machine-power.ts';
 import { upgradeFiles } from './part-files.ts';
 import { checksumHeader, withUpgradeRoutes } from './part-routes.ts';
 
 function createNode() {
   const directory = mkdtempSync(join(tmpdir(), 'upgrade-routes-'));
   onTestFinished(() => rmSync(directory, { recursive: true }));
-  const handler = withUpgradeRoutes({ time: createVirtualTime(), logger: silentLogger }, directory, () =>
+  const power = createMachinePower('node', { exists: () => false, bootId: () => 'first', run: () => expect.fail() });
+  const handler = withUpgradeRoutes({ time: createVirtualTime(), logger: silentLogger, power }, directory, () =>
     expect.fail(),
   );
   const ask = async (
@@ -39,4 +41,9 @@ it('stores a program only for an administrator, and only with its checksum', asy
 
 it('refuses an incomplete order', async () => {
   expect(await createNode().ask('POST', upgradePath, '{"type":"switch"}')).toBe(400);
+});
+
+it('takes a reboot only from an administrator', async () => {
+  const order = JSON.stringify({ id: 'run', type: 'reboot', bootId: 'first' });
+  expect(await createNode().ask('POST', upgradePaths.machine, order, { organizations: ['system:nodes'] })).toBe(403);
 });

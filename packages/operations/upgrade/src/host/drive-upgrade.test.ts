@@ -3,7 +3,8 @@ import { createSeededRandom, createVirtualTime } from '@trireme/testkit';
 import type { Change, Goal, Job, NodeJs, Order, Role } from '@trireme/upgrade-api';
 import { describe, expect, it } from 'vitest';
 import type { Part } from '../cluster-view.ts';
-import { type DriverPorts, driveUpgrade, type Outcome } from './drive-upgrade.ts';
+import type { Outcome } from './drive.ts';
+import { type DriverPorts, driveUpgrade } from './drive-upgrade.ts';
 import { restartWithChecks } from './restart-with-checks.ts';
 
 const [old, next] = ['0.3.0+old', '0.4.0+new'];

@@ -3,3 +3,4 @@
 export type { Part } from '../cluster-view.ts';
 export { type DriverPorts, driveUpgrade } from './drive-upgrade.ts';
 export { restartWithChecks } from './restart-with-checks.ts';
+export { drivePower, type PowerPorts } from './drive-power.ts';

@@ -2,7 +2,7 @@ import { requestJson } from '@trireme/client';
 import { sleep, type Time } from '@trireme/ports';
 import { upgradePaths } from '@trireme/upgrade-api';
 import { finalizeObstacle, withoutNodes } from '../cluster-view.ts';
-import type { Outcome } from '../host/drive-upgrade.ts';
+import type { Outcome } from '../host/drive.ts';
 import { timed } from './api-requests.ts';
 import type { ObservedCluster } from './driver/observe-cluster.ts';
 import { readRecord } from './driver/upgrade-record.ts';

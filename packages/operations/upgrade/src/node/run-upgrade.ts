@@ -5,26 +5,23 @@ import { join, resolve } from 'node:path';
 import { isRunning, programRoot } from '@trireme/adapter-supervisor';
 import { createSystemTime, isDirectory, readJsonFile } from '@trireme/adapter-system';
 import { isStatus } from '@trireme/api-machinery';
-import { CodedError, messageOf } from '@trireme/base';
+import { CodedError } from '@trireme/base';
 import { requestJson } from '@trireme/client';
 import { type HttpTransport, sleep, type Time } from '@trireme/ports';
 import type { Target } from '@trireme/target';
 import { type Goal, isOlder, type PartPlace, upgradePaths, versionPath } from '@trireme/upgrade-api';
 import { startWorker, upgradeFiles } from '@trireme/upgrade-api/node';
-import { type ClusterView, leftBehindText, newNodeJs, unlistedNodes, withoutNodes } from '../cluster-view.ts';
+import { type ClusterView, leftBehindText, newNodeJs, withoutNodes } from '../cluster-view.ts';
 import { describePlan, rollbackCaution } from '../describe-plan.ts';
-import type { Outcome } from '../host/drive-upgrade.ts';
+import type { Outcome } from '../host/drive.ts';
 import { timed } from './api-requests.ts';
 import { type ObservedCluster, observeCluster, observeFromNode } from './driver/observe-cluster.ts';
-import { readRecord, staleMs, type UpgradeRecord } from './driver/upgrade-record.ts';
+import type { UpgradeRecord } from './driver/upgrade-record.ts';
 import { type FinalizeOptions, finalize } from './finalize.ts';
-import { findRefusedCaller, findRefusedWrite } from './find-refusal.ts';
+import { findFirstRefusal, findRefusedWrite, unchanged } from './find-refusal.ts';
+import { followEarlier, followRecord, type Say } from './follow-run.ts';
 import { nodeJsOfProgram } from './node-js.ts';
 import { findProgram, packProgram, refuseExecutable, unpackProgram, uploadFile } from './program-archive.ts';
-
-const pollMs = 1000;
-/** A cluster of one member is down for both tries of its worker. */
-const longestOutageMs = 600_000;
 
 export interface UpgradeOptions extends FinalizeOptions {
   /** A tarball or a directory. Absent: this program. */
@@ -44,8 +41,6 @@ interface NewProgram {
   readonly nodeJsFile?: string | undefined;
 }
 
-type Say = (text: string) => void;
-
 /** Starts a driver beside the cluster, and follows it. The driver goes on if this process ends. */
 export async function runUpgrade(target: Target, options: UpgradeOptions, say: Say): Promise<Outcome> {
   const time = createSystemTime();
@@ -54,8 +49,7 @@ export async function runUpgrade(target: Target, options: UpgradeOptions, say: S
   try {
     const view = await observed.observe();
     const api = observed.api();
-    const isSilent = view.parts.every(({ role, problem }) => role !== 'member' || problem);
-    const refusal = (api && isSilent && (await findRefusedCaller(api))) || unknownNodeText(view, options.skipNode);
+    const refusal = await findFirstRefusal(api, view, options.skipNode);
     if (refusal) return unchanged(refusal);
     if (options.finalize) return await finalize(time, observed, options);
     const found = options.rollback ? undefined : await findNewProgram(options.to ?? programRoot());
@@ -90,17 +84,6 @@ export async function runUpgrade(target: Target, options: UpgradeOptions, say: S
   }
 }
 
-function unchanged(why: string): Outcome {
-  return { isSuccess: false, text: `Nothing was changed: ${why}` };
-}
-
-function unknownNodeText({ parts, foreignNodes = [] }: ClusterView, names: readonly string[] = []): string | undefined {
-  if (parts.some(({ id }) => id === unlistedNodes)) return undefined;
-  const known = [...foreignNodes, ...parts.flatMap(({ role, name }) => (role === 'node' ? [name] : []))];
-  const unknown = names.find((name) => !known.includes(name));
-  return unknown && `--skip-node: the cluster has no node ${unknown}. See ./trireme status`;
-}
-
 /** From another machine, a member drives the upgrade with the release that it runs. */
 function oldDriverObstacle({ parts, foreignNodes = [] }: ClusterView, { without = [] }: Goal): string | undefined {
   const isOld = parts.some(({ role, version }) => role === 'member' && version && isOlder(version, '0.4.0'));
@@ -131,24 +114,6 @@ async function findNewProgram(path: string): Promise<NewProgram> {
   }
   const { directory, version } = findProgram(path);
   return { path: directory, version };
-}
-
-/** Follows an upgrade that runs already. Its outcome counts if it has the same goal. */
-async function followEarlier(
-  time: Time,
-  observed: ObservedCluster,
-  goal: Goal,
-  say: Say,
-): Promise<{ readonly outcome?: Outcome; readonly stoppedId?: string }> {
-  const api = observed.api();
-  // A rollback must also work while the API does not.
-  const { record } = (await (api && readRecord(api).catch(() => undefined))) ?? {};
-  if (!record || record.outcome) return {};
-  say(`An earlier run from ${record.machine} has not ended. Following it`);
-  const outcome = await followRecord(time, () => readFromCluster(observed, record.id), say);
-  if (!outcome) return { stoppedId: record.id };
-  if (record.version === goal.version) return { outcome };
-  return { outcome: { isSuccess: false, text: `${outcome.text}. That run had another goal: run this command again` } };
 }
 
 async function driveHere(
@@ -232,25 +197,13 @@ async function driveAtMember(
     await uploadFile(api, upgradePaths.nodeJs, program.nodeJsFile);
   }
   await requestJson(api, timed('POST', upgradePaths.start, goal));
-  const outcome = await followRecord(time, () => readFromCluster(observed, goal.id), say);
+  const outcome = await followRecord(time, observed, goal.id, say);
   return (
     outcome ?? {
       isSuccess: false,
       text: 'The driver of the upgrade reports nothing. To continue, run the command again',
     }
   );
-}
-
-/** Undefined if the cluster has no record with that id. */
-async function readFromCluster(observed: ObservedCluster, id: string): Promise<UpgradeRecord | undefined> {
-  try {
-    const { record } = await readRecord(observed.api() as HttpTransport);
-    return record?.id === id ? record : undefined;
-  } catch (error) {
-    // That member may be restarting. The next try takes another.
-    await observed.observe();
-    throw error;
-  }
 }
 
 async function withScratch<T>(work: (directory: string) => Promise<T>): Promise<T> {
@@ -260,34 +213,4 @@ async function withScratch<T>(work: (directory: string) => Promise<T>): Promise<
   } finally {
     rmSync(directory, { recursive: true, force: true });
   }
-}
-
-/** Prints the lines of a driver on another machine. Undefined if it stops without an outcome. */
-async function followRecord(
-  time: Time,
-  read: () => Promise<UpgradeRecord | undefined>,
-  say: (text: string) => void,
-): Promise<Outcome | undefined> {
-  let last: UpgradeRecord | undefined;
-  let changedAtMs = time.monotonic();
-  let answeredAtMs = changedAtMs;
-  for (; time.monotonic() - changedAtMs < staleMs; await sleep(time, pollMs)) {
-    try {
-      const record = await read();
-      answeredAtMs = time.monotonic();
-      for (const line of record?.lines.slice(last?.lines.length ?? 0) ?? []) say(line);
-      if (record?.outcome) return record.outcome;
-      if (record && record.beat !== last?.beat) changedAtMs = answeredAtMs;
-      last = record ?? last;
-    } catch (error) {
-      // The driver cannot write either.
-      changedAtMs = time.monotonic();
-      if (changedAtMs - answeredAtMs > longestOutageMs)
-        throw new CodedError(
-          'not-ready',
-          `follow the upgrade: ${messageOf(error)}. It goes on without this command. See ./trireme status`,
-        );
-    }
-  }
-  return undefined;
 }

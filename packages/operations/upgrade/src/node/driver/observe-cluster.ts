@@ -29,9 +29,9 @@ import { nodeJsAt } from '../node-js.ts';
 export interface ObservedCluster {
   observe(): Promise<ClusterView>;
   /** Undefined for a part on another machine. */
-  placeOf(part: Part): PartPlace | undefined;
+  placeOf(part: Pick<Part, 'id' | 'name'>): PartPlace | undefined;
   /** The route for a part on another machine. */
-  routeTo(part: Part): { readonly transport: HttpTransport; readonly path: string };
+  routeTo(part: Pick<Part, 'id' | 'name'>): { readonly transport: HttpTransport; readonly path: string };
   /** A member that was ready in the last view, a new one if there is one. Undefined on a machine with only a node. */
   api(): HttpTransport | undefined;
   close(): Promise<void>;
@@ -39,8 +39,15 @@ export interface ObservedCluster {
 
 const answerMs = 5000;
 
-/** The nodes in `skipped` are not asked, since each would cost the time for an answer. */
-export function observeCluster(target: Target, skipped: readonly string[] = []): ObservedCluster {
+/**
+ * The nodes in `skipped` are not asked, since each would cost the time for an answer. The state of a part on this machine comes from
+ * its files, unless `asksLocalParts`.
+ */
+export function observeCluster(
+  target: Target,
+  skipped: readonly string[] = [],
+  { asksLocalParts = false } = {},
+): ObservedCluster {
   const survey = createMemberSurvey(target, answerMs);
   const first = connect(target);
   let members: readonly SurveyedMember[] = [];
@@ -52,7 +59,7 @@ export function observeCluster(target: Target, skipped: readonly string[] = []):
     return chosen ? survey.connect(chosen.url) : first;
   };
   const memberOf = ({ id }: Pick<Part, 'id'>) => members.find((member) => `member ${member.id}` === id);
-  const placeOf = (part: Pick<Part, 'id' | 'role' | 'name'>): PartPlace | undefined => {
+  const placeOf = (part: Pick<Part, 'id' | 'name'>): PartPlace | undefined => {
     const member = memberOf(part);
     if (!member)
       return placeOfPart(
@@ -70,9 +77,10 @@ export function observeCluster(target: Target, skipped: readonly string[] = []):
       ? { transport: survey.connect(member.url), path: upgradePath }
       : { transport: api(), path: nodeUpgradePath(part.name) };
   };
-  const withState = async (part: Part): Promise<Part> => {
-    const place = placeOf(part);
-    if (place) return { ...part, isLocal: true, state: localState(place) };
+  const withState = async (listed: Part): Promise<Part> => {
+    const place = placeOf(listed);
+    const part = { ...listed, isLocal: place !== undefined };
+    if (place && !asksLocalParts) return { ...part, state: localState(place) };
     if (part.version === undefined || (part.role === 'node' && skipped.includes(part.name))) return part;
     const { transport, path } = routeTo(part);
     return requestJson<PartState>(transport, { path, signal: AbortSignal.timeout(answerMs) }).then(
@@ -90,6 +98,7 @@ export function observeCluster(target: Target, skipped: readonly string[] = []):
       const reports = members.flatMap(({ report }) => report ?? []);
       return {
         parts: await Promise.all([...members.map(partOfMember), ...nodes.parts].map(withState)),
+        nodes: nodes.objects,
         foreignNodes: nodes.foreign,
         volumes: nodes.objects ? await listVolumes(api(), nodes.objects) : 'the nodes are unknown',
         format: reports.map(({ format }) => format).find(Boolean),
@@ -123,7 +132,7 @@ export function observeFromNode(directory: string): ObservedCluster {
   };
   return {
     api: () => undefined,
-    placeOf: (part) => (part.role === 'node' && part.name === nodeName ? place : undefined),
+    placeOf: (part) => (part.id === `node ${nodeName}` ? place : undefined),
     routeTo() {
       throw new Error('a node gives no orders to other machines. Run ./trireme upgrade on a server');
     },
@@ -172,6 +181,7 @@ function partOfMember({ id, name, url, isLearner, report }: SurveyedMember): Par
     name,
     address: new URL(url).hostname,
     version: report?.version,
+    revision: report?.revision,
     problem,
     isLocal: false,
     ...roles,

@@ -2,14 +2,18 @@ import { isStatus } from '@trireme/api-machinery';
 import { requestJson } from '@trireme/client';
 import type { HttpTransport } from '@trireme/ports';
 import type { ConfigMap } from '@trireme/schema/types/core/v1';
-import type { Outcome } from '../../host/drive-upgrade.ts';
+import type { Outcome } from '../../host/drive.ts';
 import { timed } from '../api-requests.ts';
 
-/** The progress of an upgrade. In the cluster it is also the lock, as a ConfigMap, which every release can store. */
+/** The progress of an upgrade, reboot or shutdown. In the cluster it is also the lock, as a ConfigMap, which every release can store. */
 export interface UpgradeRecord {
   readonly id: string;
   /** Absent for a rollback. */
   readonly version?: string | undefined;
+  /** Only for a reboot or shutdown, which has no version. */
+  readonly wish?: string | undefined;
+  /** Replaces `staleMs`. */
+  readonly silenceMs?: number | undefined;
   /** The host name of the driver. */
   readonly machine: string;
   /** Grows while the driver lives. Readers watch it instead of comparing clocks. */

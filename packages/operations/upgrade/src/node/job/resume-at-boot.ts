@@ -1,16 +1,16 @@
 import { removeResumeUnit, writeResumeUnit } from '@trireme/adapter-installation';
 import { programRoot, thisProgram, thisVersion } from '@trireme/adapter-supervisor';
-import type { Order, PartPlace } from '@trireme/upgrade-api';
+import type { PartPlace } from '@trireme/upgrade-api';
 import { upgradeFiles, type WorkerTask } from '@trireme/upgrade-api/node';
 import { releaseOf } from './install-program.ts';
 import { subcommands } from './running-process.ts';
 import { requireServices } from './service-launcher.ts';
 
 /** No boot starts a cluster of `up`, and the next `up` starts all parts with its own program. */
-export function resumeAtBoot(place: PartPlace, order: Order): void {
+export function resumeAtBoot(task: WorkerTask): void {
+  const { place } = task;
   if (place.keeper) return;
   requireServices();
-  const task: WorkerTask = { type: 'job', place, order, isAfterBoot: true };
   const { node, args } = thisProgram();
   // This program works as a worker. Its installed copy is still there after a boot, unlike one in /tmp.
   const installed = releaseOf(thisVersion(), '/')?.command;
