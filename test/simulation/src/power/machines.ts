@@ -31,7 +31,7 @@ export class Machines {
   }
 
   readonly ask: PowerPorts['ask'] = (request) =>
-    withTimeout(this.#cluster.time, 5000, requestJson(this.#cluster.transport, request), () => Promise.reject(new Error('no answer')));
+    withTimeout(this.#cluster.time, 5000, requestJson(this.#cluster.transport, request), () => { throw new Error('no answer'); });
 
   async observe() {
     const listed = await this.ask<{ items: Node[] }>({ path: '/api/v1/nodes' }).catch(() => undefined);
