@@ -1,3 +1,4 @@
+import { CodedError } from '@trireme/base';
 import { sleep } from '@trireme/ports';
 import { leases, nodes, pods } from '@trireme/schema/resources';
 import type { ContainerStatus, Node, Pod } from '@trireme/schema/types/core/v1';
@@ -196,6 +197,19 @@ describe('the life of a pod', () => {
     await node.run('web', { containers: [container('app', { env })] });
     const pod = await node.until('web', isReady, 5000, 'a ready pod');
     expect([seen.get('HELLO'), seen.get('IP')]).toEqual(['I am web', pod.status?.podIP]);
+  });
+
+  it.each([
+    ['unreachable', false],
+    ['other', true],
+  ])('has FailedMount for a running pod after the error %s: %s', async (code, isReported) => {
+    await node.run('web', { volumes: [{ name: 'v', secret: { secretName: 'any', optional: true } }] });
+    await node.until('web', isReady, 5000, 'a ready pod');
+    node.api.intercept = ({ verb }) => {
+      if (verb === 'get') throw new CodedError(code, 'no answer');
+    };
+    await node.time.advance(90_000);
+    expect(node.events().join().includes('FailedMount')).toBe(isReported);
   });
 
   it('reports a failed mount, and retries it', async () => {

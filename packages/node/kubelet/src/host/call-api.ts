@@ -1,3 +1,4 @@
+import { StatusError } from '@trireme/api-machinery';
 import { Semaphore, withTimeout } from '@trireme/async';
 import { CodedError, hasCode } from '@trireme/base';
 import type { CancelSignal, Timers } from '@trireme/ports';
@@ -17,4 +18,11 @@ export function callApi<T>(timers: Timers, what: string, call: (signal: CancelSi
 /** If a call misses its deadline, the waiting calls fail with it: they would wait for a silent server one after another. */
 export function limitApiCalls(limit: number): Semaphore {
   return new Semaphore(limit, (error) => hasCode(error, 'timeout'));
+}
+
+/** True if the error, or a cause of it, says only that no server can answer now. */
+export function isApiOutage(error: unknown): boolean {
+  if (error instanceof StatusError) return error.status.code === 503 || error.status.code === 504;
+  if (['timeout', 'unreachable', 'broken-off'].some((code) => hasCode(error, code))) return true;
+  return error instanceof Error && isApiOutage(error.cause);
 }

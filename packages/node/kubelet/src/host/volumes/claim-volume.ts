@@ -41,7 +41,7 @@ export function createClaimPlugin(deps: ClaimVolumeDeps, remote: RemoteVolumes, 
     const claimName = claimNameOf(volume, pod.metadata.name) ?? '';
     return boundVolume(objects, pod, claimName, volume.ephemeral !== undefined).catch((error: unknown) => {
       const message = `error processing PVC ${pod.metadata.namespace}/${claimName}: ${messageOf(error)}`;
-      throw unprocessed(volume.name, message);
+      throw unprocessed(volume.name, message, error);
     });
   };
 
@@ -130,9 +130,9 @@ interface BoundClaim {
 }
 
 /** A volume whose claim is not ready. The pod waits, and its event has upstream's text. */
-function unprocessed(volume: string, why: string): VolumeError {
+function unprocessed(volume: string, why: string, cause?: unknown): VolumeError {
   const message = `Unable to attach or mount volumes: unmounted volumes=[${volume}], unattached volumes=[], failed to process volumes=[${volume}]: ${why}`;
-  return new VolumeError('FailedMount', message);
+  return new VolumeError('FailedMount', message, { cause });
 }
 
 async function boundVolume(

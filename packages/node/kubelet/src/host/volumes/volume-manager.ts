@@ -13,6 +13,7 @@ import {
   volumesDirectory,
 } from '../../pod-paths.ts';
 import { volumeKindOf } from '../../volumes/volume-kind.ts';
+import { isApiOutage } from '../call-api.ts';
 import { devicesOf, mountsOf } from './container-mounts.ts';
 import { removeTree } from './remove-tree.ts';
 import type { VolumePlugin, VolumeRequest } from './volume-plugin.ts';
@@ -97,7 +98,9 @@ export function createVolumeManager(files: NodeFiles, paths: PodPaths, plugins: 
           errors.push(error),
         );
       }
-      if (errors.length > 0) throw errors[0];
+      // Without the API, a volume keeps its content and stays mounted.
+      const failure = errors.find((error) => !isApiOutage(error));
+      if (failure) throw failure;
     },
     async mountsOf(pod, container, variables) {
       for (const volume of pod.spec.volumes ?? []) {
