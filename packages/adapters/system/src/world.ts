@@ -2,6 +2,7 @@ import type { World } from '@trireme/ports';
 import { createLineLogger } from './line-logger.ts';
 import { createSystemRandom } from './system-random.ts';
 import { createSystemTime } from './system-time.ts';
+import { withoutRepeats } from './without-repeats.ts';
 
 /** The real clock and randomness. Log lines go to standard error. */
 export function createSystemWorld(level: 'debug' | 'info' | 'warn' | 'error' = 'info'): World {
@@ -9,10 +10,11 @@ export function createSystemWorld(level: 'debug' | 'info' | 'warn' | 'error' = '
   // A log file on a full disk loses lines, and must not end the process.
   if (process.stderr.listenerCount('error') === 0) process.stderr.on('error', () => undefined);
   const write = (line: string): void => void process.stderr.write(line);
+  const logger = createLineLogger({ level, format: 'text', now: time.now, write });
   return {
     time,
     random: createSystemRandom(),
-    logger: createLineLogger({ level, format: 'text', now: time.now, write }),
+    logger: level === 'debug' ? logger : withoutRepeats(logger, time),
   };
 }
 
