@@ -1,4 +1,4 @@
-import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { canRunContainers, eventually, waitLimit } from '@trireme/programs';
 import { describe, expect, it, onTestFinished } from 'vitest';
@@ -59,6 +59,8 @@ describe.skipIf(!canRunContainers('tests on several machines'))('the machines of
       code: 0,
       stdout: expect.stringContaining('Rebooted: n1'),
     });
+    expect(n1.log()).toContain('only a node');
+    expect([m1, m2, m3].map(({ log }) => log()).join()).toContain('Following it');
     expect(events.toSorted()).toEqual(['reboot m1', 'reboot m2', 'reboot m3', 'reboot n1']);
     expect((await kubectl('get nodes')).match(/ Ready /g)).toHaveLength(2);
     for (const { path } of [m1, m2, m3])
@@ -82,5 +84,25 @@ describe.skipIf(!canRunContainers('tests on several machines'))('the machines of
     expect(await kubectl('get pods -o name')).toBe(pods);
     await eventually('a reboot could begin', async () => (await fromAfar('reboot --dry-run')).code === 0 || undefined);
     await expectNoLostWrite();
+  });
+
+  it('never obey a cluster of up, and reboot alone only with consent', async () => {
+    const [m1] = (await createSystemdMachines('e2e-alone', 'm1')) as [Machine];
+    const events = actAsFirmware([m1]);
+    const refusalOf = async (words: string) => (await m1.run(`./trireme ${words}`)).stderr;
+    await m1.type('./trireme up --name guest --members 1 --nodes 1 --runtime simulated');
+    writeFileSync(m1.path('/run/guest'), await m1.type('./trireme kubeconfig --print --name guest'));
+    for (const words of ['reboot --allow-downtime', 'shutdown --yes --force']) {
+      expect(await refusalOf(`${words} --name guest`)).toContain('no machines of its own');
+      expect(await refusalOf(`${words} --kubeconfig /run/guest`)).toMatch(/does not run as|no machines of its own/);
+    }
+    await m1.type('./trireme down --name guest');
+    rmSync(m1.path('/var/lib/home'), { recursive: true });
+    await m1.type('./trireme setup --cluster-name e2e-alone --runtime simulated');
+    expect(await refusalOf('reboot')).toContain('add --allow-downtime');
+    expect(events).toEqual([]);
+    await m1.run('./trireme reboot --allow-downtime');
+    expect(await eventually('the run ends', () => m1.type('./trireme reboot --status'))).toContain('Rebooted: m1');
+    expect(events).toEqual(['reboot m1']);
   });
 });

@@ -12,7 +12,14 @@ type Cluster = Awaited<ReturnType<typeof createCluster>>;
 type Machine = ReturnType<typeof machinesOf>[number];
 
 function machinesOf({ nodes, members }: Cluster) {
-  return nodes.map((node, at) => ({ name: node.name, node, member: members[at], boots: 0, isOn: true, isStopping: false }));
+  return nodes.map((node, at) => ({
+    name: node.name,
+    node,
+    member: members[at],
+    boots: 0,
+    isOn: true,
+    isStopping: false,
+  }));
 }
 
 const bootOf = ({ name, boots }: Machine): string => `${name}/${boots}`;
@@ -31,12 +38,17 @@ export class Machines {
   }
 
   readonly ask: PowerPorts['ask'] = (request) =>
-    withTimeout(this.#cluster.time, 5000, requestJson(this.#cluster.transport, request), () => { throw new Error('no answer'); });
+    withTimeout(this.#cluster.time, 5000, requestJson(this.#cluster.transport, request), () => {
+      throw new Error('no answer');
+    });
 
   async observe() {
     const listed = await this.ask<{ items: Node[] }>({ path: '/api/v1/nodes' }).catch(() => undefined);
     // Simulated kubelets have one boot id for ever.
-    const nodes = listed?.items.map((node, at) => ({ ...node, status: { ...node.status, nodeInfo: { bootID: bootOf(this.all[at] as Machine) } } }) as Node);
+    const nodes = listed?.items.map(
+      (node, at) =>
+        ({ ...node, status: { ...node.status, nodeInfo: { bootID: bootOf(this.all[at] as Machine) } } }) as Node,
+    );
     const parts = this.all.flatMap((machine, at): Part[] => {
       const { name, isOn, isStopping, member } = machine;
       const state = isOn ? { changes: [], installed: [], machine: { bootId: bootOf(machine), isStopping } } : undefined;
@@ -76,7 +88,9 @@ export class Machines {
         return this.#send(() => this.#obey(machine, order));
       },
     };
-    const outcome = await drivePower(ports, goal, resumed).catch((error) => (error === died ? undefined : Promise.reject(error)));
+    const outcome = await drivePower(ports, goal, resumed).catch((error) =>
+      error === died ? undefined : Promise.reject(error),
+    );
     if (outcome || !saved || own.isOn) return released ?? outcome?.text;
     await sleep(time, 90_000);
     return this.drive(goal, JSON.parse(saved));
@@ -100,7 +114,10 @@ export class Machines {
     const text = `${order.type} ${machine.name}`;
     if (!machine.isOn || order.bootId !== bootOf(machine)) throw new Error('refused');
     if (machine.isStopping && this.obeyed.some((each) => each.text === text)) return;
-    this.obeyed.push({ text, down: this.all.filter(({ isOn, isStopping }) => !isOn || isStopping).map(({ name }) => name) });
+    this.obeyed.push({
+      text,
+      down: this.all.filter(({ isOn, isStopping }) => !isOn || isStopping).map(({ name }) => name),
+    });
     machine.isStopping = true;
     time.after(5000 * random.float(), async () => {
       if (order.type === 'reboot') return this.#cycle(machine);

@@ -48,10 +48,16 @@ async function createScene(seed = 1) {
   await cluster.apply(workloads);
   const machines = new Machines(cluster);
   const readyPods = () =>
-    cluster.waitFor('all pods are ready', async () => {
-      const ready = (await cluster.client.resource(pods).listAll({ namespace: 'default' })).items.filter(isPodActive).filter(isPodReady);
-      return ready.length === 8 && ready.map(({ metadata }) => metadata.uid);
-    }, { timeoutMs: 300_000 });
+    cluster.waitFor(
+      'all pods are ready',
+      async () => {
+        const ready = (await cluster.client.resource(pods).listAll({ namespace: 'default' })).items
+          .filter(isPodActive)
+          .filter(isPodReady);
+        return ready.length === 8 && ready.map(({ metadata }) => metadata.uid);
+      },
+      { timeoutMs: 300_000 },
+    );
   const plan = async (type: PowerGoal['type']): Promise<PowerGoal> => {
     const planned = (type === 'reboot' ? planReboot : planShutdown)(await cluster.run(machines.observe()), {});
     expect(planned.obstacle).toBeUndefined();
@@ -65,8 +71,12 @@ async function createScene(seed = 1) {
     plan,
     drive: (goal: PowerGoal) => cluster.run(machines.drive(goal)),
     orders: () => machines.obeyed.map(({ text }) => text),
-    cordon: (name: string, unschedulable: true | null = true) => cluster.client.resource(nodes).patch({ name }, { type: 'merge', body: { spec: { unschedulable } } }),
-    cordoned: async () => (await cluster.client.resource(nodes).listAll()).items.flatMap(({ metadata, spec }) => (spec?.unschedulable ? metadata.name : [])),
+    cordon: (name: string, unschedulable: true | null = true) =>
+      cluster.client.resource(nodes).patch({ name }, { type: 'merge', body: { spec: { unschedulable } } }),
+    cordoned: async () =>
+      (await cluster.client.resource(nodes).listAll()).items.flatMap(({ metadata, spec }) =>
+        spec?.unschedulable ? metadata.name : [],
+      ),
   };
 }
 
@@ -100,7 +110,13 @@ it('stops at a machine that does not return', async () => {
 });
 
 const seeds = Array.from({ length: Math.ceil(Number(process.env.TRIREME_SEEDS ?? 80) / 20) }, (_, at) => at + 1);
-const rates: Record<Fault, number> = { 'lost request': 0.1, 'lost answer': 0.1, driver: 0.005, 'power cut': 0.005, 'no return': 0 };
+const rates: Record<Fault, number> = {
+  'lost request': 0.1,
+  'lost answer': 0.1,
+  driver: 0.005,
+  'power cut': 0.005,
+  'no return': 0,
+};
 
 it.each(seeds)('reboots each machine once and alone, however often the goal runs, with seed %i', async (seed) => {
   const { cluster, machines, plan, drive, cordoned, readyPods, orders } = await createScene(seed);
@@ -121,7 +137,9 @@ it.each(seeds)('shuts down in order, and has the same pods a day later, with see
   expect(await drive(await plan('shutdown'))).toMatch(/^The nodes have stopped/);
   expect(orders().slice(4).join()).toMatch(/^(poweroff node-[23],){2}poweroff node-1$/);
   await cluster.sleep(86_400_000);
-  const boots = machines.all.map((machine) => cluster.sleep(40_000 * cluster.random.float()).then(() => machines.powerOn(machine)));
+  const boots = machines.all.map((machine) =>
+    cluster.sleep(40_000 * cluster.random.float()).then(() => machines.powerOn(machine)),
+  );
   await cluster.run(Promise.all(boots));
   await cluster.sleep(150_000);
   expect(await readyPods()).toEqual(firstPods);

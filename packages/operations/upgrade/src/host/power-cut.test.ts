@@ -5,8 +5,8 @@ import { expect, it } from 'vitest';
 import type { Part } from '../cluster-view.ts';
 import { followsLink, planLinks, type UnitStart } from '../plan-links.ts';
 import { carryOut, type JobResult } from './carry-out.ts';
-import { driveUpgrade } from './drive-upgrade.ts';
 import type { Outcome } from './drive.ts';
+import { driveUpgrade } from './drive-upgrade.ts';
 import { restartWithChecks } from './restart-with-checks.ts';
 
 const [old, next] = ['0.4.0+old', '0.4.1+new'];

@@ -7,19 +7,33 @@ import { stopNodes } from './decide-shutdown.ts';
 import { planReboot, planShutdown } from './plan-power.ts';
 import { namesOf, type PowerView } from './power-view.ts';
 
-const stateOf = (bootId: string, obstacle?: string) => ({ changes: [], installed: [], machine: { bootId, isStopping: false, obstacle } });
+const stateOf = (bootId: string, obstacle?: string) => ({
+  changes: [],
+  installed: [],
+  machine: { bootId, isStopping: false, obstacle },
+});
 
 /** Each letter is a machine and its boot id. The command runs on a, and b leads. */
 function viewOf(changes: Record<string, Partial<Part>> = {}, members = 'abc', nodes = 'abcd'): PowerView {
   const partOf = (role: Role) => (name: string) => ({
-    ...{ id: `${role} ${name}`, role, name, address: name, version: '0.4.0', isLocal: name === 'a', state: stateOf(name) },
+    ...{
+      id: `${role} ${name}`,
+      role,
+      name,
+      address: name,
+      version: '0.4.0',
+      isLocal: name === 'a',
+      state: stateOf(name),
+    },
     ...(role === 'member' && { isVoter: true, isLeader: name === 'b', revision: 9 }),
     ...changes[`${role} ${name}`],
   });
   const conditions = [{ type: 'Ready', status: 'True' }];
   return {
     parts: [...[...members].map(partOf('member')), ...[...nodes].map(partOf('node'))],
-    nodes: [...nodes].map((name) => ({ metadata: { name }, status: { conditions, nodeInfo: { bootID: name } } }) as unknown as Node),
+    nodes: [...nodes].map(
+      (name) => ({ metadata: { name }, status: { conditions, nodeInfo: { bootID: name } } }) as unknown as Node,
+    ),
     pods: [],
     isFinalized: true,
   };
@@ -56,7 +70,14 @@ it('leaves a machine on whose member would not return', () => {
   expect(namesOf(planShutdown(byHand, { force: true }).machines)).toBe('d, b, a');
 });
 
-const goal: PowerGoal = { id: 'run', type: 'reboot', wish: '', machines: planReboot(viewOf(), {}).machines, drains: true, timeoutMs: 1 };
+const goal: PowerGoal = {
+  id: 'run',
+  type: 'reboot',
+  wish: '',
+  machines: planReboot(viewOf(), {}).machines,
+  drains: true,
+  timeoutMs: 1,
+};
 const unready = { metadata: { name: 'db', namespace: 'shop', uid: 'db' }, spec: {} } as Pod;
 
 it.each([

@@ -37,7 +37,7 @@ interface Session {
 
 const silentDriver: Outcome = {
   isSuccess: false,
-  text: 'The driver reports nothing. See ./trireme status. Then run the command for the remaining machines',
+  text: 'The driver reports nothing. See ./trireme status and ./trireme reboot --status. Then run the command for the remaining machines',
 };
 
 /** Plans a reboot or shutdown, lets a member drive it, and follows it. The driver goes on if this process ends. */
