@@ -6,7 +6,8 @@ import { type Guest, limitMs } from './guest.ts';
 import type { Rig, Stage } from './rig.ts';
 import { createRowWriter } from './row-writer.ts';
 
-const bootsOf = (guest: Guest): number => guest.journal().match(/Linux version \d/g)?.length ?? 0;
+const bootsOf = async (guest: Guest): Promise<number> =>
+  JSON.parse(await guest.type('sudo journalctl --list-boots -o json')).length;
 
 /** A server with a node, and a node. A client writes to a database on a replicated volume. */
 export function rebootStages({ m1, m3, nas, router, boot }: Rig): readonly Stage[] {
@@ -29,17 +30,17 @@ export function rebootStages({ m1, m3, nas, router, boot }: Rig): readonly Stage
     async 'reboot both, from a service'() {
       for (const guest of guests) await guest.type('sudo touch /run/reboot-required');
       await eventually('a reboot could begin', () => m1.type(`sudo ${reboot} --dry-run`), limitMs);
-      const before = guests.map(bootsOf);
       await m1.type(`sudo systemd-run --no-block --service-type=oneshot /usr/local/bin/${reboot}`);
-      await eventually('m1 boots', async () => bootsOf(m1) !== before[0] || undefined, limitMs);
+      await eventually(
+        'm1 boots',
+        async () => /Stopped trireme-server.*Started trireme-upgrade/s.test(m1.journal()) || undefined,
+        limitMs,
+      );
       match(
         await eventually('the run ends', () => m1.type('sudo trireme reboot --status'), limitMs),
         /Rebooted: m3, m1/,
       );
-      deepEqual(
-        guests.map(bootsOf),
-        before.map((count) => 2 * count),
-      );
+      deepEqual(await Promise.all(guests.map(bootsOf)), [2, 2]);
       return writer.expectNoLostRow();
     },
     async 'shut down, and switch the node on first'() {
