@@ -6,8 +6,14 @@ import { type Guest, limitMs } from './guest.ts';
 import type { Rig, Stage } from './rig.ts';
 import { createRowWriter } from './row-writer.ts';
 
-const bootsOf = async (guest: Guest): Promise<number> =>
-  JSON.parse(await guest.type('sudo journalctl --list-boots -o json')).length;
+const hasRestarted = (guest: Guest): boolean => guest.journal().includes('reboot: Restarting system');
+
+/** User-Mode Linux cannot open its network card again after a restart of its own. */
+async function powerCycleAtRestart(guest: Guest): Promise<void> {
+  await eventually(`${guest.name} restarts`, async () => hasRestarted(guest) || undefined, limitMs);
+  await guest.powerOff();
+  await guest.powerOn();
+}
 
 /** A server with a node, and a node. A client writes to a database on a replicated volume. */
 export function rebootStages({ m1, m3, nas, router, boot }: Rig): readonly Stage[] {
@@ -31,16 +37,12 @@ export function rebootStages({ m1, m3, nas, router, boot }: Rig): readonly Stage
       for (const guest of guests) await guest.type('sudo touch /run/reboot-required');
       await eventually('a reboot could begin', () => m1.type(`sudo ${reboot} --dry-run`), limitMs);
       await m1.type(`sudo systemd-run --no-block --service-type=oneshot /usr/local/bin/${reboot}`);
-      await eventually(
-        'm1 boots',
-        async () => /Stopped trireme-server.*Started trireme-upgrade/s.test(m1.journal()) || undefined,
-        limitMs,
-      );
+      await Promise.all(guests.map(powerCycleAtRestart));
       match(
         await eventually('the run ends', () => m1.type('sudo trireme reboot --status'), limitMs),
         /Rebooted: m3, m1/,
       );
-      deepEqual(await Promise.all(guests.map(bootsOf)), [2, 2]);
+      deepEqual(guests.map(hasRestarted), [false, false]);
       return writer.expectNoLostRow();
     },
     async 'shut down, and switch the node on first'() {
