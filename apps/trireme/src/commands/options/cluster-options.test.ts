@@ -98,6 +98,8 @@ const stubbed = ['kubectl', 'dashboard'];
 const offline = [
   ...stubbed,
   'down',
+  'reboot',
+  'shutdown',
   'logs server',
   'kubeconfig',
   'load',
