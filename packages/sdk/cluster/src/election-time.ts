@@ -20,7 +20,9 @@ export function createElectionTime(time: Time, calm: NonNullable<MemberDeps['cal
   const monotonic = (): number => pace.elapsedMs + (time.monotonic() - pace.sinceMs) / pace.factor;
   const schedule = (entry: Waiting): void => {
     entry.timer?.cancel();
-    entry.timer = time.after(Math.round((entry.dueMs - monotonic()) * pace.factor), () => {
+    const leftMs = (entry.dueMs - monotonic()) * pace.factor;
+    // If a short rest were rounded to 0, a caller that sleeps until a deadline would never reach it.
+    entry.timer = time.after(leftMs > 0 ? Math.max(1, Math.round(leftMs)) : 0, () => {
       waiting.delete(entry);
       entry.callback();
     });
