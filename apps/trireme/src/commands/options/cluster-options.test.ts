@@ -51,6 +51,9 @@ const rows: readonly Row[] = [
   ['encryption rewrite', '', 'machine', 'which'],
   ['upgrade', '--finalize', 'machine', 'which'],
   ['upgrade', '--finalize --dry-run', 'machine'],
+  ['reboot', '', 'machine', 'which'],
+  ['reboot', '--status', 'machine'],
+  ['shutdown', '', 'machine', 'which'],
   ['backup save', 'DIR/backup', 'machine', 'which'],
   ['backup restore', 'DIR/backup', 'machine', 'which'],
   ['backup verify', 'DIR/backup', 'machine'],
@@ -95,6 +98,8 @@ const stubbed = ['kubectl', 'dashboard'];
 const offline = [
   ...stubbed,
   'down',
+  'reboot',
+  'shutdown',
   'logs server',
   'kubeconfig',
   'load',
