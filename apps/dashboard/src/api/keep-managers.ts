@@ -1,6 +1,8 @@
+import { isStatus } from '@trireme/api-machinery';
 import { messageOf } from '@trireme/base';
 import { requestJson } from '@trireme/client';
-import { returnFields } from '@trireme/history-client/host';
+import { releaseOfObject } from '@trireme/helm-releases';
+import { checkRepair, returnFields } from '@trireme/history-client/host';
 import type { ApiObject } from '@trireme/schema';
 import { caution } from '../state/overlays.ts';
 import { ports } from './transport.ts';
@@ -22,4 +24,16 @@ export async function keepingManagers<T>(
     caution.value = messageOf(error);
   });
   return result;
+}
+
+/** Throws if the result of a dry run would make the next `helm upgrade` fail. */
+export async function checkTried<T>(path: string, tried: T): Promise<T> {
+  const after = tried as ApiObject;
+  if (!releaseOfObject(after)) return tried;
+  // The writes that replace a port or a probe need the right to get anyway.
+  const current = await requestJson<ApiObject>(ports.transport, { path }).catch((error: unknown) =>
+    isStatus(error, 'Forbidden') ? after : Promise.reject(error),
+  );
+  await checkRepair(ports.transport, current, after);
+  return tried;
 }

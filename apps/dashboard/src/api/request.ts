@@ -81,6 +81,8 @@ export async function write<T>(request: Write, isDryRun = false): Promise<T> {
   const [path = '', query] = request.path.split('?');
   const options = { fieldManager: 'trireme-dashboard', dryRun: isDryRun ? 'All' : undefined };
   const perform = () => writeHost<T>(`./k8s${withQuery(path, options)}${query ? `&${query}` : ''}`, request);
-  if (isDryRun || request.method === 'POST') return perform();
-  return (await import('./keep-managers.ts')).keepingManagers(path, request.former, perform);
+  // No apply sets a debug container, and its user often may not patch the pod.
+  if (request.method === 'POST' || path.endsWith('/ephemeralcontainers')) return perform();
+  const { checkTried, keepingManagers } = await import('./keep-managers.ts');
+  return isDryRun ? checkTried(path, await perform()) : keepingManagers(path, request.former, perform);
 }

@@ -41,7 +41,10 @@ export function Review({ title, verb, done, before, operation, note, perform, on
     onDone?.();
     return { text: done, undo: undoing(operation.undo) };
   };
-  const owner = before.metadata.managedFields?.find((each) => each.operation === 'Apply' && !each.subresource)?.manager;
+  const owner = before.metadata.managedFields?.find(
+    ({ operation, manager = '', subresource }) =>
+      !subresource && (operation === 'Apply' || /^helm|client-side-apply$/.test(manager)),
+  )?.manager;
   return (
     <Confirm
       title={title}

@@ -6,8 +6,9 @@ export interface NoiseOptions {
 }
 
 const bookkeeping = ['managedFields', 'resourceVersion', 'generation', 'uid', 'creationTimestamp', 'selfLink'];
+export const lastApplied = 'kubectl.kubernetes.io/last-applied-configuration';
 /** They repeat other fields, or count changes. */
-const derivedAnnotations = ['kubectl.kubernetes.io/last-applied-configuration', 'deployment.kubernetes.io/revision'];
+const derivedAnnotations = [lastApplied, 'deployment.kubernetes.io/revision'];
 
 /** An object without the fields that change with every write, or that repeat other fields. */
 export function withoutNoise(object: object, { hasStatus = false }: NoiseOptions = {}): JsonObject {

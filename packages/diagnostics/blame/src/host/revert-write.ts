@@ -2,6 +2,7 @@ import { isStatus } from '@trireme/api-machinery';
 import { CodedError, isJsonObject, type JsonObject } from '@trireme/base';
 import { type ApiClient, createApiClient, objectPath } from '@trireme/client';
 import {
+  checkRepair,
   type PastDeps,
   performUndelete,
   prepareUndelete,
@@ -11,7 +12,6 @@ import {
 } from '@trireme/history-client/host';
 import type { Change } from '@trireme/history-client/wire';
 import type { ApiObject } from '@trireme/schema';
-import { needsRollback } from '../needs-rollback.ts';
 import { reverted } from '../reverted.ts';
 
 type Write = Omit<Change, 'before' | 'after'>;
@@ -38,12 +38,7 @@ export async function revertWrite(deps: PastDeps, write: Write): Promise<void> {
   const at = (atRevision: number) =>
     createApiClient(transportAt(transport, { atRevision }), { time }).resource(ref).get(target);
   const [before, after] = [await at(write.revision - 1), await at(write.revision)];
-  if (needsRollback(before, after, write.author?.manager))
-    throw new CodedError(
-      'not-reverted',
-      `revert the write to ${write.name}: nothing was changed, because the next "helm upgrade" could fail on the restored port, probe or variable. Use "helm rollback"`,
-    );
-  await setBack(client, write, before, after);
+  await setBack(client, write, [before, after], (current, next) => checkRepair(transport, current, next));
   await returnFields(transport, objectPath(ref, target), before);
 }
 
@@ -56,12 +51,17 @@ export async function revertInCopy(client: ApiClient, change: Change): Promise<v
       : object,
   ) as (ApiObject | undefined)[];
   if (!before) return void (await client.resource(ref).delete(targetOf(change), { propagationPolicy: 'Background' }));
-  if (after) return await setBack(client, change, before, after);
+  if (after) return await setBack(client, change, [before, after]);
   const { name, namespace, labels, annotations } = before.metadata;
   await client.resource(ref).create({ ...before, metadata: { name, namespace, labels, annotations } });
 }
 
-async function setBack(client: ApiClient, write: Write, before: object, after: object): Promise<void> {
+async function setBack(
+  client: ApiClient,
+  write: Write,
+  [before, after]: readonly object[],
+  check?: (current: ApiObject, next: ApiObject) => Promise<void>,
+): Promise<void> {
   const resource = client.resource(resourceOf(write));
   for (let attempt = 1; ; attempt++) {
     const current = await resource.get(targetOf(write));
@@ -70,9 +70,14 @@ async function setBack(client: ApiClient, write: Write, before: object, after: o
         'not-reverted',
         `revert the write to ${write.name}: the object has been deleted and created again since`,
       );
-    const object = reverted(before as JsonObject, after as JsonObject, current as unknown as JsonObject);
+    const object = reverted(
+      before as JsonObject,
+      after as JsonObject,
+      current as unknown as JsonObject,
+    ) as unknown as ApiObject;
+    await check?.(current, object);
     try {
-      return void (await resource.update(object as unknown as ApiObject, { fieldManager }));
+      return void (await resource.update(object, { fieldManager }));
     } catch (error) {
       if (!isStatus(error, 'Conflict') || attempt === maxAttempts) throw error;
     }

@@ -8,6 +8,7 @@
  * const plan = await prepareUndelete({ transport, time }, { ref: configmaps, namespace: 'shop', name: 'settings' });
  * for (const { label, problem } of await performUndelete({ transport, time }, plan)) console.log(label, problem ?? 'created');
  */
+export { checkRepair } from './check-repair.ts';
 export { performUndelete, type StepResult } from './perform-undelete.ts';
 export { prepareReleaseUndelete, prepareUndelete, prepareUndeleteSince } from './prepare-undelete.ts';
 export {
