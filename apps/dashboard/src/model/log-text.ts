@@ -1,4 +1,3 @@
-import type { LogLine } from '@trireme/telemetry';
 import Anser from 'anser';
 import { formatExact, parseExact } from './exact-json.ts';
 import { visibleText } from './format.ts';
@@ -60,10 +59,3 @@ export function piecesOf(text: string): readonly Piece[] {
 
 /** A regular expression that matches exactly this text. */
 export const literal = (text: string): string => text.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&');
-
-/** Recognizes each of these lines once. A program can write the same text twice at one time, so they are counted. */
-export function repeatsOf(shown: readonly LogLine[]): (line: LogLine) => boolean {
-  const keyOf = ({ time, uid, container, text }: LogLine): string => `${time} ${uid} ${container} ${text}`;
-  const left = Map.groupBy(shown, keyOf);
-  return (line) => left.get(keyOf(line))?.pop() !== undefined;
-}

@@ -1,8 +1,6 @@
-import type { LogLine } from '@trireme/telemetry';
 import type { Finding } from '@trireme/why';
 import { groupProblems } from '@trireme/why/problems';
 import { expect, it } from 'vitest';
-import { repeatsOf } from './log-text.ts';
 import { logLineOf } from './problems.ts';
 import { type Evidence, summarize } from './summary.ts';
 
@@ -48,9 +46,4 @@ it('quotes the error of a log, and not its stack trace', () => {
   expect(problemsOf('failing', 'Pod', ['log: fatal: no key', 'log: at main', 'other']).map(logLineOf)).toEqual([
     'fatal: no key',
   ]);
-});
-
-it('takes a line for a repeat only as often as it is shown', () => {
-  const line: LogLine = { time: '1', pod: 'a', uid: 'a', container: 'a', node: 'a', stream: 'stdout', text: 'a' };
-  expect([{ ...line, uid: 'b' }, line, line].map(repeatsOf([line]))).toEqual([false, true, false]);
 });

@@ -1,9 +1,8 @@
-import type { LogItem, LogLine, LogsQuery } from '@trireme/telemetry';
+import { type LogItem, type LogLine, type LogsQuery, repeatsOf } from '@trireme/telemetry';
 import { useEffect, useState } from 'preact/hooks';
 import { readLogs } from '../api/logs.ts';
 import { asRequestError, isRefusal, type RequestError } from '../api/request.ts';
 import { pause } from '../api/stream.ts';
-import { repeatsOf } from '../model/log-text.ts';
 import { isLost } from './connection.ts';
 
 export interface NumberedLine extends LogLine {

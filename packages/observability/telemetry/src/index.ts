@@ -23,7 +23,7 @@ export {
   type RouteEvidence,
   type ServedCertificate,
 } from './evidence.ts';
-export { type LogItem, type LogLine, type LogsQuery, logsPath } from './logs.ts';
+export { type LogItem, type LogLine, type LogsQuery, logsPath, repeatsOf } from './logs.ts';
 export {
   maxUsagePoints,
   type Unread,

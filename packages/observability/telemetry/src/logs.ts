@@ -36,3 +36,10 @@ export type LogItem = LogLine | { readonly unread: Unread };
  */
 export const logsPath = (namespace: string, query: LogsQuery): string =>
   withQuery(`${recordsRoot}/namespaces/${encodeURIComponent(namespace)}/logs`, query);
+
+/** Recognizes each of these lines once. A program can write the same text twice at one time, so they are counted. */
+export function repeatsOf(shown: readonly LogLine[]): (line: LogLine) => boolean {
+  const keyOf = ({ time, uid, container, text }: LogLine): string => `${time} ${uid} ${container} ${text}`;
+  const left = Map.groupBy(shown, keyOf);
+  return (line) => left.get(keyOf(line))?.pop() !== undefined;
+}

@@ -2,9 +2,9 @@ import { StatusError } from '@trireme/api-machinery';
 import { messageOf } from '@trireme/base';
 import { type Body, sleep } from '@trireme/ports';
 import { type LogItem, type LogsQuery, logsPath } from '../logs.ts';
-import { logTimeAt } from '../queries/log-filter.ts';
 import { readLines } from '../queries/text-lines.ts';
 import { isUnknownRoute, openBody, type ReaderDeps } from './api-reader.ts';
+import { createLogPosition } from './log-position.ts';
 import { logsOfLivingPods } from './logs-of-living-pods.ts';
 
 const retryMs = 1000;
@@ -15,7 +15,7 @@ export async function* readLogs(
   namespace: string,
   query: LogsQuery,
 ): AsyncGenerator<readonly LogItem[]> {
-  const startedAt = logTimeAt(deps.time.now());
+  const position = createLogPosition(query, deps.time.now());
   let body: Body | undefined = await openBody(deps, logsPath(namespace, query)).catch((error: unknown) => {
     if (isUnknownRoute(error)) return undefined;
     throw error;
@@ -24,20 +24,18 @@ export async function* readLogs(
     deps.note('this cluster keeps no logs of its own, so these are of living pods only, from pods/log');
     return yield* logsOfLivingPods(deps, namespace, query);
   }
-  let newest = '';
-  for (let printedUntil = ''; body; printedUntil = newest) {
+  while (body) {
     try {
       for await (const lines of readLines(body)) {
         const items = lines.map((line) => JSON.parse(line) as LogItem);
-        for (const item of items) if ('time' in item && item.time > newest) newest = item.time;
-        yield items.filter((item) => !('time' in item) || item.time > printedUntil);
+        yield query.follow ? items.filter(position.take) : items;
       }
     } catch (cause) {
       if (!query.follow) throw new Error(`the answer broke off, so lines are missing: ${messageOf(cause)}`, { cause });
     }
     if (!query.follow || deps.signal?.aborted) return;
     deps.note('the connection has ended; connecting again');
-    body = await reconnect(deps, logsPath(namespace, { ...query, tail: undefined, since: newest || startedAt }));
+    body = await reconnect(deps, logsPath(namespace, position.resume()));
   }
 }
 

@@ -3,8 +3,10 @@ import type { HttpRequest } from '@trireme/ports';
 import { createVirtualTime } from '@trireme/testkit';
 import { expect, it } from 'vitest';
 import type { LogLine } from '../logs.ts';
+import { logTimeAt } from '../queries/log-filter.ts';
 import type { UsageSeries } from '../usage.ts';
 import { createLineFormat } from './line-format.ts';
+import { createLogPosition } from './log-position.ts';
 import { readLogs } from './read-logs.ts';
 import { suggestRequests } from './suggest-requests.ts';
 import { sparkline } from './usage-values.ts';
@@ -63,6 +65,7 @@ it('suggests requests from the usage of all pods', () => {
 
 it('goes on after the loss of a server without repeating a line, until the right is lost', async () => {
   const time = createVirtualTime();
+  await time.advance(Date.parse(line('', 9).time) - time.now());
   const answers = [[line('a', 1)], undefined, [line('a', 1), line('b', 2)]];
   const paths: string[] = [];
   const request = async ({ path }: HttpRequest) => {
@@ -88,4 +91,17 @@ it('goes on after the loss of a server without repeating a line, until the right
   await refused;
   expect(seen).toEqual([line('a', 1), line('b', 2)]);
   expect(paths[2]).toBe(`follow=true&since=${line('a', 1).time}`);
+});
+
+it.each([
+  ['slow', 58, []],
+  ['unreachable', 2, [{ unread: { node: 'other', message: 'no answer' } }]],
+])('brings each line of a node that was %s after a new connection', (_, minute, notices) => {
+  const at = (minutes: number): LogLine => ({ ...line('a'), time: logTimeAt(minutes * 60_000) });
+  const late = { ...at(minute), uid: 'other', node: 'other' };
+  const position = createLogPosition({ follow: true, tail: 1 }, 90_000);
+  for (const item of [at(1), ...notices, at(59), at(60)]) position.take(item);
+  const { since = '' } = position.resume();
+  const answer = [{ ...late, time: logTimeAt(0) }, at(1), late, at(59), at(60), at(60)];
+  expect(answer.filter(({ time }) => time >= since).filter(position.take)).toEqual([late, at(60)]);
 });
