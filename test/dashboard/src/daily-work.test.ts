@@ -196,6 +196,20 @@ describe.skipIf(!hasPrograms('the dashboard in a browser', 'chromium'))('daily w
     expect(await dataIn('sample')).toEqual({ colour: 'teal', size: 'large' });
   });
 
+  it('starts Create with an example that the server accepts', async () => {
+    await open('');
+    await page.getByRole('link', { name: 'Volume claims' }).waitFor();
+    const links = await page.locator('.navigation .entries p ~ a').all();
+    const views = await Promise.all(links.map(async (link) => `${await link.getAttribute('href')}`.slice(2)));
+    expect(views).toEqual(expect.arrayContaining(['services', 'httproutes.gateway.networking.k8s.io']));
+    for (const view of [...views, 'networkpolicies.networking.k8s.io', 'serviceaccounts']) {
+      await opened.show(view);
+      await press(page, 'Create');
+      await textOf(page.getByRole('dialog')).toContain(view.endsWith('.com') ? 'Add its fields' : 'The dry run passed');
+      await press(page, 'Cancel');
+    }
+  });
+
   it('keeps each tab on its own cluster', async () => {
     const staging = await startEmpty(app.directory);
     onTestFinished(staging.close);
