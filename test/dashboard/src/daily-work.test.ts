@@ -220,6 +220,7 @@ describe.skipIf(!hasPrograms('the dashboard in a browser', 'chromium'))('daily w
     await press(page, 'Switch the cluster');
     await page.getByRole('link', { name: /^staging/ }).click();
     await page.getByText('Create from YAML').waitFor();
+    expect(await page.evaluate('fetch("../../k8s/version").then(({ status }) => status)')).toBe(403);
     const countIn = async ({ cluster }: Demo) =>
       (await clientOf(cluster, admin).resource(deployments).list({ namespace: 'default' })).items.length;
     for (const [tab, shown, counts] of [

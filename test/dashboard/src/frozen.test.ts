@@ -1,9 +1,9 @@
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { bundledProgram, freePorts, hasPrograms, type Running, run, start } from '@trireme/programs';
 import type { Browser } from 'playwright-core';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { launchBrowser, type Visit, visit } from './browser.ts';
 
 describe.skipIf(!hasPrograms('the dashboard of real processes', 'chromium', 'kubectl'))(
@@ -38,6 +38,22 @@ describe.skipIf(!hasPrograms('the dashboard of real processes', 'chromium', 'kub
       await host?.stop('SIGKILL');
       await trireme('down');
       rmSync(home, { recursive: true, force: true });
+    });
+
+    it.each([false, true])('opens other clusters than the chosen one only with --all-clusters: %s', async (isAll) => {
+      const KUBECONFIG = join(home, 'viewer');
+      const { clusters } = JSON.parse(await trireme('kubectl config view --raw -o json'));
+      const contexts = [{ name: 'viewer', context: { cluster: clusters[0].name, user: 'viewer' } }];
+      const users = [{ name: 'viewer', user: { token: 'none' } }];
+      writeFileSync(KUBECONFIG, JSON.stringify({ clusters, contexts, users, 'current-context': 'viewer' }));
+      const args = [program, 'dashboard', '--no-open', ...(isAll ? ['--all-clusters'] : [])];
+      const own = start(process.execPath, args, { env: { ...options().env, KUBECONFIG } });
+      onTestFinished(async () => void (await own.stop('SIGKILL')));
+      const [url] = await own.printed(/http:\S+/);
+      const { headers } = await fetch(url, { redirect: 'manual' });
+      const cookie = headers.get('set-cookie')?.split(';')[0] ?? '';
+      const other = `${new URL(url).origin}${headers.get('location')}clusters/1/session`;
+      expect((await fetch(other, { headers: { cookie } })).status).toBe(isAll ? 200 : 404);
     });
 
     it.each(['server', 'host'])('shows within ten seconds that the %s is frozen, and recovers', async (part) => {

@@ -1,6 +1,7 @@
 import type { Table } from '@trireme/api-machinery';
 import { describe, expect, it } from 'vitest';
 import { columnsOf, fitColumns } from './columns.ts';
+import { withFlags } from './format.ts';
 import { healthOf } from './health.ts';
 import { kindsOf, titleOf } from './kinds.ts';
 import { formatRoute, parseRoute } from './route.ts';
@@ -180,3 +181,10 @@ it.each([
   ];
   expect(search(entries, text)[0]?.title).toBe(expected);
 });
+
+it.each([
+  ['kubectl debug helm -- sh', 'kubectl --context b debug helm -- sh'],
+  ['HELM_DRIVER=configmap helm rollback shop 1', 'HELM_DRIVER=configmap helm --kube-context b rollback shop 1'],
+  ['trireme undelete cm/a', 'trireme undelete cm/a --context b'],
+  ['trireme get cm/a > F\nkubectl replace -f F', 'trireme get cm/a --context b > F\nkubectl --context b replace -f F'],
+])('names the cluster in %j', (plain, named) => expect(withFlags(plain, ['--context', 'b'])).toBe(named));

@@ -1,6 +1,6 @@
 import { Check, Copy } from 'lucide';
 import { useState } from 'preact/hooks';
-import { clockText, dateText, quoted, spanText, visibleText } from '../model/format.ts';
+import { clockText, dateText, spanText, visibleText, withFlags } from '../model/format.ts';
 import { nowMs, session, shownMs } from '../state/cluster.ts';
 import { IconButton } from './icon.tsx';
 
@@ -39,8 +39,7 @@ export const Unknown = () => (
 
 /** After a switch, a command without flags would reach another cluster than the page shows. */
 export function Command({ text: plain }: { readonly text: string }) {
-  const flags = session.value?.flags?.map(quoted).join(' ');
-  const text = flags ? plain.replace(/^kubectl /gm, () => `kubectl ${flags} `) : plain;
+  const text = withFlags(plain, session.value?.flags ?? []);
   const [copied, setCopied] = useState<string>();
   const copy = (): void =>
     void navigator.clipboard?.writeText(text).then(
@@ -49,10 +48,7 @@ export function Command({ text: plain }: { readonly text: string }) {
     );
   return (
     <div class="command">
-      <code>
-        {visibleText(text)}
-        {flags && !text.startsWith('kubectl ') && <b>{`\nName this cluster: ${flags}`}</b>}
-      </code>
+      <code>{visibleText(text)}</code>
       <IconButton of={copied === text ? Check : Copy} label="Copy the command" onClick={copy} />
     </div>
   );

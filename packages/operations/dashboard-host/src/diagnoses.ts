@@ -72,7 +72,10 @@ export function createSearches() {
         send({ step });
       };
       void blames
-        .run(() => blame(deps, subject, { onProgress }))
+        .run(async () => {
+          stopIfGone(request);
+          return await blame(deps, subject, { onProgress });
+        })
         .then(
           (found) => send({ blame: found }),
           (error: unknown) => send({ problem: messageOf(error) }),

@@ -6,7 +6,7 @@ import { StatusError } from '@trireme/api-machinery';
 import { messageOf } from '@trireme/base';
 import { requestJson } from '@trireme/client';
 import { membersPath } from '@trireme/membership';
-import { type HttpTransport, silentLogger } from '@trireme/ports';
+import { type Headers, type HttpTransport, silentLogger } from '@trireme/ports';
 import { collectStatus } from '@trireme/status';
 import { accessOf, connect, serverOf, type Target } from '@trireme/target';
 import { text } from './answers.ts';
@@ -43,6 +43,7 @@ export async function startDashboard(target: Target, options: DashboardOptions):
     const [prefix = '', at = 0] = /^\/clusters\/([1-9]\d*)(?=\/)/.exec(request.path) ?? [];
     const wanted = targets[Number(at)];
     if (!wanted) return text(404, 'The dashboard has no such cluster.');
+    if (isFromOtherCluster(request.headers, prefix)) return text(403, 'A page may reach only its own cluster.');
     try {
       const cluster = opened.get(wanted) ?? openCluster(wanted, targets, files);
       opened.set(wanted, cluster);
@@ -65,6 +66,13 @@ export async function startDashboard(target: Target, options: DashboardOptions):
       }
     },
   };
+}
+
+/** A page builds paths from the names that its cluster reports, and a name with `../` would lead to another cluster. */
+function isFromOtherCluster({ referer, 'sec-fetch-dest': use }: Headers, prefix: string): boolean {
+  if (referer === undefined || use === 'document') return false;
+  const [, own = ''] = /^\/[^/]+(\/clusters\/\d+)\//.exec(URL.parse(referer)?.pathname ?? '') ?? [];
+  return own !== prefix;
 }
 
 const nameOf = ({ login, name }: Target): string => login?.name ?? name;

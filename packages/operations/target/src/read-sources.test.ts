@@ -50,9 +50,8 @@ it('fails for a home that it cannot read only the commands that would take its c
 it.each([
   [{}, ['lab']],
   [{ kubeconfig: files[2] }, []],
-  [{ context: 'shop' }, []],
-  [{ name: 'shop' }, []],
-])('offers other clusters only within the flags %j', (flags, names) => {
+  [{ context: 'shop' }, ['lab']],
+])('offers other clusters with the flags %j', (flags, names) => {
   vi.stubEnv('KUBECONFIG', [...files, files[1]].join(delimiter));
   const none = { names: () => [], read: () => expect.unreachable() };
   const others = otherTargets({ as: 'user', effect: 'reads', ...flags }, none, contextTarget(files));

@@ -44,15 +44,14 @@ export function readSources({ dataDir, kubeconfig, context }: TargetRequest, clu
 
 /**
  * The readable clusters beside `chosen` that a user can switch to: those of this machine, and the contexts that kubectl knows.
- * `--kubeconfig` limits them to that file, and a flag that names one cluster leaves none.
+ * `--kubeconfig` limits them to that file.
  */
 export function otherTargets(request: TargetRequest, clusters: KeptClusters, chosen: Target): readonly Target[] {
-  const { name, dataDir, context, kubeconfig } = request;
-  if ((name ?? dataDir ?? context) !== undefined) return [];
+  const { kubeconfig } = request;
   const files = kubeconfig === undefined ? filesOfKubectl() : [kubeconfig];
   const contexts = files.flatMap((file) => unlessFailed(() => openKubeconfig(file))?.config.contexts ?? []);
   const found = [
-    ...(kubeconfig === undefined ? readSources(request, clusters).ownContexts.values() : []),
+    ...(kubeconfig === undefined ? readSources({ ...request, context: undefined }, clusters).ownContexts.values() : []),
     ...contexts.map((each) => attempt(() => contextTarget(files, String(each.name)))),
   ].flatMap((each) => (each instanceof Error ? [] : [each]));
   const keyOf = (target: Target): string => `${target.login?.name ?? target.name} ${target.urls[0]}`;

@@ -20,7 +20,16 @@ export function registerDashboard(program: Command): void {
       .description('open the dashboard in a browser, for this or any other Kubernetes cluster')
       .option('--no-open', 'print the address, and start no browser')
       .option('--port <port>', 'the port on 127.0.0.1 (default: a free one)', integerIn(0, 65_535))
-      .addHelpText('after', examples('dashboard', 'dashboard --no-open --port 8800', 'dashboard --context production')),
+      .option('--all-clusters', "let the address open this machine's clusters and all contexts of the kubeconfig")
+      .addHelpText(
+        'after',
+        examples(
+          'dashboard',
+          'dashboard --all-clusters',
+          'dashboard --no-open --port 8800',
+          'dashboard --context production',
+        ),
+      ),
     'reads',
   ).action(async (options: DashboardOptions) => (await load()).runDashboard(options));
   withUserCluster(

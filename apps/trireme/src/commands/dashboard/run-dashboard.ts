@@ -16,9 +16,9 @@ export async function runServe(settingsFile: string): Promise<void> {
 export async function runDashboard(options: DashboardOptions): Promise<void> {
   const target = options.target();
   const others = options.otherTargets(target);
-  const dashboard = await startDashboard(target, { port: options.port, others });
-  if (others.length > 0)
-    console.error('The dashboard can switch to your other clusters. --context or --name limits it to one.');
+  // The address of a dashboard with a viewer's kubeconfig must not open the administrator's one.
+  const dashboard = await startDashboard(target, { port: options.port, others: options.allClusters ? others : [] });
+  if (others.length > 0 && !options.allClusters) console.error('To switch between your clusters, add --all-clusters.');
   console.error('The dashboard acts with your credentials, so keep this address to yourself. Ctrl-C ends it.');
   console.log(dashboard.url);
   if (options.open) openBrowser(dashboard.singleUseUrl());

@@ -15,6 +15,7 @@ import type { ClusterOptions } from '../options/index.ts';
 export interface DashboardOptions extends ClusterOptions {
   readonly open: boolean;
   readonly port?: number;
+  readonly allClusters?: boolean;
   otherTargets(chosen: Target): readonly Target[];
 }
 
