@@ -84,6 +84,9 @@ it.each([
     namespace === 'on-server' ? 'Reverted' : 'Use "helm rollback"',
   );
   await helm('upgrade shop ./shop --set host=d.test,port=82');
+
+  await expect(helm('upgrade shop ./shop --set host=ann:hunter4@db')).rejects.toThrow('hunter4');
+  expect(await trireme('why release/shop').catch(String)).toContain('Invalid value: "***"');
 });
 
 it.each([

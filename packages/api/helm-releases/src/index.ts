@@ -9,6 +9,7 @@
  *   if (release.latest.status === 'failed' && target) console.log(rollbackCommand(target)); // helm rollback shop 1 -n shop
  * }
  */
+export { maskValues } from './mask-values.ts';
 export {
   helmCommand,
   isHook,

@@ -30,7 +30,7 @@ export interface Release extends ReleaseName {
 export interface RevisionContent {
   /** 'shop-1.2.0'. */
   readonly chart: string;
-  /** 'Upgrade complete', or Helm's error. */
+  /** 'Upgrade complete', or Helm's error after `maskValues`. */
   readonly description: string;
   /** Those that the user gave, without the chart's defaults. */
   readonly values: JsonObject;

@@ -53,3 +53,15 @@ it('leaves the word "release" to a served kind, and takes no shell words from an
   const annotations = { 'meta.helm.sh/release-name': 'a;b', 'meta.helm.sh/release-namespace': 'a' };
   expect(releaseOfObject({ metadata: { name: 'a', annotations } })).toBeUndefined();
 });
+
+it.each([
+  ['Service "wiki-db" is invalid: "hunter2" is no name', 'Service "wiki-db" is invalid: "***" is no name'],
+  ['expected string, got {Value:123456}', 'expected string, got {Value:***}'],
+  [`bad ${btoa('hunter2')}, generated`, 'bad ***, ***'],
+  ['Invalid value: "{\\"data\\":{\\"old\\":\\"aHVudGVyMQ==\\"}}": bad base64', 'Invalid value: "***": bad base64'],
+  ['Invalid value: "map[data:map[old:aHVudGVyMQ==]]": bad type', 'Invalid value: "***": bad type'],
+])("masks the values in Helm's error: %s", async (description, masked) => {
+  const values = { name: 'wiki-db', users: [{ password: 'hunter2', pin: 123456 }] };
+  const objects = [{ kind: 'Secret', metadata: { name: 'wiki-db' }, data: { key: btoa('generated') } }];
+  expect((await read(recordOf(shop, 1, 'failed', { values, objects, description }))).description).toBe(masked);
+});

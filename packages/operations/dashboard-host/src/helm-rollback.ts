@@ -1,8 +1,9 @@
 import { randomUUID } from 'node:crypto';
 import { createHttpServer } from '@trireme/adapter-http';
 import { urlAt } from '@trireme/async';
-import type { Revision } from '@trireme/helm-releases';
-import { getRelease } from '@trireme/helm-releases/host';
+import { messageOf } from '@trireme/base';
+import { maskValues, type Revision } from '@trireme/helm-releases';
+import { getRelease, readContent } from '@trireme/helm-releases/host';
 import {
   type HttpHandler,
   type HttpRequest,
@@ -29,7 +30,10 @@ export async function rollBackRelease(transport: HttpTransport, request: HttpReq
       409,
       `roll back ${name}: it has reached revision ${latest.number} in the meantime. Review that first`,
     );
-  return await runHelm(transport, target, dryRun === undefined ? [] : ['--dry-run']);
+  const contents = await Promise.all([target, latest].map((revision) => readContent(transport, revision)));
+  return await runHelm(transport, target, dryRun === undefined ? [] : ['--dry-run']).catch((error: unknown) =>
+    failure(502, contents.reduce(maskValues, messageOf(error))),
+  );
 }
 
 /** helm reaches the API through the transport, below a secret path. A kubeconfig file could name another cluster by now. */

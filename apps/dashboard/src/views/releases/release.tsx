@@ -6,7 +6,7 @@ import type { Explanation } from '@trireme/why';
 import { ChevronDown, ChevronRight } from 'lucide';
 import { useState } from 'preact/hooks';
 import { readHost } from '../../api/request.ts';
-import { Why } from '../../drawer/why.tsx';
+import { Unchecked, Why } from '../../drawer/why.tsx';
 import { visibleText } from '../../model/format.ts';
 import type { Level } from '../../model/health.ts';
 import { Card } from '../../parts/card.tsx';
@@ -108,13 +108,13 @@ function Objects({
 const mostCauses = 3;
 
 function Trouble({ value, error }: Loaded<Explanation>) {
-  const unknown = error?.message ?? (value?.state === 'ok' && value.unread.join(', '));
-  if (unknown) return <p class="notice waiting">Not all objects could be checked: {unknown}</p>;
-  if (!value || value.state === 'ok') return null;
+  const unchecked = <Unchecked explanation={value} error={error} />;
+  if (!value || value.state === 'ok') return unchecked;
   return (
     <div class="stack close">
       <h2>Health</h2>
       <Why explanation={{ ...value, causes: value.causes?.slice(0, mostCauses) }}>{null}</Why>
+      {unchecked}
     </div>
   );
 }

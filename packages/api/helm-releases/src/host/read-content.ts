@@ -3,6 +3,7 @@ import { objectPath, requestJson } from '@trireme/client';
 import { type HttpTransport, readBody } from '@trireme/ports';
 import { type ApiObject, parseExactJson } from '@trireme/schema';
 import { parseYamlDocuments } from '@trireme/schema/yaml';
+import { maskValues } from '../mask-values.ts';
 import { type Revision, type RevisionContent, recordResources } from '../release.ts';
 
 /** A record of 1 MiB could unpack to a thousand times that. */
@@ -39,11 +40,13 @@ const textOf = (value: unknown): string => (typeof value === 'string' ? value : 
 
 function contentOf({ chart, info, config, manifest, hooks }: JsonObject, namespace: string): RevisionContent {
   const { name, version } = mapOf(mapOf(chart).metadata);
+  const values = mapOf(config);
+  const objects = parseYamlDocuments(textOf(manifest)).flatMap(({ value }) => objectsOf(mapOf(value), namespace));
   return {
     chart: `${textOf(name)}-${textOf(version)}`,
-    description: textOf(mapOf(info).description),
-    values: mapOf(config),
-    objects: parseYamlDocuments(textOf(manifest)).flatMap(({ value }) => objectsOf(mapOf(value), namespace)),
+    description: maskValues(textOf(mapOf(info).description), { values, objects }),
+    values,
+    objects,
     hooks: listOf(hooks)
       .map(mapOf)
       .map((hook) => ({
