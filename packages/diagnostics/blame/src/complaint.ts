@@ -3,7 +3,7 @@ import { causesOf, mainCause } from '@trireme/why/problems';
 
 /** The reasons for what a program did. A copy runs no programs, so it cannot tell what changes them. */
 const ofProgram =
-  /^(Crashed|OOMKilled|ExitsWithoutError|NoSpaceLeft|StartFailed|CommandNotFound|SandboxFailed|Initializing|ContainerStillRuns|MemoryLimitTooLow|LogsErrors)$|Probe/;
+  /^(Crashed|OOMKilled|ExitsWithoutError|NoSpaceLeft|StartFailed|CommandNotFound|SandboxFailed|Initializing|ContainerStillRuns|MemoryLimitTooLow|LogsErrors|CpuThrottled|ProcessLimitReached)$|Probe/;
 
 export const chainOf = (finding: Finding): readonly Finding[] => [finding, ...(finding.causes ?? []).flatMap(chainOf)];
 

@@ -9,6 +9,9 @@ import { chainOf } from './complaint.ts';
 /** 0: an object that the explanation names or has read by name. 1: a kind that can matter. 2: a neighbour. */
 export type Distance = 0 | 1 | 2;
 
+/** Without a trial, an older write is not taken for the cause. */
+export const nearMs = 600_000;
+
 const workloads = ['deployments', 'statefulsets', 'daemonsets', 'replicasets', 'jobs', 'cronjobs'];
 
 /** The kinds that cause a complaint from any namespace, without being read for it. */
@@ -52,10 +55,14 @@ export function isWorkloadOf({ resource, namespace, name }: Change, explanation:
   );
 }
 
-/** True if the first cause names the object of the write in its evidence, as for a refused password. */
+/**
+ * True if the first cause names the object of the write, or traces a value to it: 'the key "password" of secret/db'. Its other details
+ * also name objects that merely were written at the time.
+ */
 export function isAccused({ kind, name }: Change, explanation: Explanation): boolean {
   const { message, details = [] } = mainCause(explanation);
-  return [message, ...details].some((line) => line.split(/[^\w./-]+/).includes(`${kind.toLowerCase()}/${name}`));
+  const sources = details.flatMap((line) => line.match(/ of \S+/g) ?? []);
+  return [message, ...sources].some((line) => line.split(/[^\w./-]+/).includes(`${kind.toLowerCase()}/${name}`));
 }
 
 /** True if the write can change what the program of a pod does. A restart or a new number of replicas only shows an earlier change. */

@@ -7,6 +7,7 @@ import * as api from '@trireme/schema/resources';
 import { images } from '@trireme/why/test-cases';
 import {
   applyIn,
+  atHost,
   deployment,
   ingress,
   type Manifest,
@@ -264,4 +265,43 @@ it('names the write that closed a connection', async () => {
   expect(
     await blame(cluster, { kind: 'deploy', name: 'client', namespace: 'default', to: 'svc/web:80' }),
   ).toMatchObject({ verdict: 'confirmed', write: { kind: 'NetworkPolicy' } });
+});
+
+it('blames the faults that only nodes show on related writes before their start', async () => {
+  const { edit, editContainer } = writer('default');
+  const subject = { kind: 'ingress', name: 'web', namespace: 'default' };
+  const blamed = async (seen: object): Promise<string> => {
+    const body = utf8(JSON.stringify({ items: [{ answers: [], certificates: [], ...seen }], unread: [] }));
+    const request: HttpTransport['request'] = async (sent) =>
+      sent.path.includes('/evidence?kind=Ingress')
+        ? { status: 200, headers: {}, body }
+        : cluster.transport.request(sent);
+    const { verdict, write } = await blame({ ...cluster, transport: { request } }, subject);
+    return write ? `${write.kind}/${write.name} ${write.fields}` : verdict;
+  };
+  const momentAfter = async (write: Promise<unknown>): Promise<number> => {
+    await write;
+    await edit(api.ingresses, 'web', { metadata: { labels: { round: `${cluster.time.now()}` } } });
+    await cluster.sleep(3000);
+    return cluster.time.now() - 2500;
+  };
+  const backend = { namespace: 'default', service: 'web', port: 80 };
+  const failing = (firstMs: number) =>
+    blamed({ answers: [{ rule: 'a.test/', status: 502, count: 9, firstMs, lastMs: cluster.time.now(), backend }] });
+  const expired = (notAfterMs: number) => blamed({ certificates: [{ host: 'a.test', served: { notAfterMs } }] });
+
+  await applyIn(cluster, 'default', [deployment(), service(), ingress(atHost('a.test')), object('v1', 'Secret')]);
+  const body = { status: { loadBalancer: { ingress: [{ ip: '192.0.2.1' }] } } };
+  await cluster.client.resource(api.ingresses).patch(subject, { type: 'merge', body }, { subresource: 'status' });
+  const annotations = { 'nginx.ingress.kubernetes.io/backend-protocol': 'HTTPS' };
+  const annotatedMs = await momentAfter(edit(api.ingresses, 'web', { metadata: { annotations } }));
+  const rolledMs = await momentAfter(editContainer({ env: [{ name: 'A', value: 'a' }] }));
+  expect(await failing(annotatedMs)).toContain('backend-protocol');
+  expect(await failing(rolledMs)).toContain('Deployment/web');
+  expect(await failing(rolledMs + 600_000)).toBe('unknown');
+
+  await edit(api.ingresses, 'web', { spec: { tls: [{ hosts: ['a.test'], secretName: 'web' }] } });
+  const renewedMs = await momentAfter(edit(api.secrets, 'web', { stringData: { 'tls.crt': 'a', 'tls.key': 'a' } }));
+  expect(await expired(rolledMs)).toContain('Secret/web');
+  expect(await expired(renewedMs)).toBe('unknown');
 });

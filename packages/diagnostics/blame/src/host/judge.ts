@@ -11,8 +11,9 @@ import type { Explanation } from '@trireme/why';
 import { mainCause } from '@trireme/why/problems';
 import type { Blame, BlamedWrite } from '../blame.ts';
 import { complaintOf, complaintsOf, involvesProgram, isCured, needsOperator } from '../complaint.ts';
-import { changesProgram, type Distance, isAccused, isWorkloadOf, mayMatter } from '../suspects.ts';
+import { changesProgram, type Distance, isAccused, isWorkloadOf, mayMatter, nearMs } from '../suspects.ts';
 import type { Onset } from './find-onset.ts';
+import { routeSuspects } from './route-suspects.ts';
 
 export interface BlameSubject {
   /** Any name of the kind in kubectl, or 'release'. */
@@ -50,8 +51,6 @@ type Verdict = Pick<Blame, 'verdict' | 'write' | 'others' | 'notes'>;
 const maxInputs = 4;
 const maxSuspects = 200;
 const maxTrials = 12;
-/** Without a trial, an older write is not taken for the cause. */
-const nearMs = 600_000;
 
 /** Chooses among the writes before the onset: by trials if a copy has the trouble, otherwise by their objects and their times. */
 export async function judge(
@@ -62,21 +61,16 @@ export async function judge(
 ): Promise<Verdict> {
   const complaint = complaintOf(explanation);
   if (complaint === 'program') return await byInputs(deps, explanation, suspects, onset);
+  const writes = suspects.map(({ change }) => change);
+  const ofRoute = onset ? undefined : await routeSuspects(deps.transport, explanation, writes);
+  if (ofRoute) {
+    const near = ofRoute.map((change): Suspect => ({ change, distance: 0 }));
+    return await byTime(deps, near, onset, 'Only the nodes show this fault, so the write was not tried.');
+  }
   if (needsOperator(explanation))
     return await byTime(deps, suspects, onset, 'A copy has no controller for this kind, so the write was not tried.');
   if (explanation.object.apiVersion === releaseType.apiVersion)
     return await byTime(deps, suspects, onset, "A copy lacks Helm's records, so the write was not tried.");
-  if (explanation.reason === 'RequestsFail' && !onset) {
-    // A certificate expires without any write.
-    const recent = suspects.filter(({ change }) => deps.time.now() - Date.parse(change.time) < nearMs);
-    const found = await byTime(deps, recent, onset, '');
-    return {
-      ...found,
-      notes: [
-        'Only the nodes show this fault, so its start is unknown. Writes of the last ten minutes were considered, but not tried.',
-      ],
-    };
-  }
   const replacesPods = !involvesProgram(explanation);
   deps.onProgress?.('Checking that a copy of the cluster has the trouble');
   const control = await deps.tryWithout({ replacesPods }, deps.subject).catch(messageOf);
@@ -228,9 +222,9 @@ async function byTime(
   // The write at which the complaint begins needs no further ranking.
   const rank = ({ change, distance }: Suspect): number => (change.revision === onset?.revision ? -1 : distance);
   const ranked = near.toSorted((a, b) => rank(a) - rank(b)).slice(0, maxInputs);
-  const [write, ...others] = await Promise.all(
-    ranked.map(async ({ change }) => described(await withObjects(transport, change))),
-  );
+  const all = await Promise.all(ranked.map(async ({ change }) => described(await withObjects(transport, change))));
+  // A repair can end with a write to kubectl's annotation alone.
+  const [write, ...others] = all.filter(({ part, fields }) => part === 'spec' || fields.length > 0);
   if (!write)
     return {
       verdict: 'unknown',
