@@ -197,15 +197,20 @@ describe.skipIf(!hasPrograms('the dashboard in a browser', 'chromium'))('daily w
   });
 
   it('starts Create with an example that the server accepts', async () => {
-    await open('');
-    await page.getByRole('link', { name: 'Volume claims' }).waitFor();
+    const empty = await startEmpty(app.directory, 'on');
+    onTestFinished(empty.close);
+    const served = clientOf(empty.cluster, admin);
+    const routes = { method: 'GET', path: '/apis/gateway.networking.k8s.io/v1/httproutes', headers: {} };
+    await expect.poll(async () => (await served.raw(routes)).status).toBe(200);
+    await open('', await empty.dashboard(admin));
+    await page.getByRole('link', { name: 'HTTPRoutes' }).waitFor();
     const links = await page.locator('.navigation .entries p ~ a').all();
     const views = await Promise.all(links.map(async (link) => `${await link.getAttribute('href')}`.slice(2)));
-    expect(views).toEqual(expect.arrayContaining(['services', 'httproutes.gateway.networking.k8s.io']));
+    expect(views).toContain('services');
     for (const view of [...views, 'networkpolicies.networking.k8s.io', 'serviceaccounts']) {
       await opened.show(view);
       await press(page, 'Create');
-      await textOf(page.getByRole('dialog')).toContain(view.endsWith('.com') ? 'Add its fields' : 'The dry run passed');
+      await textOf(page.getByRole('dialog')).toContain('The dry run passed');
       await press(page, 'Cancel');
     }
   });

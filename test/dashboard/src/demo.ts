@@ -80,8 +80,8 @@ export async function startDemo(app: string, historyMs: number): Promise<Demo> {
 }
 
 /** A new cluster without workloads. */
-export async function startEmpty(app: string): Promise<Demo> {
+export async function startEmpty(app: string, gatewayApi: 'on' | 'off' = 'off'): Promise<Demo> {
   const time = createVirtualTime(Date.now());
-  const cluster = await createCluster({ time, images: demoImages(time) });
+  const cluster = await createCluster({ time, gatewayApi, images: demoImages(time) });
   return { cluster, ...(await serveCluster(cluster, time, app)) };
 }

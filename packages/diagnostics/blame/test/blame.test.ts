@@ -1,4 +1,5 @@
 import { type JsonObject, utf8 } from '@trireme/base';
+import { requestJson } from '@trireme/client';
 import { blame, createCluster, exitAfter, type SimulatedCluster } from '@trireme/cluster/node';
 import { historyPath } from '@trireme/history-client/wire';
 import type { HttpTransport } from '@trireme/ports';
@@ -271,11 +272,15 @@ it('blames the faults that only nodes show on related writes before their start'
   const { edit, editContainer } = writer('default');
   const subject = { kind: 'ingress', name: 'web', namespace: 'default' };
   const blamed = async (seen: object): Promise<string> => {
-    const body = utf8(JSON.stringify({ items: [{ answers: [], certificates: [], ...seen }], unread: [] }));
-    const request: HttpTransport['request'] = async (sent) =>
-      sent.path.includes('/evidence?kind=Ingress')
-        ? { status: 200, headers: {}, body }
-        : cluster.transport.request(sent);
+    const answer = (body: object) => ({ status: 200, headers: {}, body: utf8(JSON.stringify(body)) });
+    // Simulated nodes give an Ingress neither an address nor evidence.
+    const request: HttpTransport['request'] = async (sent) => {
+      if (sent.path.includes('/evidence?kind=Ingress'))
+        return answer({ items: [{ answers: [], certificates: [], ...seen }], unread: [] });
+      if (!sent.path.endsWith('/ingresses/web')) return await cluster.transport.request(sent);
+      const status = { loadBalancer: { ingress: [{ ip: '192.0.2.1' }] } };
+      return answer({ ...(await requestJson<object>(cluster.transport, { path: sent.path })), status });
+    };
     const { verdict, write } = await blame({ ...cluster, transport: { request } }, subject);
     return write ? `${write.kind}/${write.name} ${write.fields}` : verdict;
   };
@@ -291,8 +296,6 @@ it('blames the faults that only nodes show on related writes before their start'
   const expired = (notAfterMs: number) => blamed({ certificates: [{ host: 'a.test', served: { notAfterMs } }] });
 
   await applyIn(cluster, 'default', [deployment(), service(), ingress(atHost('a.test')), object('v1', 'Secret')]);
-  const body = { status: { loadBalancer: { ingress: [{ ip: '192.0.2.1' }] } } };
-  await cluster.client.resource(api.ingresses).patch(subject, { type: 'merge', body }, { subresource: 'status' });
   const annotations = { 'nginx.ingress.kubernetes.io/backend-protocol': 'HTTPS' };
   const annotatedMs = await momentAfter(edit(api.ingresses, 'web', { metadata: { annotations } }));
   const rolledMs = await momentAfter(editContainer({ env: [{ name: 'A', value: 'a' }] }));

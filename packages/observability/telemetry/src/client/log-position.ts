@@ -41,7 +41,7 @@ export function createLogPosition(query: LogsQuery, startedMs: number) {
       if (!newest && query.tail === undefined) return query;
       const rewound = logTimeAt(Math.min(reachedMs(), ...missing.values()) - lagMs);
       // The user did not ask for lines before the first one.
-      return { ...query, tail: undefined, since: rewound > first ? rewound : first };
+      return { ...query, tail: undefined, since: [rewound, first].sort()[1] };
     },
   };
 }
