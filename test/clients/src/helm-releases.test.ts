@@ -86,7 +86,7 @@ it.each([
   await helm('upgrade shop ./shop --set host=d.test,port=82');
 
   await expect(helm('upgrade shop ./shop --set host=ann:hunter4@db')).rejects.toThrow('hunter4');
-  expect(await trireme('why release/shop').catch(String)).toContain('Invalid value: "***"');
+  expect(await trireme('history release/shop')).toContain('Invalid value: "***"');
 });
 
 it.each([

@@ -5,7 +5,7 @@ import { asRequestError, write } from '../api/request.ts';
 import type { Write } from '../model/operations.ts';
 import { Icon } from '../parts/icon.tsx';
 import { Modal } from '../parts/modal.tsx';
-import { Command } from '../parts/text.tsx';
+import { Command } from '../parts/command.tsx';
 import { refreshes } from '../state/cluster.ts';
 import { edits } from '../state/edits.ts';
 import { closeDialog, showToast, type Toast } from '../state/overlays.ts';

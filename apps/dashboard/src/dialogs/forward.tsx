@@ -7,7 +7,7 @@ import type { Kind } from '../model/kinds.ts';
 import { kubectl, nameForKubectl } from '../model/operations.ts';
 import { podsOf } from '../model/pods-of.ts';
 import { Modal } from '../parts/modal.tsx';
-import { Command } from '../parts/text.tsx';
+import { Command } from '../parts/command.tsx';
 import { kinds, refreshes, session } from '../state/cluster.ts';
 import { showDialog } from '../state/overlays.ts';
 import { can } from '../state/rights.ts';

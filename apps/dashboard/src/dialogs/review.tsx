@@ -41,7 +41,8 @@ export function Review({ title, verb, done, before, operation, note, perform, on
     onDone?.();
     return { text: done, undo: undoing(operation.undo) };
   };
-  const owner = before.metadata.managedFields?.find(
+  // An object from a list has no managedFields.
+  const owner = (before.metadata.managedFields ?? value?.after?.metadata.managedFields)?.find(
     ({ operation, manager = '', subresource }) =>
       !subresource && (operation === 'Apply' || /^helm|client-side-apply$/.test(manager)),
   )?.manager;

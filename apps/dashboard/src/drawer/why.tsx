@@ -8,7 +8,7 @@ import { byCause } from '../model/summary.ts';
 import { Icon } from '../parts/icon.tsx';
 import { ObjectLink } from '../parts/object-link.tsx';
 import { Mark } from '../parts/status.tsx';
-import { Command } from '../parts/text.tsx';
+import { Command } from '../parts/command.tsx';
 
 function Step({ finding, isSubject }: { readonly finding: Finding; readonly isSubject?: boolean }) {
   const { object, message, details = [], nodes = [], alike, causes = [] } = finding;

@@ -1,6 +1,6 @@
 import { useState } from 'preact/hooks';
 import { asRequestError, writeHost } from '../api/request.ts';
-import { Command } from '../parts/text.tsx';
+import { Command } from '../parts/command.tsx';
 import type { Session } from '../state/cluster.ts';
 import { Logo } from './navigation.tsx';
 

@@ -1,7 +1,7 @@
 import type { Table } from '@trireme/api-machinery';
 import { describe, expect, it } from 'vitest';
 import { columnsOf, fitColumns } from './columns.ts';
-import { withFlags } from './format.ts';
+import { withFlags } from './with-flags.ts';
 import { healthOf } from './health.ts';
 import { kindsOf, titleOf } from './kinds.ts';
 import { formatRoute, parseRoute } from './route.ts';

@@ -1,8 +1,5 @@
-import { Check, Copy } from 'lucide';
-import { useState } from 'preact/hooks';
-import { clockText, dateText, spanText, visibleText, withFlags } from '../model/format.ts';
-import { nowMs, session, shownMs } from '../state/cluster.ts';
-import { IconButton } from './icon.tsx';
+import { clockText, dateText, spanText, visibleText } from '../model/format.ts';
+import { nowMs, shownMs } from '../state/cluster.ts';
 
 /** A long name loses its middle, because names differ at their ends. */
 export function Name({ text }: { readonly text: string }) {
@@ -36,20 +33,3 @@ export const Unknown = () => (
     –
   </span>
 );
-
-/** After a switch, a command without flags would reach another cluster than the page shows. */
-export function Command({ text: plain }: { readonly text: string }) {
-  const text = withFlags(plain, session.value?.flags ?? []);
-  const [copied, setCopied] = useState<string>();
-  const copy = (): void =>
-    void navigator.clipboard?.writeText(text).then(
-      () => setCopied(text),
-      () => {},
-    );
-  return (
-    <div class="command">
-      <code>{visibleText(text)}</code>
-      <IconButton of={copied === text ? Check : Copy} label="Copy the command" onClick={copy} />
-    </div>
-  );
-}

@@ -11,7 +11,7 @@ import { Card } from '../parts/card.tsx';
 import { Failure, Loading } from '../parts/empty.tsx';
 import { Icon } from '../parts/icon.tsx';
 import { Status } from '../parts/status.tsx';
-import { Command } from '../parts/text.tsx';
+import { Command } from '../parts/command.tsx';
 import { historyStatus, nowMs } from '../state/cluster.ts';
 import { atMs } from '../state/location.ts';
 import type { Loaded } from '../state/use-load.ts';
