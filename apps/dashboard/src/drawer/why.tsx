@@ -5,10 +5,10 @@ import type { ComponentChildren } from 'preact';
 import { visibleText } from '../model/format.ts';
 import { causeTitle } from '../model/problems.ts';
 import { byCause } from '../model/summary.ts';
+import { Command } from '../parts/command.tsx';
 import { Icon } from '../parts/icon.tsx';
 import { ObjectLink } from '../parts/object-link.tsx';
 import { Mark } from '../parts/status.tsx';
-import { Command } from '../parts/command.tsx';
 
 function Step({ finding, isSubject }: { readonly finding: Finding; readonly isSubject?: boolean }) {
   const { object, message, details = [], nodes = [], alike, causes = [] } = finding;

@@ -1,12 +1,12 @@
 import type { Table } from '@trireme/api-machinery';
 import { describe, expect, it } from 'vitest';
 import { columnsOf, fitColumns } from './columns.ts';
-import { withFlags } from './with-flags.ts';
 import { healthOf } from './health.ts';
 import { kindsOf, titleOf } from './kinds.ts';
 import { formatRoute, parseRoute } from './route.ts';
 import { filterRows, judgedAt, keepPlaces, type Row, rowsOf, sortRows } from './rows.ts';
 import { search } from './search.ts';
+import { withFlags } from './with-flags.ts';
 
 const served = (resource: string, kind: string, verbs = ['list']) => ({
   resource,

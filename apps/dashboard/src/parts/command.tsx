@@ -1,9 +1,9 @@
 import { Check, Copy } from 'lucide';
 import { useState } from 'preact/hooks';
-import { IconButton } from './icon.tsx';
 import { visibleText } from '../model/format.ts';
 import { withFlags } from '../model/with-flags.ts';
 import { session } from '../state/cluster.ts';
+import { IconButton } from './icon.tsx';
 
 /** After a switch, a command without flags would reach another cluster than the page shows. */
 export function Command({ text: plain }: { readonly text: string }) {

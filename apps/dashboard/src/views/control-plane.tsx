@@ -8,10 +8,10 @@ import {
 } from '../model/control-plane.ts';
 import { bytesText, dateText, momentText, spanText } from '../model/format.ts';
 import { Card } from '../parts/card.tsx';
+import { Command } from '../parts/command.tsx';
 import { Failure, Loading } from '../parts/empty.tsx';
 import { Icon } from '../parts/icon.tsx';
 import { Status } from '../parts/status.tsx';
-import { Command } from '../parts/command.tsx';
 import { historyStatus, nowMs } from '../state/cluster.ts';
 import { atMs } from '../state/location.ts';
 import type { Loaded } from '../state/use-load.ts';

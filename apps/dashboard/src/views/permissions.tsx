@@ -2,8 +2,8 @@ import type { SelfSubjectRulesReview } from '@trireme/schema/types/authorization
 import { write } from '../api/request.ts';
 import { accountsOf, type Binding, bindingKinds, permissionsOf, ruleTable } from '../model/details/permissions.ts';
 import { kubectl } from '../model/operations.ts';
-import { Failure, Loading } from '../parts/empty.tsx';
 import { Command } from '../parts/command.tsx';
+import { Failure, Loading } from '../parts/empty.tsx';
 import { Drawn, useLookup } from '../parts/value.tsx';
 import { refreshes, session } from '../state/cluster.ts';
 import { go, namespace, route } from '../state/location.ts';
