@@ -25,7 +25,8 @@ function linkTo(command: Command, text = `\`${pathOf(command)}\``): string {
 /** All commands that do something, in the order of the help texts. */
 function visibleCommands(command: Command): readonly Command[] {
   const inner = command.createHelp().visibleCommands(command);
-  return inner.flatMap((each) => (each.commands.length > 0 ? visibleCommands(each) : [each]));
+  const isGroup = ({ commands, options }: Command): boolean => commands.length > 0 && options.length === 0;
+  return inner.flatMap((each) => [...(isGroup(each) ? [] : [each]), ...visibleCommands(each)]);
 }
 
 function pathOf(command: Command): string {
