@@ -7,7 +7,7 @@ import type { PowerGoal, PowerOrder } from '@trireme/upgrade-api';
 import type { ClusterView, Part } from '../cluster-view.ts';
 import { decideReboot, firstRebootRun, type RebootRun } from '../power/decide-reboot.ts';
 import { firstShutdownRun, type ShutdownRun, stopNodes, stopServers } from '../power/decide-shutdown.ts';
-import { cordonAnnotation, cordonManager, podLabel } from '../power/drain.ts';
+import { cordonAnnotation, cordonManager, namespacesOf, podLabel } from '../power/drain.ts';
 import type { PowerStep } from '../power/power-view.ts';
 import { drive, type Outcome, type RunPorts } from './drive.ts';
 
@@ -26,6 +26,7 @@ export interface PowerPorts extends RunPorts {
 }
 
 const pollMs = 1000;
+const longestRestMs = 15_000;
 
 export function drivePower(ports: PowerPorts, goal: PowerGoal, resumed = firstRebootRun): Promise<Outcome> {
   const { time } = ports;
@@ -43,10 +44,14 @@ export function drivePower(ports: PowerPorts, goal: PowerGoal, resumed = firstRe
       firstShutdownRun,
     );
   }
+  let restMs = 0;
   const next = async (run: RebootRun) => {
+    if (restMs > 0) await sleep(time, restMs);
     const view = await ports.observe();
-    const pods =
-      run.stage === 'order' || run.stage === 'boot' ? undefined : await listPods(ports.ask).catch(() => undefined);
+    const machine = run.stage === 'order' || run.stage === 'boot' ? undefined : goal.machines[run.at];
+    const pods = machine && (await podsAround(ports.ask, machine.name, run.namespaces).catch(() => undefined));
+    // Each view asks every part, so a large cluster is looked at less often.
+    restMs = Math.min(longestRestMs, 10 * view.parts.length + (pods?.length ?? 0)) - pollMs;
     return decideReboot(goal, run, { ...view, pods }, time.monotonic());
   };
   return drive<RebootRun, PowerStep>(ports, { ...common, next, needsLock: () => true, perform: paced }, resumed);
@@ -85,8 +90,15 @@ async function settleAll(work: readonly Promise<void>[]): Promise<void> {
   await Promise.all(work);
 }
 
-export async function listPods(ask: Ask): Promise<readonly Pod[]> {
-  return (await ask<{ readonly items: readonly Pod[] }>({ path: '/api/v1/pods' })).items;
+export async function listPods(ask: Ask, path = 'pods'): Promise<readonly Pod[]> {
+  return (await ask<{ readonly items: readonly Pod[] }>({ path: `/api/v1/${path}` })).items;
+}
+
+/** The pods of the namespaces that the node has pods of, and of the `earlier` namespaces. */
+async function podsAround(ask: Ask, node: string, earlier: readonly string[] = []): Promise<readonly Pod[]> {
+  const own = await listPods(ask, `pods?fieldSelector=${encodeURIComponent(`spec.nodeName=${node}`)}`);
+  const namespaces = [...new Set([...earlier, ...namespacesOf(own)])];
+  return (await Promise.all(namespaces.map((each) => listPods(ask, `namespaces/${each}/pods`)))).flat();
 }
 
 /** Changes nothing. Rejects with the first refusal. */

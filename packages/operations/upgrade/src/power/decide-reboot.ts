@@ -10,6 +10,7 @@ import {
   isOnlyNode,
   isUnschedulable,
   leavingPods,
+  namespacesOf,
   nextEvictions,
   podLabel,
   type ReadyCounts,
@@ -28,6 +29,8 @@ export interface RebootRun {
   readonly revision?: number;
   /** The workloads of the machine before its drain. */
   readonly ready?: ReadyCounts | undefined;
+  /** Of these workloads. Later views must have their pods. */
+  readonly namespaces?: readonly string[];
   /** The uids of the pods to evict. Later pods stay, because they ignore the cordon and would come again. */
   readonly leaving?: readonly (string | undefined)[];
   /** The last step has asked the budgets of the pods that stay. */
@@ -78,7 +81,7 @@ function begin(moment: Moment, machine: Machine): Next {
   const ready = machine.node ? readyCounts(pods, machine.name) : undefined;
   const drains = goal.drains && machine.node && !isOnlyNode(nodes, machine.name);
   // An interrupted run may have left a cordon.
-  return uncordon(moment) ?? enter({ ...run, ready }, drains ? 'drain' : 'order');
+  return uncordon(moment) ?? enter({ ...run, ready, namespaces: namespacesOf(pods) }, drains ? 'drain' : 'order');
 }
 
 function drain(moment: Moment, machine: Machine): Next {

@@ -20,6 +20,10 @@ export function isOnlyNode(nodes: readonly Node[], name: string): boolean {
   return !nodes.some((node) => node.metadata.name !== name && takesPods(node));
 }
 
+export const namespacesOf = (pods: readonly Pod[]): readonly string[] => [
+  ...new Set(pods.flatMap(({ metadata }) => metadata.namespace ?? [])),
+];
+
 export const podLabel = ({ metadata }: Pod): string => `pod ${metadata.namespace}/${metadata.name}`;
 
 /** The pods of a node whose budgets must allow its reboot. */

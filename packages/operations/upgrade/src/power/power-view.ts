@@ -3,7 +3,7 @@ import { type Machine, type PowerOrder, versionText } from '@trireme/upgrade-api
 import type { ClusterView, Part } from '../cluster-view.ts';
 
 export interface PowerView extends ClusterView {
-  /** Of all nodes. Absent if they were not asked for, or cannot be read. */
+  /** Of the namespaces that the present machine has or had pods of. Absent if they were not asked for, or cannot be read. */
   readonly pods?: readonly Pod[] | undefined;
 }
 
