@@ -30,3 +30,23 @@ it('does not call a cluster healthy whose objects were not checked', () => {
     /Not checked: the objects \(too many\).*not all objects were checked/s,
   );
 });
+
+it.each([true, false])('leaves a node to the findings unless it is ready: %s', (ready) => {
+  const cause = {
+    object: { apiVersion: 'v1', kind: 'Node', name: 'n1' },
+    state: 'failing',
+    reason: '',
+    message: '',
+  } as const;
+  const problems = [{ key: '', cause, affected: [cause] }];
+  const objects = {
+    apiVersion: 'trireme.dev/v1alpha1',
+    kind: 'ProblemReport',
+    problems,
+    examined: {},
+    unread: [],
+  } as const;
+  expect(
+    render({ objects, nodes: [{ name: 'n1', ready, address: '', podCidr: '' }] }).includes('Problem: node/n1'),
+  ).toBe(ready);
+});

@@ -87,8 +87,14 @@ function verdictText({ verdict, objects, objectsProblem }: ClusterStatus): strin
     : verdicts.healthy;
 }
 
-function objectLines({ objects, objectsProblem }: ClusterStatus): readonly string[] {
-  const faults = objects?.problems.filter(isFault) ?? [];
+function objectLines({ objects, objectsProblem, nodes }: ClusterStatus): readonly string[] {
+  // The findings report these nodes.
+  const reported = new Set(
+    nodes.filter(({ ready, hasDiskPressure }) => !ready || hasDiskPressure).map(({ name }) => name),
+  );
+  const faults = (objects?.problems ?? [])
+    .filter(isFault)
+    .filter(({ cause: { object } }) => object.kind !== 'Node' || !reported.has(object.name));
   const missing = objectsProblem
     ? [`the objects (${objectsProblem})`]
     : [...(objects?.unread ?? []), ...(objects?.unchecked ?? [])];
