@@ -135,6 +135,9 @@ async function prepareLogs(core: Deps, context: RequestContext): Promise<Prepare
   return { type: 'application/x-ndjson', body };
 }
 
+/** A scan asks about each Ingress, so its requests to nodes would be the product of both numbers. */
+const maxEvidenceNodes = 50;
+
 /** Asks the node of a pod. Any node can have served an Ingress or a route. */
 async function prepareEvidence(core: Deps, { query, info: { namespace, name } }: RequestContext): Promise<Prepared> {
   const kind = query.get('kind') ?? '';
@@ -145,7 +148,13 @@ async function prepareEvidence(core: Deps, { query, info: { namespace, name } }:
   if (chosen.length === 0) throw statusErrors.badRequest('there is no node to ask');
   const path = `/${nodeEvidenceRoute}?${new URLSearchParams({ namespace, kind, name })}`;
   async function* body(signal: CancelSignal): AsyncGenerator<Bytes> {
-    const all = await Promise.all(chosen.map((node) => evidenceOf(askNode(core, node, path, signal))));
+    const all = await Promise.all(
+      chosen.slice(0, maxEvidenceNodes).map((node) => evidenceOf(askNode(core, node, path, signal))),
+    );
+    if (chosen.length > all.length) {
+      const node = `${chosen.length - all.length} of ${chosen.length} nodes`;
+      all.push({ items: [], unread: [{ node, message: `only ${maxEvidenceNodes} are asked` }] });
+    }
     yield jsonLines([{ items: all.flatMap(({ items }) => items), unread: all.flatMap(({ unread }) => unread) }]);
   }
   return { type: 'application/json', body };
