@@ -15,7 +15,7 @@ import { bodyTooLarge, type Decision, decide } from './decide.ts';
 import { limits } from './limits.ts';
 import { Mirror } from './mirror.ts';
 import type { BackendError, Observer } from './observe/observer.ts';
-import { asksForTls, redirectsToItself } from './observe/recent-answers.ts';
+import { asksForTls, redirectSign } from './observe/recent-answers.ts';
 import type { PortRouting } from './port-routing.ts';
 
 export interface ExchangeContext {
@@ -263,8 +263,8 @@ export class Exchange implements ClientListener, BackendListener {
   #respond(status: number, fields: Fields, body: Answer['body']): void {
     this.#status = status;
     const changed = this.#decision?.answerChanges.reduce(changeFields, fields) ?? fields;
-    if (status > 300 && status < 400 && redirectsToItself(this.#client.request, this.#place, changed))
-      this.#sign = 'redirect-loop';
+    if (status > 300 && status < 400)
+      this.#sign = redirectSign(this.#client.request, this.#place, changed, this.#tried.at(-1)?.authority);
     this.#client.respond({ status, fields: changed, body });
   }
 

@@ -48,7 +48,7 @@ export async function probeHttp(probe: HttpProbe): Promise<ProbeOutcome> {
 
 function outcomeOf(status: number, body: string): ProbeOutcome {
   if (status < 200 || status >= 400)
-    return { result: 'failure', output: `HTTP probe failed with statuscode: ${status}`, status };
+    return { result: 'failure', output: `HTTP probe failed with statuscode: ${status}`, status, page: body };
   const warning = status >= 300 ? `Probe terminated redirects, Response body: ${body}` : undefined;
   return { result: 'success', output: body, status, ...(warning && { warning }) };
 }

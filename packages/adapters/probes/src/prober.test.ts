@@ -55,6 +55,7 @@ describe('the prober', () => {
     expect(await probe('/bad')).toEqual({
       result: 'failure',
       output: 'HTTP probe failed with statuscode: 503',
+      page: expect.any(String),
       status: 503,
     });
     const slow = await probe('/slow', 50);

@@ -76,7 +76,7 @@ export {
   type JsonValue,
   setOwn,
 } from './json.ts';
-export { parseListening } from './listening-sockets.ts';
+export { parseConnecting, parseListening } from './listening-sockets.ts';
 export { nearNames } from './near-names.ts';
 export { parseDurationMs, parseDurationNanos } from './parse-duration.ts';
 export { type Pausable, runAtOnce, runWithPauses } from './pausable.ts';

@@ -11,12 +11,21 @@ const listeningStates = { TCP: '0A', UDP: '07' } as const;
 
 /** Parses /proc/net/tcp, tcp6, udp or udp6. Addresses are hexadecimal, in words of four bytes with the last byte first. */
 export function parseListening(text: string, protocol: 'TCP' | 'UDP' = 'TCP'): readonly ListeningSocket[] {
+  return socketsIn(text, listeningStates[protocol], 1);
+}
+
+/** The far ends of the TCP connections that wait for their first answer. */
+export function parseConnecting(text: string): readonly ListeningSocket[] {
+  return socketsIn(text, '02', 2);
+}
+
+function socketsIn(text: string, state: string, addressColumn: number): readonly ListeningSocket[] {
   return text
     .split('\n')
     .map((line) => line.trim().split(/\s+/))
-    .filter((columns) => columns[3] === listeningStates[protocol])
+    .filter((columns) => columns[3] === state)
     .map((columns) => {
-      const [host = '', port = ''] = (columns[1] ?? '').split(':');
+      const [host = '', port = ''] = (columns[addressColumn] ?? '').split(':');
       return { inode: columns[9] ?? '', address: addressOf(host), port: Number.parseInt(port, 16) };
     });
 }

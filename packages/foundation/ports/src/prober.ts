@@ -32,6 +32,8 @@ export interface ProbeOutcome {
   readonly warning?: string | undefined;
   /** The status of the last HTTP answer. Absent if the request failed. */
   readonly status?: number | undefined;
+  /** The beginning of an HTTP answer that fails the probe. No event may have it. */
+  readonly page?: string | undefined;
   /** True if the server answered a request for HTTPS without TLS. */
   readonly lacksTls?: boolean | undefined;
 }

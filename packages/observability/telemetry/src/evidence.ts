@@ -21,10 +21,20 @@ export function extendEpisode(before: Episode | undefined, nowMs: number, count 
 export interface PodEvidence {
   readonly containers: readonly ContainerEvidence[];
   readonly mounts: readonly MountSpace[];
-  /** The files that the pod has locked on claims that it shares with another pod of the node. */
+  /** The files that the pod has locked on its claims. */
   readonly locks: readonly { readonly claim: string; readonly path: string }[];
   /** Names as the program wrote them, the latest first. */
   readonly failedLookups: readonly Lookup[];
+  /** The Services whose names it has looked up lately, and the addresses that do not answer its attempts to connect. */
+  readonly peers?: readonly { readonly host: string; readonly port?: number }[] | undefined;
+  /** The regular files that each container has open for writing, and the working directories of its processes. */
+  readonly files?:
+    | readonly {
+        readonly container: string;
+        readonly written: readonly string[];
+        readonly directories: readonly string[];
+      }[]
+    | undefined;
   readonly processes?: { readonly threads: number; readonly limit?: number | undefined } | undefined;
 }
 
@@ -32,8 +42,20 @@ export interface PodEvidence {
 export interface ContainerEvidence {
   readonly name: string;
   readonly memoryKills?: Episode | undefined;
+  /** Of the latest start. */
+  readonly oddVariables?: readonly OddVariable[] | undefined;
+  /** The start of the page with which the program fails a probe. Untrusted. */
+  readonly startupPage?: string | undefined;
+  readonly livenessPage?: string | undefined;
+  readonly readinessPage?: string | undefined;
   /** `percent`: of the scheduler's periods with work, those in which the container used up its limit of CPU. */
   readonly throttling?: (Episode & { readonly percent: number }) | undefined;
+}
+
+/** A variable whose value has a form that is seldom meant. It tells no character of the value but a newline. */
+export interface OddVariable {
+  readonly name: string;
+  readonly flaw: 'newline' | 'space' | 'quotes' | 'base64' | 'url-password' | 'unexpanded';
 }
 
 /** The file system of a volume, or of a path that all containers have: '/' and '/dev/shm'. */
@@ -48,6 +70,8 @@ export interface Lookup extends Episode {
   readonly name: string;
   /** Of the latest answer: 'NXDOMAIN'. */
   readonly code: string;
+  /** The program has tried no search domain. */
+  readonly isBare?: boolean;
 }
 
 /** The observations of a node about an Ingress or a route. */
@@ -80,7 +104,8 @@ export type AnswerSign =
   | 'timeout'
   | 'rate-limit'
   | 'wants-tls'
-  | 'redirect-loop';
+  | 'redirect-loop'
+  | 'redirect-to-pod-port';
 
 export interface ServedCertificate {
   /** '' for all hosts. */
@@ -102,7 +127,8 @@ interface CertificateFacts {
 /** One item for each node that has answered. */
 export interface Evidence<Item = PodEvidence | RouteEvidence> {
   readonly items: readonly Item[];
-  readonly unread: readonly Unread[];
+  /** `isMoot`: there is nothing to observe, as on a simulated node. */
+  readonly unread: readonly (Unread & { readonly isMoot?: boolean })[];
 }
 
 const gatewayGroup = 'gateway.networking.k8s.io';

@@ -18,6 +18,7 @@ export {
   extendEpisode,
   type Lookup,
   type MountSpace,
+  type OddVariable,
   type PodEvidence,
   type RouteAnswer,
   type RouteEvidence,

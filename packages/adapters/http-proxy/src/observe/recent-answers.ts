@@ -1,6 +1,6 @@
 import { type HttpListener, type HttpRule, hostText } from '@trireme/http-routing';
 import { type Fields, fieldOf } from '@trireme/http1';
-import { type Episode, extendEpisode, type RouteAnswer } from '@trireme/telemetry';
+import { type AnswerSign, type Episode, extendEpisode, type RouteAnswer } from '@trireme/telemetry';
 import type { ClientPlace, ClientRequest } from '../client/client-stream.ts';
 import { hostOf } from '../request-target.ts';
 import type { FinishedRequest } from './observer.ts';
@@ -91,8 +91,20 @@ export function asksForTls(body: Buffer): boolean {
   return /plain HTTP|HTTP request to an HTTPS|requires TLS/.test(body.toString('latin1', 0, 600));
 }
 
+/** `endpoint`: the address and port of the pod that has answered. */
+export function redirectSign(
+  request: ClientRequest,
+  place: ClientPlace,
+  answer: Fields,
+  endpoint: string | undefined,
+): AnswerSign | undefined {
+  if (redirectsToItself(request, place, answer)) return 'redirect-loop';
+  const [, port] = /^https?:\/\/[^/:]+(:(?!80\/|443\/)\d+)\//.exec(fieldOf(answer, 'location') ?? '') ?? [];
+  return port && endpoint?.endsWith(port) && !request.authority.endsWith(port) ? 'redirect-to-pod-port' : undefined;
+}
+
 /** A proxy in front can have ended TLS, so the scheme that it names counts. A new cookie can change the next answer. */
-export function redirectsToItself(request: ClientRequest, place: ClientPlace, answer: Fields): boolean {
+function redirectsToItself(request: ClientRequest, place: ClientPlace, answer: Fields): boolean {
   const location = fieldOf(answer, 'location');
   if (!location || !['GET', 'HEAD'].includes(request.method) || fieldOf(answer, 'set-cookie')) return false;
   const scheme = fieldOf(request.fields, 'x-forwarded-proto') ?? place.scheme;

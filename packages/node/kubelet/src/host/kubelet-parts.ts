@@ -2,6 +2,7 @@ import { createMetrics } from '@trireme/base/metrics';
 import { createEventRecorder, type InformerFactory } from '@trireme/client';
 import { pods, services } from '@trireme/schema/resources';
 import { recordsDirectory } from '../pod-paths.ts';
+import { createContainerNotes } from '../records/container-notes.ts';
 import { createClaimDriverRegistry } from './devices/claim-driver-registry.ts';
 import { createDeviceAssignments } from './devices/device-assignments.ts';
 import { createDeviceSupply } from './devices/device-supply.ts';
@@ -87,6 +88,7 @@ export function createNodeParts(
   );
   return {
     keptLogs,
+    notes: createContainerNotes(),
     settings,
     registry,
     metrics,
@@ -215,6 +217,8 @@ export function createPodParts(
     statuses,
     probeMetrics,
     keptLogs: nodeParts.keptLogs,
+    // Simulated nodes give no evidence.
+    notes: files.cgroupLimitHits && nodeParts.notes,
     simulatedNode: ports.imitation,
     services: apiServices.lister,
     images: withLocalImages(

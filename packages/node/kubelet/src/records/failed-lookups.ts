@@ -21,6 +21,6 @@ export function failedLookups(queries: readonly Lookup[], firstDomain: string): 
     // If the first query of a lookup is forgotten already, `name` still has a search domain.
     const hasSucceeded = (each: Lookup): boolean =>
       each.code === 'NOERROR' && each.lastMs > own.lastMs - lookupMs && (isFor(each, name) || isFor(own, each.name));
-    return queries.some(hasSucceeded) ? [] : { ...own, name };
+    return queries.some(hasSucceeded) ? [] : { ...own, name, isBare: !written.includes(name) };
   });
 }

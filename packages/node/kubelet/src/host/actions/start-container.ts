@@ -4,8 +4,9 @@ import { fullImageName, hideSecrets, messageOf } from '@trireme/base';
 import type { CancelSignal, ImageInfo, Time } from '@trireme/ports';
 import type { Container, ImageVolumeSource, Pod } from '@trireme/schema/types/core/v1';
 import { containerConfig } from '../../container/container-config.ts';
-import { containerReference, findContainer } from '../../identity.ts';
+import { containerReference, findContainer, podUid } from '../../identity.ts';
 import { containerLogLink, containerLogName, podLogDirectory } from '../../pod-paths.ts';
+import { type ContainerNotes, oddVariables } from '../../records/container-notes.ts';
 import { sandboxConfig } from '../../sandbox/sandbox-config.ts';
 import { withoutWaiting } from '../../sync/memory.ts';
 import { latestContainer, type ObservedPod } from '../../sync/observed.ts';
@@ -20,6 +21,7 @@ import { failedPull, readPullSecrets } from './pull-secrets.ts';
 export interface StartDeps extends HookDeps, PrepareDeps {
   readonly time: Time;
   readonly images: ImagePuller;
+  readonly notes: ContainerNotes | undefined;
 }
 
 export interface StartInput {
@@ -99,6 +101,7 @@ async function createAndStart(
   const { pod, action, signal } = input;
   const prepared = await prepareContainer(deps, pod, action, container, image);
   if ('reason' in prepared) return prepared;
+  deps.notes?.add(podUid(pod), { name: container.name, oddVariables: oddVariables(prepared.variables) });
   if (signal.aborted) return undefined;
   // The runtime does not know a stand-in by the name in the pod.
   const mounts = prepared.mounts.map((mount) => {

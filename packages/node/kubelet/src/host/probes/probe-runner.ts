@@ -4,6 +4,7 @@ import type { ContainerRuntime, ProbeOutcome, Prober, Time, Timer } from '@trire
 import type { Container, Pod, Probe } from '@trireme/schema/types/core/v1';
 import { expandAll } from '../../container/expansion.ts';
 import { containerReference, podContainers, podUid } from '../../identity.ts';
+import { type ContainerNotes, pageText } from '../../records/container-notes.ts';
 import type { ObservedContainer, ObservedPod } from '../../sync/observed.ts';
 import {
   firstProbeAtMs,
@@ -33,6 +34,7 @@ export interface ProbeRunner {
 export interface ProbeDeps {
   readonly runtime: ContainerRuntime;
   readonly prober: Prober;
+  readonly notes: ContainerNotes | undefined;
   readonly wasPaused?: ((podUid: string, sinceMs: number) => boolean) | undefined;
   readonly simulatedNode?: SimulatedNodeHooks | undefined;
   readonly time: Time;
@@ -182,7 +184,7 @@ function report({ recorder }: ProbeDeps, { pod, container }: Subject, kind: Prob
 }
 
 async function runProbe(
-  { runtime, prober, simulatedNode }: ProbeDeps,
+  { runtime, prober, simulatedNode, notes }: ProbeDeps,
   { subject, probe, kind }: RunningProbe,
 ): Promise<Outcome> {
   const { container, podIp } = subject;
@@ -192,7 +194,14 @@ async function runProbe(
   if (probe.httpGet) {
     const request = httpProbeOf(probe.httpGet, container, podIp, timeoutMs);
     if (!request) return { result: 'failure', output: `couldn't find port: ${probe.httpGet.port}` };
-    return prober.http(request);
+    const outcome = await prober.http(request);
+    // Otherwise the author of a pod could read the pages of other servers through the kubelet.
+    if (!probe.httpGet.host && !subject.pod.spec.hostNetwork)
+      notes?.add(podUid(subject.pod), {
+        name: container.name,
+        [`${kind}Page`]: outcome.page && pageText(outcome.page),
+      });
+    return outcome;
   }
   if (probe.tcpSocket) {
     const port = portNumber(probe.tcpSocket.port, container);

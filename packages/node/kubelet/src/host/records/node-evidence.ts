@@ -1,9 +1,10 @@
-import { fromUtf8 } from '@trireme/base';
 import type { Clock, NodeFiles } from '@trireme/ports';
 import { containersOf } from '@trireme/rules/pods';
 import type { Pod } from '@trireme/schema/types/core/v1';
 import type { Evidence, Lookup, MountSpace, PodEvidence, RouteEvidence } from '@trireme/telemetry';
+import { episodeGapMs } from '@trireme/telemetry';
 import { volumeDirectory } from '../../pod-paths.ts';
+import type { ContainerNotes } from '../../records/container-notes.ts';
 import { failedLookups } from '../../records/failed-lookups.ts';
 import { type TrackedHits, trackHits } from '../../records/limit-hits.ts';
 import { possiblePodCgroups } from '../../sandbox/pod-cgroups.ts';
@@ -16,6 +17,7 @@ import type { RuntimeView } from '../runtime/runtime-view.ts';
 import { HttpRefusal } from '../server/http-answers.ts';
 import { type PodGroups, readPodGroups } from '../stats/pod-groups.ts';
 import type { VolumeGauge } from '../volumes/volume-gauge.ts';
+import { connectingTo, filesInUse } from './process-files.ts';
 
 interface EvidenceDeps extends Pick<KubeletOptions, 'askNeighbour'> {
   readonly files: NodeFiles;
@@ -25,6 +27,7 @@ interface EvidenceDeps extends Pick<KubeletOptions, 'askNeighbour'> {
   readonly pods: PodManager;
   readonly volumeGauge: Pick<VolumeGauge, 'of'>;
   readonly node: string;
+  readonly notes: ContainerNotes;
 }
 
 /** By container name. `parent`: the control group of the pod. */
@@ -32,7 +35,7 @@ type TrackedPod = Map<string, TrackedHits & { readonly parent: string }>;
 
 /** What the node can tell `why`. `sample` reads two small files for each container; all else is read on request. */
 export function createNodeEvidence(deps: EvidenceDeps) {
-  const { files, time, settings, view, pods, node } = deps;
+  const { files, time, settings, view, pods, node, notes } = deps;
   const tracked = new WeakMap<PodWorker, TrackedPod>();
 
   const track = async (worker: PodWorker, observed: ObservedPod | undefined): Promise<TrackedPod> => {
@@ -51,28 +54,56 @@ export function createNodeEvidence(deps: EvidenceDeps) {
   const ofPod = async (worker: PodWorker): Promise<Evidence> => {
     const observed = await view.known(worker.uid);
     const groups = observed && (await readPodGroups(files, settings.rootCgroup, observed));
-    const lookups = await lookupsOf(deps, worker.pod, observed);
+    const { pod, uid } = worker;
+    const lookups = await lookupsOf(deps, pod, observed);
+    const queries = typeof lookups === 'string' ? [] : lookups;
+    const hits = await track(worker, observed);
+    for (const { evidence } of hits.values()) notes.add(uid, evidence);
+    // The processes and sockets of another runtime, and the sockets of the node, are not the pod's.
+    const visible = pod.spec.runtimeClassName ? undefined : groups;
+    const running = observed ? runningContainers(observed) : [];
+    const used = await Promise.all(
+      running.map(async ({ id, name }) => ({
+        container: name,
+        ...(await filesInUse(files, visible?.containers.get(id)?.usage.processIds ?? [])),
+      })),
+    );
+    const [sandboxId] = pod.spec.hostNetwork ? [] : (visible?.sandbox?.usage.processIds ?? []);
+    const suffix = `.svc.${settings.clusterDns.domain}`;
+    const found = queries.filter(
+      ({ name, code, lastMs }) => code === 'NOERROR' && name.endsWith(suffix) && time.now() - lastMs < episodeGapMs,
+    );
     const item: PodEvidence = {
-      containers: [...(await track(worker, observed)).values()].map(({ evidence }) => evidence),
+      containers: notes.of(uid),
       mounts: await mountsOf(deps, worker, groups),
-      locks: observed && groups ? await locksOf(deps, worker, observed, groups) : [],
-      failedLookups: lookups ?? [],
+      locks: used.flatMap(({ container, locked }) => locksOf(pod, container, locked)),
+      files: used.map(({ locked: _, ...rest }) => rest),
+      failedLookups: failedLookups(queries, `${pod.metadata.namespace}${suffix}`),
+      peers: [
+        ...(sandboxId ? await connectingTo(files, sandboxId) : []),
+        ...found.toReversed().map(({ name }) => ({ host: name })),
+      ],
       processes: groups?.pod.usage.processes,
     };
-    const isUnmeasured = observed && runningContainers(observed).length > 0 && item.containers.length === 0;
-    const gaps = [
-      ...(lookups ? [] : ['it has all but the lookups of this pod']),
-      ...(isUnmeasured ? ['it cannot see the control groups of this pod'] : []),
+    const unread = [
+      ...(typeof lookups === 'string'
+        ? [{ node, message: 'it has all but the lookups of this pod', isMoot: lookups === 'unused' }]
+        : []),
+      ...(running.length > 0 && hits.size === 0
+        ? [{ node, message: 'it cannot see the control groups of this pod' }]
+        : []),
     ];
-    return { items: [item], unread: gaps.map((message) => ({ node, message })) };
+    return { items: [item], unread };
   };
 
   return {
     async sample(): Promise<void> {
-      for (const worker of files.cgroupLimitHits ? pods.list() : []) await track(worker, await view.known(worker.uid));
+      if (!files.cgroupLimitHits) return;
+      notes.keepOnly(new Set(pods.list().map(({ uid }) => uid)));
+      for (const worker of pods.list()) await track(worker, await view.known(worker.uid));
     },
     async of(namespace: string, kind: string, name: string): Promise<Evidence> {
-      if (!files.cgroupLimitHits) throw new HttpRefusal(409, 'it is simulated');
+      if (!files.cgroupLimitHits) return { items: [], unread: [{ node, message: 'it is simulated', isMoot: true }] };
       if (kind === 'Pod') {
         const worker = pods.find(namespace, name);
         if (!worker) throw new HttpRefusal(409, 'it does not have the pod');
@@ -85,19 +116,18 @@ export function createNodeEvidence(deps: EvidenceDeps) {
   };
 }
 
-/** Undefined if the pod does not ask the node's DNS from an address of its own, or if that server does not answer. */
+/** 'unused': the pod does not ask the node's DNS from an address of its own. 'silent': that server does not answer. */
 async function lookupsOf(
-  { askNeighbour, settings }: EvidenceDeps,
-  { metadata, spec }: Pod,
+  { askNeighbour }: EvidenceDeps,
+  { spec }: Pod,
   observed: ObservedPod | undefined,
-): Promise<readonly Lookup[] | undefined> {
+): Promise<readonly Lookup[] | 'unused' | 'silent'> {
   // The address of a sandbox that has ended can belong to another pod by now.
   const sandbox = observed?.sandboxes.find(({ ready }) => ready);
-  if (!sandbox || sandbox.hostNetwork || spec.dnsPolicy === 'Default' || spec.dnsPolicy === 'None') return undefined;
+  if (!sandbox || sandbox.hostNetwork || spec.dnsPolicy === 'Default' || spec.dnsPolicy === 'None') return 'unused';
   const answers = await Promise.all(sandbox.ips.map((address) => askNeighbour?.('proxy', address)));
-  if (answers.includes(undefined)) return undefined;
-  const own = (answers.flat() as readonly Lookup[]).filter(({ lastMs }) => lastMs >= sandbox.createdAtMs);
-  return failedLookups(own, `${metadata.namespace}.svc.${settings.clusterDns.domain}`);
+  if (answers.includes(undefined)) return 'silent';
+  return (answers.flat() as readonly Lookup[]).filter(({ lastMs }) => lastMs >= sandbox.createdAtMs);
 }
 
 /** Leaves out host paths and network file systems, whose measurement can hang. */
@@ -122,43 +152,11 @@ async function mountsOf(
   return mounts;
 }
 
-const maxProcesses = 8;
-const maxDescriptors = 128;
-
-/** One locked file for each mount of a shared claim. */
-async function locksOf(
-  { files, pods }: EvidenceDeps,
-  { pod, uid }: PodWorker,
-  observed: ObservedPod,
-  groups: PodGroups,
-): Promise<PodEvidence['locks']> {
-  const shared = pods
-    .list()
-    .filter((other) => other.uid !== uid && other.pod.metadata.namespace === pod.metadata.namespace)
-    .flatMap((other) => (other.pod.spec.volumes ?? []).map((volume) => volume.persistentVolumeClaim?.claimName));
-  const locks: PodEvidence['locks'][number][] = [];
-  for (const { id, name } of runningContainers(observed)) {
-    const processIds = groups.containers.get(id)?.usage.processIds.slice(0, maxProcesses) ?? [];
-    let locked: readonly string[] | undefined;
-    for (const mount of containersOf(pod.spec).find((each) => each.name === name)?.volumeMounts ?? []) {
-      const claim = pod.spec.volumes?.find((volume) => volume.name === mount.name)?.persistentVolumeClaim?.claimName;
-      if (!claim || !shared.includes(claim)) continue;
-      // A process can end at any time.
-      locked ??= (await Promise.all(processIds.map((each) => lockedFiles(files, each).catch(() => [])))).flat();
-      const path = locked.find((each) => `${each}/`.startsWith(mount.mountPath.replace(/\/?$/, '/')));
-      if (path) locks.push({ claim, path });
-    }
-  }
-  return locks;
-}
-
-async function lockedFiles(files: NodeFiles, processId: number): Promise<readonly string[]> {
-  const paths: string[] = [];
-  for (const descriptor of await files.list(`/proc/${processId}/fdinfo`, maxDescriptors)) {
-    const info = await files.readFile(`/proc/${processId}/fdinfo/${descriptor}`, 512);
-    const path =
-      info && /^lock:.* WRITE /m.test(fromUtf8(info)) && (await files.readLink(`/proc/${processId}/fd/${descriptor}`));
-    if (path) paths.push(path);
-  }
-  return paths;
+/** One locked file for each mount of a claim. */
+function locksOf({ spec }: Pod, container: string, locked: readonly string[]): PodEvidence['locks'] {
+  return (containersOf(spec).find(({ name }) => name === container)?.volumeMounts ?? []).flatMap((mount) => {
+    const claim = spec.volumes?.find(({ name }) => name === mount.name)?.persistentVolumeClaim?.claimName;
+    const path = locked.find((each) => `${each}/`.startsWith(mount.mountPath.replace(/\/?$/, '/')));
+    return claim && path ? { claim, path } : [];
+  });
 }

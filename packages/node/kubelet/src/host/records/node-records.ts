@@ -34,14 +34,14 @@ const heartbeatMs = 2000;
 export function createNodeRecords(
   { files, time }: NodePorts,
   { nodeName: node, facts, askNeighbour, usageMaxBytes = defaultUsageMaxBytes }: KubeletOptions,
-  { settings, view, usage, keptLogs, apiPods }: NodeParts,
+  { settings, view, usage, keptLogs, apiPods, notes }: NodeParts,
   { volumeUsage, volumeGauge }: VolumeParts,
   { pods }: PodParts,
 ): NodeRecords {
   const directory = `${recordsDirectory(settings)}/usage`;
   const store = usageMaxBytes > 0 ? createUsageStore(files, directory, usageMaxBytes) : undefined;
   const sampler = createUsageSampler({ files, time, settings, facts, volumeUsage });
-  const evidence = createNodeEvidence({ files, time, settings, view, pods, volumeGauge, node, askNeighbour });
+  const evidence = createNodeEvidence({ files, time, settings, view, pods, volumeGauge, node, askNeighbour, notes });
   const pause = createPace(time, holdMs);
   const usageSeries = createUsageSeries();
   const answers = new Set<AbortController>();
