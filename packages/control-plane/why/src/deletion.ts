@@ -18,6 +18,7 @@ import { controllersOf, definitionOf } from './general/controller.ts';
 import { followGroups, type Inquiry } from './inquiry.ts';
 import { usersOf } from './kinds/claim.ts';
 import { lostNodeOf } from './kinds/node.ts';
+import { suspectsOf } from './pod/pod-container.ts';
 import { collect, list, type Reading, servedResources } from './reads.ts';
 import { kubectlOn, listed, listedNames, present } from './wording.ts';
 
@@ -71,7 +72,9 @@ function* runningContainers(pod: Pod, inquiry: Inquiry): Reading<Finding | undef
   if (!deletionGracePeriodSeconds) return undefined;
   const causes = yield* lostNodeOf(pod);
   if (causes.length === 0 && !isOverdue(pod, inquiry)) {
-    return waiting(pod, 'Terminating', `is deleted, and its containers have until ${deletionTimestamp} to stop`);
+    return waiting(pod, 'Terminating', `is deleted, and its containers have until ${deletionTimestamp} to stop`, {
+      details: stopNotes(pod),
+    });
   }
   return failing(pod, 'StopUnconfirmed', 'is deleted, but its node has not confirmed that it stopped', {
     causes,
@@ -163,4 +166,17 @@ function objectsOf(
 export function followDeleted(objects: readonly ApiObject[], inquiry: Inquiry): Reading<readonly Finding[]> {
   const deleted = objects.filter(({ metadata }) => metadata.deletionTimestamp);
   return followGroups(inquiry, deleted, ({ kind, metadata }) => `${kind} ${metadata.finalizers}`);
+}
+
+function stopNotes(pod: Pod): readonly string[] {
+  return suspectsOf(pod)
+    .filter(({ status }) => status.state?.running)
+    .map(({ spec, title }) => {
+      const state = spec.lifecycle?.preStop ? 'runs its preStop hook first' : 'has not ended on its stop signal';
+      const shell =
+        /sh$/.test(spec.command?.[0] ?? '') && !/\b(exec|trap) /.test([spec.command, spec.args].join())
+          ? ', and its first process is a shell, which passes no signal on'
+          : '';
+      return `its ${title} ${state}${shell}; the grace period is ${pod.metadata.deletionGracePeriodSeconds} s`;
+    });
 }

@@ -7,7 +7,7 @@ const maxCauses = 4;
 const maxRefusals = 8;
 const maxChecked = 16;
 const maxScored = 4;
-const maxDetailLength = 300;
+const maxDetailLength = 500;
 
 /** The explanation as text for a terminal: a tree of causes, then the next steps. */
 export function formatExplanation(explanation: Explanation): string {

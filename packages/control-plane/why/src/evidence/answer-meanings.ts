@@ -84,6 +84,13 @@ function bySign(object: ApiObject, { sign, status, backend, request, ownText }: 
             : 'Correct the redirect. If a proxy in front ends TLS, name it in --trusted-proxies, or switch off the redirect to HTTPS.',
         isSetting: true,
       };
+    case 'redirect-to-pod-port':
+      return {
+        reason: 'RedirectToPodPort',
+        message: `has a backend, ${target}, that redirects ${request} to the port of its pod, which clients cannot reach`,
+        next: 'Let the program send relative redirects, or tell it its public URL. For nginx, set absolute_redirect off.',
+        isSetting: true,
+      };
     case 'rate-limit':
       return {
         reason: 'RateLimited',

@@ -8,6 +8,7 @@ import { lastWriteMs } from '../events.ts';
 import { type Finding, firstCauses } from '../finding.ts';
 import type { Inquiry } from '../inquiry.ts';
 import type { PodContainer } from '../pod/pod-container.ts';
+import { ownEvidence } from '../pod/pod-container.ts';
 import { sourcesOf } from '../pod/setting-notes.ts';
 import { collect, get, list, podEvidence, type Reading } from '../reads.ts';
 import { titleOf } from '../wording.ts';
@@ -23,7 +24,8 @@ export const isUnexplained = (finding: Finding): boolean =>
   );
 
 /** The writes to the container's inputs, and the observations of its node, that are nearest to the start of the trouble. */
-export function* changesAtOnset({ pod, spec }: PodContainer, inquiry: Inquiry): Reading<readonly string[]> {
+export function* changesAtOnset(container: PodContainer, inquiry: Inquiry): Reading<readonly string[]> {
+  const { pod, spec } = container;
   const { namespace, creationTimestamp } = pod.metadata;
   const onsetMs = parseTime(getCondition(pod.status?.conditions, 'Ready')?.lastTransitionTime) ?? inquiry.nowMs;
   const inputs = yield* collect(sourcesOf(pod, spec), function* ({ map, secret }) {
@@ -34,8 +36,8 @@ export function* changesAtOnset({ pod, spec }: PodContainer, inquiry: Inquiry): 
   const { policies } = isolationOf(pod, 'egress', (yield* list(networkpolicies, { namespace })) ?? []);
   const isChanged = (object: ApiObject): boolean =>
     [object.metadata.creationTimestamp, creationTimestamp].some((time) => lastWriteMs(object) > (parseTime(time) ?? 0));
-  const { failedLookups = [], containers = [] } = (yield* podEvidence(pod)) ?? {};
-  const { throttling } = containers.find(({ name }) => name === spec.name) ?? {};
+  const { failedLookups = [] } = (yield* podEvidence(pod)) ?? {};
+  const { throttling } = (yield* ownEvidence(container)) ?? {};
   const changes = new Map([
     ...[...inputs, ...policies]
       .filter(isChanged)

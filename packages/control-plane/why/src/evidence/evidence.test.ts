@@ -32,12 +32,12 @@ const volumes = [
   { name: 'data', persistentVolumeClaim: { claimName: 'data' } },
   { name: 'files', configMap: { name: 'web' } },
 ];
-const pod = (state: keyof typeof states, name?: string) =>
+const pod = (state: keyof typeof states, name?: string, spec?: object) =>
   object(
     'v1',
     'Pod',
     {
-      spec: { nodeName: 'a', containers: [container], volumes },
+      spec: { nodeName: 'a', containers: [{ ...container, ...spec }], volumes },
       status: {
         phase: 'Running',
         conditions: [{ type: 'Ready', status: state === 'ready' ? 'True' : 'False' }],
@@ -53,10 +53,16 @@ interface Facts {
   readonly probe?: string;
   readonly listensOn?: number;
   readonly portName?: string;
+  /** Further objects, and further fields of the container. */
+  readonly others?: readonly ApiObject[];
+  readonly spec?: object;
 }
 
 /** 'failing OOMKilled', with a question mark after a guess. */
-function verdict(subject: ApiObject, { evidence, log, probe = 'refused', listensOn = 80, portName }: Facts): string {
+function verdict(
+  subject: ApiObject,
+  { evidence, log, probe = 'refused', listensOn = 80, portName, others = [] }: Facts,
+): string {
   const endpoints = [
     { addresses: ['10.0.0.1'], hostname: 'web-0', conditions: { ready: false } },
     { addresses: ['10.0.0.2'] },
@@ -64,6 +70,7 @@ function verdict(subject: ApiObject, { evidence, log, probe = 'refused', listens
   const objects = [
     subject,
     pod('ready', 'old'),
+    ...others,
     object('v1', 'ConfigMap', { data: { MAX: '1.048576e+06', 'app.conf': 'a\nlsten 80' } }),
     object('v1', 'Service', { spec: { selector: { app: 'web' }, ports: [{ port: 80, name: portName }] } }),
     object('discovery.k8s.io/v1', 'EndpointSlice', { endpoints }),
@@ -89,6 +96,19 @@ function verdict(subject: ApiObject, { evidence, log, probe = 'refused', listens
 const ofContainer = (more: object) => ({ containers: [{ name: 'app', ...more }] });
 const throttled = ofContainer({ throttling: { ...lately, percent: 99 } });
 const lookup = (name: string) => ({ failedLookups: [{ ...lately, name, code: 'NXDOMAIN' }] });
+const odd = (name: string, flaw: string) => ofContainer({ oddVariables: [{ name, flaw }] });
+const writing = (...written: readonly string[]) => ({ files: [{ container: 'app', written, directories: [] }] });
+const running = (line: string) => ({ readinessProbe: { exec: { command: line.split(' ') } } });
+const createdAt = (kind: string, name: string, time: string) => ({
+  apiVersion: 'v1',
+  kind,
+  metadata: { name, creationTimestamp: `1970-01-01T${time}:00Z` },
+});
+const password = { env: [{ name: 'PASSWORD', valueFrom: { secretKeyRef: { name: 'db', key: 'a' } } }] };
+const closed = [
+  object('v1', 'Namespace', {}, 'shop'),
+  object('networking.k8s.io/v1', 'NetworkPolicy', { spec: { podSelector: {}, policyTypes: ['Egress'] } }),
+];
 const space = (availableBytes: number) => ({ mounts: [{ volume: 'data', totalBytes: 1000, availableBytes }] });
 
 it.each<[string, keyof typeof states, Facts]>([
@@ -105,7 +125,7 @@ it.each<[string, keyof typeof states, Facts]>([
   ['failing HostnameNotReady', 'unready', { log: "nc: bad address 'web-0.web'", listensOn: 7000 }],
   ['failing NotListening', 'unready', { listensOn: 7000 }],
   ['failing ProbeHostRefused', 'unready', { probe: 'statuscode: 400', log: 'Invalid HTTP_HOST header' }],
-  ['failing ProbeHostRefused?', 'unready', { probe: 'statuscode: 400' }],
+  ['failing ProbeRequestRefused', 'unready', { probe: 'statuscode: 400' }],
   [
     'failing VolumeLocked',
     'crashed',
@@ -116,10 +136,67 @@ it.each<[string, keyof typeof states, Facts]>([
   ['failing SettingRefused?', 'crashed', { log: '[emerg] unknown directive in /etc/app/app.conf:2' }],
   ['failing Crashed', 'crashed', { log: 'info: /etc/app/a: read-only file system\npanic: nil map' }],
   ['failing MountUnsuitable?', 'crashed', { log: 'read /etc/app: is a directory' }],
+  [
+    'failing ProbeSchemeWrong',
+    'unready',
+    {
+      probe: 'statuscode: 400',
+      evidence: ofContainer({ readinessPage: 'Client sent an HTTP request to an HTTPS server' }),
+    },
+  ],
+  ['failing ProbeRedirected', 'unready', { probe: 'Get "https://10.0.0.1:443/": refused' }],
+  ['failing NotListening', 'unready', { probe: 'Connection refused', spec: running('wget localhost:81') }],
+  ['failing ProbeCommandWrong', 'unready', { spec: { ...password, ...running('ping $(PASSWORD)') } }],
+  ['failing ValueMalformed', 'crashed', { log: 'Access denied for app', evidence: odd('DB_PASSWORD', 'newline') }],
+  ['failing Crashed', 'crashed', { log: 'panic: nil map', evidence: odd('DB_PASSWORD', 'newline') }],
+  ['failing ValueMalformed', 'crashed', { log: "bad address 'app'", evidence: odd('DSN', 'url-password') }],
+  ['failing Crashed', 'crashed', { log: "bad address 'rest@db'" }],
+  ['failing VariableNotExpanded', 'crashed', { log: "bad address '$HOST'", spec: { command: ['nc', '$HOST'] } }],
+  ['failing LoginRefused', 'crashed', { log: 'wrong password', spec: password }],
+  [
+    'failing PasswordOutdated?',
+    'crashed',
+    {
+      log: 'wrong password',
+      spec: password,
+      others: [createdAt('Secret', 'db', '00:30'), createdAt('PersistentVolumeClaim', 'data', '00:10')],
+    },
+  ],
+  ['failing VolumeNotPermitted?', 'crashed', { log: 'mkdir wal: permission denied' }],
+  ['failing VolumeNotMounted?', 'crashed', { log: '/etc/app.conf: no such file', spec: { volumeMounts: [] } }],
+  ['failing MountConflict', 'crashed', { log: 'error mounting "/a" to rootfs at "/etc/app": not a directory' }],
+  ['ok DataNotPersisted?', 'ready', { evidence: writing('/srv/app.db') }],
+  ['ok Ready', 'ready', { evidence: writing('/srv/index', '/data/app.db') }],
+  ['ok Ready', 'ready', { evidence: writing('/tmp/a') }],
+  ['ok NoSearchDomain?', 'ready', { evidence: { failedLookups: [{ ...lately, name: 'web', isBare: true }] } }],
+  ['failing NameInvalid', 'crashed', { log: "bad address 'old'" }],
+  ['failing DeniedByPolicy', 'unready', { evidence: { peers: [{ host: '192.0.2.1', port: 443 }] }, others: closed }],
+  ['failing PortNotFound?', 'unready', { log: 'using web:81\ntimeout' }],
+  [
+    'failing StaleAddress?',
+    'crashed',
+    {
+      log: 'dial tcp 10.0.0.7:80',
+      others: [
+        object(
+          'v1',
+          'Node',
+          { spec: { podCIDRs: ['10.0.0.0/24'] }, status: { conditions: [{ type: 'Ready', status: 'True' }] } },
+          'a',
+        ),
+      ],
+    },
+  ],
+  [
+    'failing ProxyInTheWay?',
+    'crashed',
+    { log: 'proxyconnect: timeout', spec: { env: [{ name: 'HTTP_PROXY', value: 'http://a.test' }] } },
+  ],
+  ['ok SelectsReplicas?', 'ready', { log: 'ERROR: read-only transaction', evidence: { peers: [{ host: 'web' }] } }],
   ['failing VariableNotSet', 'crashed', { log: 'DB_URL is not set' }],
   ['failing NotFound', 'crashed', { log: "/data/a: Permission denied\nwget: bad address 'db'" }],
 ])('says "%s" of a pod that is %s, with %j', (expected, state, facts) => {
-  expect(verdict(pod(state), facts)).toBe(expected);
+  expect(verdict(pod(state, 'web', facts.spec), facts)).toBe(expected);
 });
 
 const backend = { namespace: 'shop', service: 'web', port: 80 };
@@ -145,6 +222,7 @@ it.each<[string, object, string?]>([
   ['ok Ready', answers({ status: 500, lastMs: 0 })],
   ['ok Ready', answers({ status: 503, sign: 'no-endpoint', ownText: '' })],
   ['ok BackendPathWrong?', answers({ status: 404, rule: 'a.test/a' })],
+  ['ok RedirectToPodPort', answers({ status: 301, sign: 'redirect-to-pod-port' })],
   ['ok RequestRefused', answers({ status: 413, ownText: 'too large' })],
 ])('says "%s" of an Ingress with %j', (expected, evidence, portName = 'http') => {
   const ingress = object('networking.k8s.io/v1', 'Ingress', {
@@ -156,4 +234,15 @@ it.each<[string, object, string?]>([
     status: { loadBalancer: { ingress: [{ ip: '10.0.0.9' }] } },
   });
   expect(verdict(ingress, { evidence, portName })).toBe(expected);
+});
+
+it.each([
+  ['kube-system', 'ok NoEndpoints'],
+  ['shop', 'failing SelectorMatchesNothing'],
+])('judges a Service for the metrics of etcd in %s', (namespace, expected) => {
+  const service = object('v1', 'Service', {
+    metadata: { name: 'etcd', namespace },
+    spec: { clusterIP: 'None', selector: { component: 'etcd' } },
+  });
+  expect(verdict(service, {})).toBe(expected);
 });

@@ -4,15 +4,11 @@ import type { Volume } from '@trireme/schema/types/core/v1';
 import { type Episode, episodeGapMs, type MountSpace } from '@trireme/telemetry';
 import { asGuess, type Finding, failing } from '../finding.ts';
 import type { Inquiry } from '../inquiry.ts';
-import { mountOf, type PodContainer, pathsIn } from '../pod/pod-container.ts';
+import { mountOf, ownEvidence, type PodContainer, pathsIn } from '../pod/pod-container.ts';
 import { podEvidence, type Reading } from '../reads.ts';
 import { present } from '../wording.ts';
 
 export const isCurrent = ({ lastMs }: Episode, { nowMs }: Inquiry): boolean => nowMs - lastMs < episodeGapMs;
-
-function* ownEvidence({ pod, spec }: PodContainer) {
-  return (yield* podEvidence(pod))?.containers.find(({ name }) => name === spec.name);
-}
 
 /** The hard limits that the node has seen the container hit: memory, processes and space. */
 export function* exhaustedLimits(container: PodContainer, inquiry: Inquiry): Reading<readonly Finding[]> {
@@ -46,7 +42,10 @@ export function* memoryFacts({ pod, spec }: PodContainer) {
   const inMemory = (pod.spec.volumes ?? []).filter(({ emptyDir }) => emptyDir?.medium === 'Memory');
   const mounts = inMemory.length > 0 ? ((yield* podEvidence(pod))?.mounts ?? []) : [];
   const settings = [...(spec.env ?? []).map(({ value }) => value), ...(spec.command ?? []), ...(spec.args ?? [])];
-  const [heap] = /-Xmx\w+|--max[-_]old[-_]space[-_]size=\d+/.exec(settings.join(' ')) ?? [];
+  const [heap] =
+    /-Xmx\w+|--max[-_]old[-_]space[-_]size=\d+|(max-?memory|shared_buffers|cache-?size\w*|workers)[= ]\d\w*/i.exec(
+      settings.join(' '),
+    ) ?? [];
   return {
     limitText: limit ? `a limit of ${limit}` : 'no limit',
     details: present(

@@ -21,7 +21,7 @@ const leastErrors = 3;
 
 type Backend = NonNullable<RouteAnswer['backend']>;
 
-const isSuccess = ({ status, sign }: RouteAnswer): boolean => status < 400 && sign !== 'redirect-loop';
+const isSuccess = ({ status, sign }: RouteAnswer): boolean => status < 400 && !sign?.startsWith('redirect-');
 
 /** Adds to the finding about an Ingress or a route what the nodes have answered for it, and which certificates they serve. */
 export function* withRouteEvidence(
@@ -125,7 +125,9 @@ function* judgeAnswer(
   const behind = isSetting ? undefined : yield* troubleBehind(service, inquiry);
   // A page that is not found leaves an error in the log, which is a result and no cause.
   const explains = (cause: Finding): boolean =>
-    cause.reason !== 'LogsErrors' && !(status === 404 && reason !== 'BackendAnswersError');
+    cause.reason !== 'LogsErrors' &&
+    cause.reason !== 'DataNotPersisted' &&
+    !(status === 404 && reason !== 'BackendAnswersError');
   const causes = behind?.causes
     .filter(explains)
     .map((cause): Finding => (cause.state === 'ok' ? { ...cause, state: 'waiting' } : cause));

@@ -3,16 +3,18 @@ import type { Pod } from '@trireme/schema/types/core/v1';
 import { asDoubt, distinct, type Finding, ok } from '../finding.ts';
 import type { Inquiry } from '../inquiry.ts';
 import { isNetworkError } from '../network/addresses-in.ts';
-import { failingLookups, unreachableDependencies } from '../network/dependencies.ts';
-import { suspectsOf } from '../pod/container.ts';
+import { blockedPeers, failingLookups, unreachableDependencies } from '../network/dependencies.ts';
 import { deniedAccess } from '../pod/denied-access.ts';
 import { diagnose } from '../pod/diagnose.ts';
 import { isErrorLine, isMildLine } from '../pod/log-lines.ts';
 import type { PodContainer } from '../pod/pod-container.ts';
-import { settingNotes } from '../pod/setting-notes.ts';
+import { suspectsOf } from '../pod/pod-container.ts';
+import { settingNotes, unreadFiles } from '../pod/setting-notes.ts';
 import { collect, logTail, type Reading } from '../reads.ts';
-import { kubectlOn, present } from '../wording.ts';
+import { kubectlOn } from '../wording.ts';
+import { variableNotes } from './odd-values.ts';
 import { exhaustedLimits, throttling } from './pod-limits.ts';
+import { unpersistedData } from './unpersisted-data.ts';
 
 const maxPods = 3;
 const maxContainers = 3;
@@ -49,7 +51,10 @@ function* troubleOf(container: PodContainer, inquiry: Inquiry): Reading<Trouble>
   const { pod, spec, title } = container;
   const log = (yield* logTail(pod, spec.name, false)).slice(-recentLines);
   const errors = log.filter((line) => isErrorLine(line) || isNetworkError(line));
-  const details = present(errors.length > 0 && `log of "${spec.name}": ${errors.at(-1)}`);
+  const grave = errors.filter((line) => !isMildLine(line));
+  // Repeats of one error differ in their times.
+  const kinds = new Map((grave.length > 0 ? grave : errors.slice(-1)).map((line) => [line.replace(/\d+/g, ''), line]));
+  const details = [...kinds.values()].slice(-3).map((line) => `log of "${spec.name}": ${line}`);
   const notes = yield* settingNotes(pod, spec);
   const faults = [
     ...(yield* exhaustedLimits(container, inquiry)),
@@ -60,7 +65,10 @@ function* troubleOf(container: PodContainer, inquiry: Inquiry): Reading<Trouble>
   const explained = errors.length > 0 ? yield* diagnose(container, log, inquiry) : [];
   const doubts = [
     ...(explained.length > 0 ? explained : yield* failingLookups(pod, log, inquiry, false)),
+    ...(explained.length > 0 ? [] : yield* blockedPeers(pod, spec, [], inquiry)),
     ...(yield* throttling(container, inquiry)),
+    ...(explained.length > 0 ? [] : yield* unpersistedData(container)),
+    ...(yield* unreadFiles(container, inquiry)),
   ];
   if (notes.length > 0) {
     doubts.unshift(
@@ -70,7 +78,7 @@ function* troubleOf(container: PodContainer, inquiry: Inquiry): Reading<Trouble>
       }),
     );
   }
-  if (doubts.length === 0 && errors.some((line) => !isMildLine(line))) {
+  if (doubts.length === 0 && grave.length > 0) {
     doubts.push(
       ok(pod, 'LogsErrors', `has errors at the end of the log of its ${title}`, {
         next: 'Read the log.',
@@ -78,5 +86,5 @@ function* troubleOf(container: PodContainer, inquiry: Inquiry): Reading<Trouble>
       }),
     );
   }
-  return { details, causes: doubts.map(asDoubt) };
+  return { details: [...details, ...(yield* variableNotes(container))], causes: doubts.map(asDoubt) };
 }

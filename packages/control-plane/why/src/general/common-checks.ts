@@ -11,7 +11,8 @@ import { podsOf } from '../network/endpoints.ts';
 import { egressNote } from '../network/policies.ts';
 import { brokenNeeds } from '../pod/pod-needs.ts';
 import type { Reading } from '../reads.ts';
-import { present } from '../wording.ts';
+import { list } from '../reads.ts';
+import { present, titleOf } from '../wording.ts';
 import { selectedPods } from '../workloads/owned.ts';
 
 /** Looks further if the rules of a built-in kind have found no fault: at what its pods need, at their logs and evidence, and at its warnings. */
@@ -42,6 +43,7 @@ export function* withCommonChecks(object: ApiObject, finding: Finding, inquiry: 
   const hasDoubts = trouble.causes.length > 0 && inquiry.isSubject && !finding.next;
   const notes = [
     ...trouble.details,
+    ...(inquiry.isSubject && !inquiry.isScan ? yield* scalerNote(object) : []),
     ...(sample && inquiry.isSubject ? yield* egressNote(sample) : []),
     ...present(warning && !isShown && `latest warning: ${warning.message}`),
   ];
@@ -61,4 +63,15 @@ function podSpecOf(object: ApiObject): PodSpec | undefined {
   const { template, volumeClaimTemplates = [] } = object.spec;
   const isReplaced = (name: string): boolean => volumeClaimTemplates.some(({ metadata }) => metadata?.name === name);
   return template.spec && { ...template.spec, volumes: template.spec.volumes?.filter(({ name }) => !isReplaced(name)) };
+}
+
+function* scalerNote({ kind, metadata: { name, namespace } }: ApiObject): Reading<readonly string[]> {
+  const all = ['Deployment', 'StatefulSet'].includes(kind)
+    ? yield* list(api.horizontalpodautoscalers, { namespace })
+    : [];
+  const scaler = all?.find(({ spec: { scaleTargetRef: target } }) => target.kind === kind && target.name === name);
+  return present(
+    scaler &&
+      `${titleOf(scaler)} sets its replicas to ${scaler.spec.minReplicas ?? 1} to ${scaler.spec.maxReplicas}, and overrides a number from a manifest`,
+  );
 }

@@ -42,7 +42,7 @@ const concurrency = 8;
 export async function scanForProblems(deps: WhyDeps, { namespace, kind, isBrief }: ScanScope): Promise<ProblemReport> {
   const [unread, unchecked] = [new Set<string>(), new Set<string>()];
   const transport = notingGaps(deps.transport, unread);
-  const reader = withWholeLists(createClusterReader({ ...deps, transport }), namespace);
+  const reader = withoutMootGaps(withWholeLists(createClusterReader({ ...deps, transport }), namespace));
   const served = await reader.resources();
   const hasReleases = !kind || meansReleases(served, kind);
   const refs = kind
@@ -82,7 +82,7 @@ export async function scanForProblems(deps: WhyDeps, { namespace, kind, isBrief 
     },
   );
   const releases = hasReleases
-    ? await scanReleases({ ...deps, transport }, namespace, Boolean(kind))
+    ? await scanReleases({ ...deps, transport }, namespace, kind ? 'objects' : isBrief ? 'metadata' : 'failures')
     : { value: [], unread: [], unchecked: [] };
   for (const each of releases.unread) unread.add(each);
   for (const each of releases.unchecked) unchecked.add(each);
@@ -106,6 +106,17 @@ function notingGaps(transport: HttpTransport, unread: Set<string>): HttpTranspor
       const lacking = lackingIn(response.headers.warning);
       if (lacking) unread.add(`some namespaces (${lacking})`);
       return response;
+    },
+  };
+}
+
+/** Otherwise no cluster with a simulated node or a pod on the host's network would ever count as checked. */
+function withoutMootGaps(reader: ClusterReader): ClusterReader {
+  return {
+    ...reader,
+    async evidence(read) {
+      const { items, unread } = await reader.evidence(read);
+      return { items, unread: unread.filter(({ isMoot }) => !isMoot) };
     },
   };
 }

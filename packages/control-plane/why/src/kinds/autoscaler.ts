@@ -38,6 +38,7 @@ export function* explainAutoscaler(scaler: HorizontalPodAutoscaler, inquiry: Inq
       'RequestMissing',
       `cannot compute a utilization: a container of ${target} requests no ${resource}`,
       {
+        details: present(active?.message),
         next: `Set resources.requests.${resource} in every container of the template.`,
       },
     );
@@ -52,6 +53,13 @@ export function* explainAutoscaler(scaler: HorizontalPodAutoscaler, inquiry: Inq
     });
   }
   if (!active) return waiting(scaler, 'NotObserved', 'has not measured yet', { causes });
+  const usage = (scaler.status?.currentMetrics ?? []).flatMap(({ resource: now }) => {
+    const goal = scaler.spec.metrics?.find((each) => each.resource?.name === now?.name)?.resource?.target
+      .averageUtilization;
+    return now && goal
+      ? `its pods use ${now.current.averageUtilization}% of the ${now.name} that they request, and the target is ${goal}%`
+      : [];
+  });
   const message = `wants ${counted(desiredReplicas, 'replica')} of ${target}`;
   if (causes.length > 0) return waiting(scaler, 'TargetUnavailable', message, { causes });
   if (limited?.reason === 'TooManyReplicas') {
@@ -59,10 +67,10 @@ export function* explainAutoscaler(scaler: HorizontalPodAutoscaler, inquiry: Inq
       scaler,
       'AtMaximum',
       `needs more than its maximum of ${counted(scaler.spec.maxReplicas, 'replica')}`,
-      { next: 'Raise spec.maxReplicas.' },
+      { details: usage, next: 'Raise spec.maxReplicas. If idle pods are above the target too, raise their requests.' },
     );
   }
   return ok(scaler, 'Scaling', message, {
-    details: present(able?.message, limited?.status === 'True' && limited.message),
+    details: present(...usage, able?.message, limited?.status === 'True' && limited.message),
   });
 }

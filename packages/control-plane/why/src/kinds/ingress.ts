@@ -36,6 +36,7 @@ export function* explainIngress(ingress: Ingress, inquiry: Inquiry): Reading<Fin
   if (refusals.length > 0) {
     return failing(ingress, 'ProtectionUnavailable', 'is not served, because it would lack its protection', {
       details: refusals,
+      causes: yield* missingKeys(refusals),
       next: ingressRemedies.ProtectionUnavailable,
     });
   }
@@ -233,5 +234,14 @@ function missingCertificates(ingress: Ingress): Reading<readonly Finding[]> {
         : [];
     const command = kubectl(ingress, 'create secret tls', name, '--cert=FILE', '--key=FILE');
     return [yield* missingObject(secrets, name, namespace, { command })];
+  });
+}
+
+/** The Secrets that lack the key which a message of the controller names. */
+function missingKeys(messages: readonly string[]): Reading<readonly Finding[]> {
+  return collect(messages, function* (message) {
+    const [, namespace, name, key = ''] = /secret "([^"/]+)\/([^"]+)" has no [^"]*key "([^"]+)"/.exec(message) ?? [];
+    const secret = name && (yield* get(secrets, name, namespace));
+    return typeof secret === 'object' ? missingKey(secret, key, `Store the value under the key "${key}".`) : [];
   });
 }

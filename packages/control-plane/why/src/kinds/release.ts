@@ -49,9 +49,14 @@ function stateOf(release: Release, nowMs: number): Finding {
       command: target ? rollbackCommand(target) : helmCommand(latest, 'history'),
     });
   if (nowMs - latest.modifiedMs < patienceMs)
-    return waiting(object, 'ReleasePending', state, {
-      next: 'Wait for helm. Until it ends, Helm refuses other upgrades.',
-    });
+    return waiting(
+      object,
+      'ReleasePending',
+      `${state}, which blocks other upgrades until helm ends or is rolled back`,
+      {
+        next: 'Wait for helm. If it was interrupted, roll the release back.',
+      },
+    );
   const message = `${state} for more than ten minutes, so Helm refuses all upgrades`;
   const stuck = (step: string, command: string): Finding =>
     failing(object, 'ReleaseStuck', message, {
@@ -81,7 +86,7 @@ export function* explainRelease(
   if (!content) return waiting(objectOf(release), 'RecordUnread', `${own.message}, but its objects are unknown`);
   const served = yield* allResources();
   const isDeployed = own.state === 'ok';
-  const hooks = isDeployed ? [] : content.hooks.filter(({ phase }) => phase === 'Running' || phase === 'Failed');
+  const hooks = isDeployed ? [] : openHooks(content);
   const ofHooks = hooks.flatMap(({ kind, name }) =>
     [jobs, pods].filter((ref) => ref.kind === kind).map((ref) => named(ref, name, release.namespace)),
   );
@@ -107,11 +112,10 @@ export function* explainRelease(
     ];
   });
   const causes = found.filter(({ state }) => state !== 'ok').toSorted((a, b) => weightOf(b) - weightOf(a));
-  const details = present(
+  const details = [
     `chart ${content.chart}, ${counted(content.objects.length, 'object')}`,
-    !isDeployed && content.description && `Helm says: ${content.description}`,
-    ...hooks.map((hook) => `its hook ${titleOf(hook)} ${hook.phase === 'Failed' ? 'has failed' : 'has not finished'}`),
-  );
+    ...(isDeployed ? [] : failureNotes(content)),
+  ];
   if (causes.length === 0) return { ...own, details };
   if (isDeployed)
     return waiting(objectOf(release), 'ObjectsAffected', `${own.message}, but has objects that are not in order`, {
@@ -126,4 +130,27 @@ export function* explainRelease(
     details: [...details, ...present(own.command && own.next, own.command)],
     causes,
   };
+}
+
+const openHooks = ({ hooks }: RevisionContent) =>
+  hooks.filter(({ phase }) => phase === 'Running' || phase === 'Failed');
+
+/** What the record of a revision that is not deployed says about the cause. */
+export function failureNotes(content: RevisionContent): readonly string[] {
+  const open = openHooks(content);
+  const isFor =
+    (pattern: RegExp) =>
+    ({ events }: (typeof open)[number]): boolean =>
+      events.some((event) => pattern.test(event));
+  const later =
+    open.length > 0
+      ? []
+      : content.hooks.filter(isFor(/^post-(install|upgrade)/)).filter(({ phase }) => phase !== 'Succeeded');
+  return present(
+    content.description && `Helm says: ${content.description}`,
+    ...open.map((hook) => `its hook ${titleOf(hook)} ${hook.phase === 'Failed' ? 'has failed' : 'has not finished'}`),
+    open.some(isFor(/^pre-install/)) &&
+      "a pre-install hook runs before Helm creates the chart's other objects, so it cannot use them",
+    ...later.map((hook) => `its hook ${titleOf(hook)} has not run: with --wait, it runs only after all pods are ready`),
+  );
 }

@@ -143,6 +143,14 @@ function* noPods(service: Service, selector: Labels, inquiry: Inquiry): Reading<
   if (workload && 'replicas' in workload.spec && workload.spec.replicas === 0)
     return failing(service, 'NoEndpoints', message, { causes: [scaledToZero(workload)] });
   if (workload) return waiting(service, 'NoEndpoints', message, { causes: yield* inquiry.follow(workload) });
+  // Monitoring charts bring such Services for the pods of kubeadm's control plane.
+  const [part = ''] = present(selector.component, selector['k8s-app']);
+  if (
+    namespace === 'kube-system' &&
+    service.spec?.clusterIP === 'None' &&
+    /^(etcd|kube-(controller-manager|scheduler|proxy|dns))$/.test(part)
+  )
+    return ok(service, 'NoEndpoints', `${message}, because this cluster does not run ${part} in pods`);
   return failing(service, 'SelectorMatchesNothing', message, {
     details: yield* nearLabels(selector, namespace),
     next: 'Correct spec.selector or the labels of the pods. They must be in the namespace of the Service.',

@@ -7,9 +7,9 @@ export interface Address {
 }
 
 const lookupError =
-  /no such host|bad address|ENOTFOUND|EAI_AGAIN|NXDOMAIN|(could not|couldn't|can't|cannot|unable to|failed to) (resolve|translate host)|can't find \S+: |UnknownHost|name or service not known|name resolution|name does not resolve|host not found|unknown (\w+ ){0,5}host|no servers could be reached|\blookup \S+ on /i;
+  /no such host|bad address|ENOTFOUND|EAI_AGAIN|NXDOMAIN|(could not|couldn't|can't|cannot|unable to|failed to) (resolve|translate host)|can't find \S+: |UnknownHost|name or service not known|name resolution|name does not resolve|host not found|could not be resolved|getaddrinfo|unknown (\w+ ){0,5}host|no servers could be reached|\blookup \S+ on /i;
 const connectError =
-  /connection (refused|reset)|ECONNREFUSED|ETIMEDOUT|E(HOST|NET)UNREACH|timed? ?out|deadline exceeded|no route to host|network is unreachable|(could not|couldn't|can't|cannot|unable to|failed to) (connect|reach)|dial tcp/i;
+  /connection (refused|reset)|ECONNREFUSED|ETIMEDOUT|E(HOST|NET)UNREACH|timed? ?out|deadline exceeded|no route to host|network is unreachable|(could not|couldn't|can't|cannot|unable to|failed to) (connect|reach)|dial tcp| - no response/i;
 
 export const isLookupError = (line: string): boolean => lookupError.test(line);
 export const isNetworkError = (line: string): boolean => isLookupError(line) || connectError.test(line);
@@ -21,7 +21,7 @@ const hostAndPort = new RegExp(
   'g',
 );
 const lookedUp = new RegExp(
-  `(?:lookup(?= [^ ]+(?: on |: ))|bad address|ENOTFOUND|EAI_AGAIN|resolve(?= ['"])|resolve host(?: address)?:?|UnknownHostException:|host name|server can't find|in upstream|server host(?= ')|server at(?= ")|remote host(?= [(])) [("'‘]?(${host})`,
+  `(?:lookup(?= [^ ]+(?: on |: ))|bad address|ENOTFOUND|EAI_AGAIN|resolve(?= ['"])|resolve host(?: address)?:?|UnknownHostException:|host name|server can't find|in upstream|server host(?= ')|server at(?= ")|remote host(?= [(])) [("'‘]?(${host})(?![\\w.-]*[@$]|[\\w-]|:/)`,
   'g',
 );
 /** Each word may fit only one form of an option. Otherwise the time doubles with each option. */

@@ -39,7 +39,7 @@ export function* closedPort(
       next:
         others.size > 0
           ? `Correct ${setting}, or the port of the program.`
-          : 'Find in the log why the program does not listen.',
+          : `Find in the log why the program does not listen.${pod.spec.containers.some(({ readinessProbe }) => readinessProbe) ? '' : ' The pod has no readinessProbe, so it gets connections while it still starts.'}`,
     }),
   ];
 }

@@ -1,11 +1,11 @@
-import { parseIp } from '@trireme/base';
+import { cidrContains, parseCidr, parseIp } from '@trireme/base';
 import { isPodReady, isPodTerminal } from '@trireme/rules/pods';
-import { pods, services } from '@trireme/schema/resources';
+import { nodes, pods, servicecidrs, services } from '@trireme/schema/resources';
 import type { Pod, Service, ServicePort } from '@trireme/schema/types/core/v1';
 import { distinct, type Finding, failing } from '../finding.ts';
 import { missingPort } from '../general/follow-references.ts';
 import type { Inquiry } from '../inquiry.ts';
-import { collect, list, listenersOf, type Reading } from '../reads.ts';
+import { collect, list, listenersOf, type Reading, servedResources } from '../reads.ts';
 import { listed, present, titleOf } from '../wording.ts';
 import { type Address, isLoopback } from './addresses-in.ts';
 import { type Backend, backendsOf, podsOf, samplesOf } from './endpoints.ts';
@@ -44,7 +44,19 @@ export function* reach(from: Pod, { host, port }: Address, inquiry: Inquiry): Re
 function* reachItself(from: Pod, host: string, port: number | undefined): Reading<Reach> {
   if (from.spec.hostNetwork || port === undefined)
     return { causes: [], steps: [`not checked: what listens at ${host}`] };
-  const isListening = (yield* listenersOf(from))?.some((each) => each.port === port);
+  const listeners = yield* listenersOf(from);
+  const isListening = listeners?.some((each) => each.port === port);
+  if (!isListening && from.status?.phase === 'Pending') {
+    const early = failing(
+      from,
+      'ConnectsToItself',
+      `connects to ${host}:${port} in an init container, but its other containers start only after that one`,
+      {
+        next: 'Move the container that serves this port to the top of initContainers, with restartPolicy: Always. To reach another pod, use its Service.',
+      },
+    );
+    return { causes: [early], steps: [] };
+  }
   const isDeclared = from.spec.containers.some(({ ports }) =>
     ports?.some(({ containerPort }) => containerPort === port),
   );
@@ -55,7 +67,10 @@ function* reachItself(from: Pod, host: string, port: number | undefined): Readin
     'ConnectsToItself',
     `connects to ${host}:${port}, which is the pod itself, and has no such port`,
     {
-      next: 'To reach another pod, use the name of its Service.',
+      details: present(
+        listeners && `it listens on: ${listed([...new Set(listeners.map((each) => String(each.port)))])}`,
+      ),
+      next: 'To reach another pod, use the name of its Service. For a program in this pod, correct the port.',
     },
   );
   return { causes: [cause], steps: [] };
@@ -69,7 +84,29 @@ function* reachAddress(from: Pod, address: string, port: number | undefined, inq
   const pod = (yield* list(pods, { fieldSelector: `status.podIP=${address}` }))?.find(
     (each) => !each.spec.hostNetwork && !isPodTerminal(each),
   );
-  return pod ? yield* reachPod(from, pod, port, inquiry) : yield* reachOutside(from, address, port);
+  if (pod) return yield* reachPod(from, pod, port, inquiry);
+  const stale = yield* staleAddress(from, address);
+  return stale ? { causes: [stale], steps: [] } : yield* reachOutside(from, address, port);
+}
+
+/** A guess for an address without an owner, if it is in the ranges of the cluster. */
+function* staleAddress(from: Pod, address: string): Reading<Finding | undefined> {
+  const ip = parseIp(address);
+  if (!ip || !(yield* list(services)) || !(yield* list(pods, { fieldSelector: `status.podIP=${address}` })))
+    return undefined;
+  const has = (ranges: readonly string[] = []): boolean => ranges.some((range) => cidrContains(parseCidr(range), ip));
+  const isOfPod = (yield* list(nodes))?.some(({ spec }) => has(spec?.podCIDRs));
+  const isServed = (yield* servedResources()).some(({ kind }) => kind === servicecidrs.kind);
+  if (!isOfPod && !(isServed && (yield* list(servicecidrs))?.some(({ spec }) => has(spec?.cidrs)))) return undefined;
+  return failing(
+    from,
+    'StaleAddress',
+    `connects to ${address}, which no ${isOfPod ? 'pod' : 'Service'} has now: the program keeps an old address`,
+    {
+      isGuess: true,
+      next: 'Use the name of a Service. If the program looks names up only at its start, restart it, and let it look them up again.',
+    },
+  );
 }
 
 function* reachOutside(from: Pod, address: string | undefined, port: number | undefined): Reading<Reach> {

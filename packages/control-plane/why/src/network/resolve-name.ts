@@ -1,10 +1,10 @@
-import { namespaces, services } from '@trireme/schema/resources';
+import { namespaces, pods, services } from '@trireme/schema/resources';
 import type { Pod, Service } from '@trireme/schema/types/core/v1';
 import { type Finding, failing } from '../finding.ts';
 import type { Inquiry } from '../inquiry.ts';
 import { missingObject } from '../missing.ts';
 import { get, type Reading } from '../reads.ts';
-import { listed } from '../wording.ts';
+import { listed, present, titleOf } from '../wording.ts';
 import { backendsOf, podsOf, slicesOf } from './endpoints.ts';
 import { deniedConnection } from './policies.ts';
 
@@ -33,10 +33,19 @@ export function* resolveName(from: Pod, host: string): Reading<Resolved> {
   const [name = '', hostname, ...more] = (hasNamespace ? labels.slice(0, -1) : labels).toReversed();
   const service = more.length > 0 ? 'absent' : yield* get(services, name, namespace);
   if (service === undefined) return { type: 'unknown' };
-  if (service === 'absent' && labels.length > 1 && !hasNamespace) return { type: 'outside' };
-  const unused = withoutClusterDns(from, host);
+  // The pod of a StatefulSet whose Service is missing.
+  const isMember = more.length === 0 && name === from.spec.subdomain;
+  if (service === 'absent' && labels.length > 1 && !hasNamespace && !isMember) return { type: 'outside' };
+  const unused = withoutClusterDns(from, host) ?? (yield* ownNameservers(from, host));
   if (unused) return failure(unused);
   if (service === 'absent') {
+    const meant = yield* get(pods, name, namespace);
+    if (typeof meant === 'object')
+      return failure(
+        failing(from, 'NameInvalid', `looks up ${host}, but the name of a pod alone is no DNS name`, {
+          next: `Write ${name}.${meant.spec.subdomain || 'SERVICE'}, with the headless Service of that pod.`,
+        }),
+      );
     const next =
       'Create the Service, or correct the name. A Service of another namespace has the name SERVICE.NAMESPACE.';
     return failure(yield* missingObject(services, name, namespace, { next }));
@@ -63,8 +72,14 @@ function* missingHostname(service: Service, hostname: string): Reading<Finding |
       next: 'If the pods must find each other before they are ready, set publishNotReadyAddresses in the Service.',
     });
   }
+  const pod = yield* get(pods, hostname, service.metadata.namespace);
   return failing(service, 'HostnameNotFound', `has no pod with the hostname ${hostname}`, {
-    details: [`hostnames of its pods: ${listed(endpoints.flatMap((each) => each.hostname ?? []))}`],
+    details: present(
+      `hostnames of its pods: ${listed(endpoints.flatMap((each) => each.hostname ?? []))}`,
+      pod === 'absent' && `there is no pod ${hostname}`,
+      typeof pod === 'object' && `${titleOf(pod)} has the subdomain (serviceName) "${pod.spec.subdomain ?? ''}"`,
+      service.spec?.clusterIP !== 'None' && 'the Service is not headless',
+    ),
     next: 'A pod has a DNS name if its subdomain, or the serviceName of its StatefulSet, names a headless Service that selects it.',
   });
 }
@@ -80,4 +95,16 @@ export function* dnsObstacles(from: Pod, inquiry: Inquiry): Reading<readonly Fin
   if (!backend) return yield* inquiry.follow(service);
   const denials = (yield* deniedConnection(from, backend, { port: backend.port, protocol: 'UDP' })) ?? [];
   return denials.map((each) => ({ ...each, next: 'Allow DNS: port 53 of the pods in kube-system, over UDP and TCP.' }));
+}
+
+function* ownNameservers(pod: Pod, host: string): Reading<Finding | undefined> {
+  const { dnsPolicy, dnsConfig: { nameservers = [] } = {} } = pod.spec;
+  const dns = dnsPolicy === 'None' ? yield* get(services, 'kube-dns', 'kube-system') : undefined;
+  if (typeof dns !== 'object' || dns.spec?.clusterIPs?.includes(nameservers[0] ?? '')) return undefined;
+  return failing(
+    pod,
+    'NoClusterDns',
+    `has dnsPolicy: None, so it asks ${nameservers[0]} for ${host} instead of the cluster's DNS`,
+    { isGuess: true, next: 'Set dnsPolicy: ClusterFirst.' },
+  );
 }

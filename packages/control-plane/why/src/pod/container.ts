@@ -1,18 +1,19 @@
 import { parseTime } from '@trireme/api-machinery';
-import { containerStatusesOf, containersOf, isSidecar } from '@trireme/rules/pods';
+import { isSidecar } from '@trireme/rules/pods';
 import type { Pod } from '@trireme/schema/types/core/v1';
 import { changesAtOnset, isUnexplained } from '../evidence/changes.ts';
+import { variableNotes } from '../evidence/odd-values.ts';
 import { type Finding, failing, waiting, withDetails } from '../finding.ts';
 import type { Inquiry } from '../inquiry.ts';
 import { volumesWithoutData } from '../kinds/volume.ts';
-import { logTail, type Reading } from '../reads.ts';
+import { listenersOf, logTail, type Reading } from '../reads.ts';
 import { kubectlOn, present } from '../wording.ts';
 import { diagnose } from './diagnose.ts';
 import { explainExit, startFailure } from './exit.ts';
 import { imageProblem } from './image.ts';
 import { shownLog } from './log-lines.ts';
 import { missingReference } from './missing-reference.ts';
-import { type PodContainer, simulationNote } from './pod-container.ts';
+import { type PodContainer, simulationNote, suspectsOf } from './pod-container.ts';
 import { restartedLately } from './pod-status.ts';
 import { awaitedProbe } from './probes.ts';
 
@@ -22,25 +23,13 @@ export function* containerProblem(pod: Pod, inquiry: Inquiry): Reading<Finding |
   for (const container of suspectsOf(pod)) {
     const found = yield* problemOf(container, inquiry);
     const finding =
-      found && isUnexplained(found) ? withDetails(found, yield* changesAtOnset(container, inquiry)) : found;
+      found && isUnexplained(found)
+        ? withDetails(found, [...(yield* variableNotes(container)), ...(yield* changesAtOnset(container, inquiry))])
+        : found;
     if (finding?.state === 'failing') return finding;
     awaited ??= finding;
   }
   return awaited;
-}
-
-/** In the order of their start, but ready containers last. */
-export function suspectsOf(pod: Pod): readonly PodContainer[] {
-  const statuses = new Map(containerStatusesOf(pod).map((status) => [status.name, status]));
-  const containers = containersOf(pod.spec).flatMap((spec, at) => {
-    const status = statuses.get(spec.name);
-    const startsEarly = at < (pod.spec.initContainers?.length ?? 0);
-    // The kubelet stops the sidecars of a pod that has failed, so their exit codes mean nothing.
-    if (!status || (startsEarly && isSidecar(spec) && pod.status?.phase === 'Failed')) return [];
-    const isInit = startsEarly && !isSidecar(spec);
-    return [{ pod, spec, status, isInit, title: `${isInit ? 'init ' : ''}container "${spec.name}"` }];
-  });
-  return containers.sort((a, b) => Number(a.status.ready) - Number(b.status.ready));
 }
 
 function* problemOf(container: PodContainer, inquiry: Inquiry): Reading<Finding | undefined> {
@@ -64,7 +53,10 @@ function* problemOf(container: PodContainer, inquiry: Inquiry): Reading<Finding 
   return waiting(pod, 'Initializing', `waits for its ${title} to end`, {
     details: [...simulationNote([status]), ...shownLog(log)],
     causes: yield* diagnose(container, log, inquiry),
-    next: 'If this takes too long, follow its log.',
+    next:
+      (yield* listenersOf(pod))?.length && !pod.spec.initContainers?.some(isSidecar)
+        ? 'It listens on a port, and a server never ends. To keep it running beside the other containers, give it restartPolicy: Always.'
+        : 'If this takes too long, follow its log.',
     command: kubectlOn(pod, 'logs', '-c', spec.name, '-f'),
   });
 }

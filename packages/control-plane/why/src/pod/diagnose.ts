@@ -1,21 +1,23 @@
 import { containersOf } from '@trireme/rules/pods';
 import { nodes } from '@trireme/schema/resources';
-import type { VolumeMount } from '@trireme/schema/types/core/v1';
 import { heldVolume, isLockError } from '../evidence/held-volume.ts';
+import { isLoginError, oddValues } from '../evidence/odd-values.ts';
 import { exhaustedLimits, mountWithoutSpace } from '../evidence/pod-limits.ts';
 import { asGuess, type Finding, failing } from '../finding.ts';
 import type { Inquiry } from '../inquiry.ts';
 import { isNetworkError } from '../network/addresses-in.ts';
 import { unreachableDependencies } from '../network/dependencies.ts';
 import { get, listenersOf, type Reading } from '../reads.ts';
-import { kubectl, listed, present } from '../wording.ts';
+import { listed, present } from '../wording.ts';
 import { deniedAccess } from './denied-access.ts';
+import { fileAccess, isDenial, isFromApi, mountConflict, userOf } from './file-access.ts';
 import { isErrorLine, isMildLine } from './log-lines.ts';
 import { missingFile, namedMount } from './missing-file.ts';
 import type { PodContainer } from './pod-container.ts';
 import { mountOf, pathsIn } from './pod-container.ts';
 import { missingSubPaths } from './pod-needs.ts';
 import { refusedSetting, unsetVariable } from './refused-setting.ts';
+import { refusedLogin, troubleOfServers } from './servers.ts';
 
 /**
  * The causes behind the trouble of a container. `lines`: the errors of its runtime, and its log. The operating system words its
@@ -51,7 +53,8 @@ export function* diagnose(
   if (refused || older.length > 0) return [...(refused ? [refused] : []), ...older];
   const held = yield* heldVolume(container, false);
   if (held) return [held];
-  return lastNetworkError < 0 ? yield* unreachableDependencies(pod, spec, lines, inquiry) : [];
+  const unreachable = lastNetworkError < 0 ? yield* unreachableDependencies(pod, spec, lines, inquiry) : [];
+  return unreachable.length > 0 ? unreachable : yield* troubleOfServers(container, lines, inquiry);
 }
 
 /** A program reports one failure in several lines. An error further down is likely to be another one. */
@@ -60,12 +63,18 @@ const linesOfOneError = 3;
 function* causesOfLine(container: PodContainer, line: string, inquiry: Inquiry): Reading<readonly Finding[]> {
   const denied = yield* deniedAccess([line], inquiry);
   if (denied.length > 0) return denied;
+  const odd = isErrorLine(line) || isNetworkError(line) || isLoginError(line) ? yield* oddValues(container, line) : [];
+  if (odd.length > 0) return odd;
   const cause =
+    mountConflict(container, line) ??
     (yield* wrongPlatform(container, line)) ??
     (yield* portInUse(container, line)) ??
     (yield* mountWithoutSpace(container, line)) ??
     (yield* missingFile(container, line)) ??
     bySettings(container, line) ??
+    (yield* fileAccess(container, line)) ??
+    missingRight(container, line) ??
+    (yield* refusedLogin(container, line)) ??
     (yield* unsetVariable(container, line)) ??
     (isLockError(line) ? yield* heldVolume(container, true) : undefined);
   return cause ? [cause] : [];
@@ -74,24 +83,9 @@ function* causesOfLine(container: PodContainer, line: string, inquiry: Inquiry):
 type Rule = (container: PodContainer, line: string) => Finding | undefined;
 
 const bySettings: Rule = (container, line) =>
-  [
-    brokenInterpreter,
-    notExecutable,
-    readOnly,
-    privilegedPort,
-    foreignFiles,
-    missingRight,
-    missingToken,
-    serviceLink,
-    refusedLogin,
-  ]
+  [brokenInterpreter, notExecutable, privilegedPort, kernelSetting, missingToken, serviceLink, literalVariable]
     .map((rule) => rule(container, line))
     .find(Boolean);
-
-function isFromApi({ pod }: PodContainer, { name }: VolumeMount): boolean {
-  const volume = pod.spec.volumes?.find((each) => each.name === name);
-  return Boolean(volume?.configMap ?? volume?.secret ?? volume?.projected ?? volume?.downwardAPI);
-}
 
 function* wrongPlatform({ pod, spec }: PodContainer, line: string): Reading<Finding | undefined> {
   if (!/exec format error/i.test(line)) return undefined;
@@ -179,33 +173,6 @@ const notExecutable: Rule = (container, line) => {
   });
 };
 
-const readOnly: Rule = (container, line) => {
-  if (!/read-only file ?system|EROFS/i.test(line)) return undefined;
-  const { pod, spec, title } = container;
-  const path = pathsIn(line).at(-1);
-  const mount = path === undefined ? undefined : mountOf(container, path);
-  if (mount) {
-    const isFixed = isFromApi(container, mount);
-    return failing(pod, 'ReadOnlyVolume', `writes to ${path} in the volume "${mount.name}", which is read-only`, {
-      next: isFixed
-        ? 'Volumes of ConfigMaps and Secrets are always read-only. Write to an emptyDir, and copy the files there if needed.'
-        : 'Remove readOnly from the mount and from the volume.',
-    });
-  }
-  if (!spec.securityContext?.readOnlyRootFilesystem) return undefined;
-  return failing(pod, 'ReadOnlyRoot', `sets readOnlyRootFilesystem for its ${title}, which writes to ${path ?? 'it'}`, {
-    next: 'Mount an emptyDir at the directory that the program writes to.',
-  });
-};
-
-const isDenial = (line: string): boolean =>
-  /permission denied|EACCES|operation not permitted|EPERM|AccessDenied|not writ(e)?able/i.test(line);
-
-function userOf({ pod, spec }: PodContainer): string {
-  const user = spec.securityContext?.runAsUser ?? pod.spec.securityContext?.runAsUser;
-  return user === undefined ? 'the user of its image' : `user ${user}`;
-}
-
 const privilegedPort: Rule = (container, line) =>
   isDenial(line) && /\b(bind|listen)/i.test(line) && pathsIn(line).length === 0
     ? failing(
@@ -217,40 +184,6 @@ const privilegedPort: Rule = (container, line) =>
         },
       )
     : undefined;
-
-const foreignFiles: Rule = (container, line) => {
-  const path = isDenial(line) ? pathsIn(line).at(-1) : undefined;
-  if (path === undefined) return undefined;
-  const { pod, spec } = container;
-  const hasNoUser = !(spec.securityContext?.runAsUser ?? pod.spec.securityContext?.runAsUser);
-  // Root changes owners and modes by its capabilities.
-  const mayBeRoot = hasNoUser && !(spec.securityContext?.runAsNonRoot ?? pod.spec.securityContext?.runAsNonRoot);
-  if (mayBeRoot && spec.securityContext?.capabilities?.drop && /not permitted|EPERM/i.test(line)) return undefined;
-  const mount = mountOf(container, path);
-  if (mount) {
-    const volume = pod.spec.volumes?.find(({ name }) => name === mount.name);
-    return failing(
-      pod,
-      'VolumeNotPermitted',
-      `runs as ${userOf(container)}, which has no permission for ${path} in the volume "${mount.name}"`,
-      {
-        next:
-          volume?.hostPath || volume?.nfs
-            ? 'Change the owner of the directory: fsGroup does not apply to this kind of volume.'
-            : `Set securityContext.fsGroup of the pod${isFromApi(container, mount) ? ', or a wider defaultMode in the volume' : ''}.`,
-      },
-    );
-  }
-  if (hasNoUser) return undefined;
-  return failing(
-    pod,
-    'ImageNotPermitted',
-    `sets runAsUser, and ${userOf(container)} has no permission for ${path} in the image`,
-    {
-      next: 'Use an image that is made for users other than root, or mount an emptyDir at that directory.',
-    },
-  );
-};
 
 const missingRight: Rule = (container, line) => {
   if (!/operation not permitted|EPERM|are you root|must be root/i.test(line)) return undefined;
@@ -271,7 +204,7 @@ const missingToken: Rule = ({ pod, spec }, line) =>
 
 const serviceLink: Rule = ({ pod }, line) =>
   /tcp:\/\/[\d.]+:\d+/.test(line) &&
-  /invalid|parse|format|convert|number|integer/i.test(line) &&
+  /invalid|parse|format|convert|number|integer|bad |resolve|not found|unknown/i.test(line) &&
   pod.spec.enableServiceLinks !== false
     ? failing(
         pod,
@@ -283,25 +216,23 @@ const serviceLink: Rule = ({ pod }, line) =>
       )
     : undefined;
 
-/** `why` does not read the values of Secrets, so it can only name the keys and the usual fault. */
-const refusedLogin: Rule = ({ pod, spec }, line) => {
-  if (
-    !/authentication fail|access denied for|(invalid|wrong|incorrect|bad) (password|credentials)|WRONGPASS/i.test(line)
-  )
-    return undefined;
-  const sources = [
-    ...(spec.env ?? []).flatMap(({ name, valueFrom: { secretKeyRef: ref } = {} }) =>
-      ref?.name ? { secret: ref.name, text: `${name} is the key "${ref.key}" of secret/${ref.name}` } : [],
-    ),
-    ...(spec.envFrom ?? []).flatMap(({ secretRef: ref }) =>
-      ref?.name ? { secret: ref.name, text: `all keys of secret/${ref.name} are variables` } : [],
-    ),
-  ];
-  const [first] = sources;
-  if (!first) return undefined;
-  return failing(pod, 'LoginRefused', 'takes its credentials from a Secret, and a server refuses them', {
-    details: sources.slice(0, 5).map(({ text }) => text),
-    next: 'Check the values. "echo TEXT | base64" adds a newline, which becomes part of the variable: use echo -n.',
-    command: kubectl(pod, 'describe', `secret/${first.secret}`),
-  });
+const kernelSetting: Rule = ({ pod, spec, title }, line) =>
+  /sysctl:|\/proc\/sys\/| \/sys\//.test(line) &&
+  (isDenial(line) || /read-only/i.test(line)) &&
+  !spec.securityContext?.privileged
+    ? failing(pod, 'CapabilityMissing', `changes a setting of the kernel in its ${title}, which is not privileged`, {
+        next: 'Set it on the node or in securityContext.sysctls of the pod, or run this container as root with privileged: true.',
+      })
+    : undefined;
+
+const literalVariable: Rule = ({ pod, spec }, line) => {
+  const [text, name] = /\$\{?([A-Z][A-Z\d_]+)\}?/.exec(line) ?? [];
+  const words = [...(spec.command ?? []), ...(spec.args ?? [])];
+  if (!text || /\bsh$|bash$/.test(words[0] ?? '') || !words.some((word) => word.includes(text))) return undefined;
+  return failing(
+    pod,
+    'VariableNotExpanded',
+    `passes ${text} to its program as plain text, because no shell reads the command`,
+    { next: `Write $(${name}), which Kubernetes expands.` },
+  );
 };

@@ -108,7 +108,12 @@ function* ownExit(
   const { pod, spec, status, title } = container;
   const previous = !status.state?.terminated;
   const log = yield* logTail(pod, spec.name, previous);
-  const details = [...present(message), ...shownLog(log), ...(yield* settingNotes(pod, spec))];
+  const details = [
+    ...present(message),
+    ...shownLog(log),
+    ...(yield* settingNotes(pod, spec)),
+    ...commandNote(container, log, exitCode),
+  ];
   if (exitCode === 0) {
     return failing(pod, 'ExitsWithoutError', `restarts its ${title}, which exits with code 0`, {
       details,
@@ -132,4 +137,18 @@ function* ownExit(
     next: shellAdvice(spec) ?? 'Find the error in the log of that run.',
     command: kubectlOn(pod, 'logs', '-c', spec.name, ...present(previous && '--previous')),
   });
+}
+
+/** For the ends that a skipped entry point causes. Arguments can be passwords, so only the program is named. */
+function commandNote(
+  { spec: { command, args } }: PodContainer,
+  log: readonly string[],
+  exitCode: number,
+): readonly string[] {
+  if (exitCode !== 0 && !log.some((line) => /\broot\b|usage:|not found|no such file/i.test(line))) return [];
+  return present(
+    command
+      ? `"command" runs ${command[0]} in place of the image's entry point`
+      : args && '"args" replaces the default arguments of the image',
+  );
 }

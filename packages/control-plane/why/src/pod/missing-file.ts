@@ -1,10 +1,12 @@
+import { containersOf } from '@trireme/rules/pods';
 import type { ApiObject } from '@trireme/schema';
 import { configmaps, secrets } from '@trireme/schema/resources';
-import type { Volume, VolumeMount } from '@trireme/schema/types/core/v1';
+import type { VolumeMount } from '@trireme/schema/types/core/v1';
 import { type Finding, failing } from '../finding.ts';
 import { keysOf } from '../missing.ts';
 import { get, type Reading } from '../reads.ts';
 import { listed, present } from '../wording.ts';
+import { otherMounts, volumeFacts } from './file-access.ts';
 import type { PodContainer } from './pod-container.ts';
 import { mountOf, pathsIn } from './pod-container.ts';
 
@@ -33,7 +35,9 @@ export function* missingFile(container: PodContainer, line: string): Reading<Fin
         `mounts the volume "${mount.name}" over ${mount.mountPath}, where it hides the image's files and has no ${inside}`,
         {
           isGuess: !files,
-          details: present(files && `files of the volume: ${listed(files)}`),
+          details: files
+            ? [`files of the volume: ${listed(files)}`]
+            : [volumeFacts(container, mount), ...otherMounts(container, mount.name)],
           next: 'If the file is in the image, mount the volume elsewhere, or only single files of it with subPath. Otherwise add the file, or correct its name.',
         },
       );
@@ -44,6 +48,32 @@ export function* missingFile(container: PodContainer, line: string): Reading<Fin
         next: `Correct the mountPath of the volume "${mount.name}", or the path in the program.`,
       });
     }
+  }
+  return yield* unmountedVolume(container, paths);
+}
+
+/** A guess, if the missing file is in a volume of the pod that this container does not mount. */
+function* unmountedVolume(container: PodContainer, paths: readonly string[]): Reading<Finding | undefined> {
+  const { pod, spec, title } = container;
+  for (const { name } of pod.spec.volumes ?? []) {
+    if (spec.volumeMounts?.some((mount) => mount.name === name)) continue;
+    const files = yield* filesOf(container, { name, mountPath: '' });
+    const path = paths.find(
+      (each) =>
+        files?.includes(each.replace(/.*\//, '')) ||
+        containersOf(pod.spec).some((other) => mountOf({ ...container, spec: other }, each)?.name === name),
+    );
+    if (path)
+      return failing(
+        pod,
+        'VolumeNotMounted',
+        `looks for ${path}, but does not mount the volume "${name}" in its ${title}`,
+        {
+          isGuess: true,
+          details: otherMounts(container, name),
+          next: 'Add the volume to the volumeMounts of this container.',
+        },
+      );
   }
   return undefined;
 }
@@ -57,6 +87,10 @@ const mountEffects: readonly (readonly [error: RegExp, next: string])[] = [
   [
     /resource busy|EBUSY|cross-device|EXDEV/i,
     'A mount point cannot be renamed or removed, and no file can be renamed into it. Work in a directory below the mount, or on a copy in an emptyDir.',
+  ],
+  [
+    /directory index|no index/i,
+    'The volume hides the files that the image has there, and has no index file. Fill the volume, or mount it elsewhere.',
   ],
   [/not empty|lost\+found/i, 'Let the program use a directory below the mount, or set subPath.'],
   [
@@ -73,23 +107,15 @@ export function* namedMount(container: PodContainer, lines: readonly string[]): 
     const path = pathsIn(line).findLast((each) => mountOf(container, each));
     const mount = path && mountOf(container, path);
     if (!mount || !next) continue;
-    const { name, ...source } = pod.spec.volumes?.find((volume) => volume.name === mount.name) ?? { name: mount.name };
-    const { configMap, secret, projected }: Partial<Volume> = source;
-    const mode = (configMap ?? secret ?? projected)?.defaultMode;
-    const [files, group] = [yield* filesOf(container, mount), pod.spec.securityContext?.fsGroup];
-    const facts = present(
-      ...Object.keys(source),
-      mount.subPath && `subPath ${mount.subPath}`,
-      mode !== undefined && `defaultMode 0${mode.toString(8)}`,
-      group !== undefined && `fsGroup ${group}`,
-    );
+    const { name } = mount;
+    const files = yield* filesOf(container, mount);
     return failing(
       pod,
       'MountUnsuitable',
       `cannot use ${path} as the volume "${name}" at ${mount.mountPath} provides it`,
       {
         isGuess: true,
-        details: present(`the volume: ${facts.join(', ')}`, files && `its files: ${listed(files)}`),
+        details: present(volumeFacts(container, mount), files && `its files: ${listed(files)}`),
         next,
       },
     );

@@ -38,3 +38,9 @@ function statusKey(pod: Pod): string {
   const unscheduled = getCondition(status?.conditions, 'PodScheduled')?.reason;
   return JSON.stringify([!metadata.deletionTimestamp, status?.phase, status?.reason, unscheduled, containers]);
 }
+
+export const exceededOwnLimit = ({ status }: Pod): boolean =>
+  status?.reason === 'Evicted' && /exceed(s|ed) [\w ]{0,40}limit/.test(status.message ?? '');
+
+export const endedLately = ({ status }: Pod, nowMs: number): boolean =>
+  nowMs - (parseTime(getCondition(status?.conditions, 'Ready')?.lastTransitionTime) ?? 0) < stableMs;

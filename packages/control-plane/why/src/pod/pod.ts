@@ -19,6 +19,7 @@ import { listed, present, titleOf } from '../wording.ts';
 import { containerProblem } from './container.ts';
 import { missingReference } from './missing-reference.ts';
 import { simulationNote } from './pod-container.ts';
+import { exceededOwnLimit } from './pod-status.ts';
 import { tryNodes } from './try-nodes.ts';
 import { explainUnscheduled } from './unscheduled.ts';
 
@@ -163,7 +164,7 @@ function* endedByCluster(pod: Pod): Reading<Finding> {
       next: 'A failed pod never starts again. Remove the cause, and replace the pod.',
     });
   }
-  return /exceed(s|ed) [\w ]{0,40}limit/.test(message)
+  return exceededOwnLimit(pod)
     ? failing(pod, 'StorageLimitExceeded', 'was evicted because it wrote more than its limit', {
         details,
         next: 'Raise the sizeLimit of the volume or the limit of ephemeral-storage, or write less.',

@@ -2,15 +2,17 @@ import type { Event, Probe } from '@trireme/schema/types/core/v1';
 import { throttling } from '../evidence/pod-limits.ts';
 import { asGuess, type Finding, failing, waiting } from '../finding.ts';
 import type { Inquiry } from '../inquiry.ts';
+import { addressesIn, isLoopback, isNetworkError } from '../network/addresses-in.ts';
 import { closedPort } from '../network/listening.ts';
-import { logTail, type Reading } from '../reads.ts';
+import { listenersOf, logTail, type Reading } from '../reads.ts';
 import { kubectlOn, listed, present, titleOf } from '../wording.ts';
 import { diagnose } from './diagnose.ts';
 import { shownLog } from './log-lines.ts';
-import { containerEvent, type PodContainer } from './pod-container.ts';
+import { containerEvent, ownEvidence, type PodContainer } from './pod-container.ts';
 import { shellAdvice } from './shell-advice.ts';
 
 const fields = { Startup: 'startupProbe', Liveness: 'livenessProbe', Readiness: 'readinessProbe' } as const;
+const pages = { Startup: 'startupPage', Liveness: 'livenessPage', Readiness: 'readinessPage' } as const;
 type ProbeKind = keyof typeof fields;
 
 /** Explains a container that runs, but is not ready. */
@@ -50,7 +52,8 @@ export function* probeEvidence(
   const { pod, spec } = container;
   const probe = spec[fields[kind]];
   const failure = yield* containerEvent(container, new RegExp(`^${kind} probe `));
-  const details = [...present(probe && `probe: ${actionOf(probe)}`, failure?.message)];
+  const page = failure && (yield* ownEvidence(container))?.[pages[kind]];
+  const details = [...present(probe && `probe: ${actionOf(probe)}`, failure?.message, page && `the answer: ${page}`)];
   if (!probe) return { failure, details, causes: [] };
   const message = failure?.message ?? '';
   const log = yield* logTail(pod, spec.name, previous);
@@ -61,15 +64,26 @@ export function* probeEvidence(
   });
   const mistake =
     (yield* wrongPort(container, kind, probe)) ??
-    refusedRequest(container, kind, probe, [message, ...log.slice(-10)]) ??
+    refusedRequest(container, kind, probe, [message, ...present(page), ...log.slice(-10)]) ??
+    redirected(container, kind, probe, message) ??
+    (failure && (yield* wrongCommand(container, kind, probe, message))) ??
     wrongRequest(container, kind, message);
   // A closed port and a refused page can also mean that the program still waits for something.
   if (
     mistake &&
-    !['NotListening', 'ProbePortUndeclared', 'ProbePathNotFound', 'ProbeNotAuthorized'].includes(mistake.reason)
+    !['NotListening', 'ProbePortUndeclared', 'ProbePathNotFound', 'ProbeNotAuthorized', 'ProbeRequestRefused'].includes(
+      mistake.reason,
+    )
   )
     return because(mistake);
-  const found = failure ? yield* diagnose(container, log, inquiry) : [];
+  // A program that still starts refuses the connections of its own probe.
+  const output = present(
+    page,
+    probe.exec &&
+      !/command timed out|localhost|127\.0\.0\.1|socket|no response|no such file/i.test(message) &&
+      message.replace(/^\w+ probe \w+:/, '').slice(0, 1000),
+  );
+  const found = failure ? yield* diagnose(container, [...log, ...output], inquiry) : [];
   // Many programs work without the outside names that they try, and a wrong path makes a web server log a missing file.
   const isCertain = found.some(
     ({ isGuess, reason }) => !isGuess && !(mistake && ['NameNotResolved', 'HiddenByMount'].includes(reason)),
@@ -87,7 +101,11 @@ export function* probeEvidence(
       ),
     );
   const slowed = failure && !/statuscode: 4/.test(message) ? yield* throttling(container, inquiry) : [];
-  return because(...slowed, ...found, ...(mistake ? [mistake] : tooLittleTime(container, kind, probe, message)));
+  return because(
+    ...slowed,
+    ...found,
+    ...(mistake ? [mistake] : tooLittleTime(container, kind, probe, message, page || log.at(-1))),
+  );
 }
 
 /** For an answer that refuses the form of the request. `lines`: the failure of the probe, then the end of the log. */
@@ -113,6 +131,11 @@ function refusedRequest(
   );
   const hasHost = httpGet.httpHeaders?.some(({ name }) => name.toLowerCase() === 'host');
   if (hasHost || !status || !(isHostLogged || status === '400' || status === '421')) return undefined;
+  if (!isHostLogged && status === '400') {
+    return failing(pod, 'ProbeRequestRefused', 'probes with a request that its program calls bad', {
+      next: `Check whether the port wants scheme: HTTPS, or a Host in httpHeaders. The ${fields[kind]} sends the pod's address as the Host.`,
+    });
+  }
   return failing(
     pod,
     'ProbeHostRefused',
@@ -122,6 +145,53 @@ function refusedRequest(
       next: `Set a Host that the program accepts in httpHeaders of the ${fields[kind]}, or let the program accept the pod's address.`,
     },
   );
+}
+
+function redirected({ pod }: PodContainer, kind: ProbeKind, { httpGet }: Probe, failure: string): Finding | undefined {
+  const [, url, scheme, port] = /Get "((https?):\/\/[^/"]*:(\d+)[^"]*)"/.exec(failure) ?? [];
+  if (!httpGet || !url) return undefined;
+  const isSame =
+    scheme === (httpGet.scheme ?? 'HTTP').toLowerCase() &&
+    (typeof httpGet.port === 'string' || httpGet.port === Number(port));
+  return isSame && !/after \d+ redirects/.test(failure)
+    ? undefined
+    : failing(pod, 'ProbeRedirected', `redirects its probe to ${url}, where the probe fails`, {
+        next: `Give the ${fields[kind]} a path that the program does not redirect, or the header X-Forwarded-Proto: https.`,
+      });
+}
+
+function* wrongCommand(
+  { pod, spec }: PodContainer,
+  kind: ProbeKind,
+  { exec }: Probe,
+  failure: string,
+): Reading<Finding | undefined> {
+  const command = exec?.command?.join(' ') ?? '';
+  const empty = spec.env?.find(({ name, valueFrom }) => valueFrom && command.includes(`$(${name})`))?.name;
+  if (empty)
+    return failing(
+      pod,
+      'ProbeCommandWrong',
+      `probes with $(${empty}), which is empty there: probes do not expand variables with valueFrom`,
+      { next: `Run the command with sh -c, and write "$${empty}".` },
+    );
+  if (exec && /NOAUTH|authentication required|no password supplied/i.test(failure))
+    return failing(pod, 'ProbeCommandWrong', 'probes without the password that its program demands', {
+      next: `Pass the password in the command of the ${fields[kind]}.`,
+    });
+  const listeners = exec && isNetworkError(failure) ? yield* listenersOf(pod) : undefined;
+  const port = addressesIn(`${failure.slice(0, 1000)} ${command}`).find(
+    (each) => isLoopback(each.host) && each.port,
+  )?.port;
+  if (!listeners?.length || !port) return undefined;
+  const own = listeners.filter((each) => each.port === port);
+  if (own.length === 0)
+    return (yield* closedPort(pod, port, 'TCP', `the port in the command of the ${fields[kind]}`))?.[0];
+  return /::1\b/.test(failure) && !own.some(({ address }) => address.includes(':'))
+    ? failing(pod, 'ProbeHostWrong', 'probes localhost by IPv6, but its program listens only on IPv4', {
+        next: `Write 127.0.0.1 in the ${fields[kind]}.`,
+      })
+    : undefined;
 }
 
 function actionOf({ httpGet, tcpSocket, grpc, exec }: Probe): string {
@@ -170,6 +240,12 @@ const requestErrors: readonly (readonly [pattern: RegExp, reason: string, messag
     'Correct the path of the PROBE.',
   ],
   [
+    /statuscode: 429/,
+    'ProbeRateLimited',
+    'applies its rate limit to its probe',
+    'Exempt the path of the PROBE from the limit.',
+  ],
+  [
     /statuscode: 401/,
     'ProbeNotAuthorized',
     'probes a path that needs a login',
@@ -194,7 +270,7 @@ const requestErrors: readonly (readonly [pattern: RegExp, reason: string, messag
     'Set scheme: HTTPS in the PROBE.',
   ],
   [
-    /executable file not found|sh: .{0,200}not found/,
+    /executable file not found|exec: .{0,200}no such file|sh: .{0,200}not found/,
     'ProbeCommandNotFound',
     'probes with a program that its image does not have',
     'Correct the command of the PROBE, or use httpGet or tcpSocket.',
@@ -202,6 +278,10 @@ const requestErrors: readonly (readonly [pattern: RegExp, reason: string, messag
 ];
 
 function wrongRequest({ pod }: PodContainer, kind: ProbeKind, failure: string): Finding | undefined {
+  if (/exec: "[^" ]+ [^"]*": /.test(failure))
+    return failing(pod, 'ProbeCommandWrong', 'has a whole command line as the name of the program of its probe', {
+      next: 'Write the program and each argument as separate items, or run the line with sh -c.',
+    });
   const [, reason, message = '', next = ''] = requestErrors.find(([pattern]) => pattern.test(failure)) ?? [];
   return reason ? failing(pod, reason, message, { next: next.replace('PROBE', fields[kind]) }) : undefined;
 }
@@ -211,6 +291,7 @@ function tooLittleTime(
   kind: ProbeKind,
   probe: Probe,
   failure: string,
+  lastWords = '',
 ): readonly Finding[] {
   const { initialDelaySeconds = 0, periodSeconds = 10, failureThreshold = 3, timeoutSeconds = 1 } = probe;
   const limit = spec.resources?.limits?.cpu;
@@ -222,8 +303,17 @@ function tooLittleTime(
       }),
     ];
   }
-  if (kind === 'Readiness' || !/refused/.test(failure) || (kind === 'Liveness' && spec.startupProbe)) return [];
+  if (kind === 'Readiness' || (kind === 'Liveness' && spec.startupProbe)) return [];
   const seconds = initialDelaySeconds + periodSeconds * failureThreshold;
+  if (!/refused/.test(failure)) {
+    const message = `is still starting after the ${seconds} s that its probe allows`;
+    const next = 'Allow the start more time in a startupProbe.';
+    return /loading|starting|initiali[sz]|warming|recover|migrat|no response|rejecting conn/i.test(
+      `${failure} ${lastWords}`,
+    )
+      ? [failing(pod, 'NotStartedInTime', message, { isGuess: true, next })]
+      : [];
+  }
   return [
     failing(
       pod,

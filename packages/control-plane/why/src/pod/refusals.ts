@@ -103,5 +103,8 @@ function shortage(pod: Pod, { status }: Node, neighbours: readonly Pod[], reason
       ? `${Math.floor(amount / 2 ** 20)}Mi`
       : String(amount);
   };
-  return `${reason}: needs ${text(requestOf(pod))}, ${text(free)} of ${text(total)} free`;
+  const init = pod.spec.initContainers?.find(
+    (each) => requestOf({ ...pod, spec: { containers: [each] } }) >= requestOf(pod),
+  );
+  return `${reason}: needs ${text(requestOf(pod))}${init ? ` for the init container "${init.name}"` : ''}, ${text(free)} of ${text(total)} free`;
 }

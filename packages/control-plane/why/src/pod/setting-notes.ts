@@ -1,11 +1,15 @@
 import { parseTime } from '@trireme/api-machinery';
+import { dayMs } from '@trireme/base';
 import type { ApiObject } from '@trireme/schema';
 import { configmaps, secrets } from '@trireme/schema/resources';
 import type { Container, Pod } from '@trireme/schema/types/core/v1';
 import { lastWriteMs } from '../events.ts';
+import { type Finding, failing } from '../finding.ts';
+import type { Inquiry } from '../inquiry.ts';
 import { keysOf } from '../missing.ts';
 import { collect, get, type Reading } from '../reads.ts';
 import { present, titleOf } from '../wording.ts';
+import type { PodContainer } from './pod-container.ts';
 
 /** The settings that a container does not have, although nothing reports an error: optional ones that are missing, and outdated ones. */
 export function* settingNotes(pod: Pod, container: Container): Reading<readonly string[]> {
@@ -43,4 +47,23 @@ export function sourcesOf(pod: Pod, { env = [], envFrom = [], volumeMounts = [] 
       return { map, secret: secret && { ...secret, name: secret.secretName }, isFixed: mount.subPath !== undefined };
     }),
   ];
+}
+
+/** A guess, if a mounted file has changed within the last day, and after the start of the container. */
+export function unreadFiles(
+  { pod, spec, status, title }: PodContainer,
+  { nowMs }: Inquiry,
+): Reading<readonly Finding[]> {
+  const sinceMs = Math.max(nowMs - dayMs, parseTime(status.state?.running?.startedAt) ?? nowMs);
+  return collect(sourcesOf(pod, spec), function* ({ map, secret, isFixed }) {
+    const name = !isFixed && (map ?? secret)?.name;
+    const object = name && (yield* get<ApiObject>(map ? configmaps : secrets, name, pod.metadata.namespace));
+    if (typeof object !== 'object' || lastWriteMs(object) <= sinceMs) return [];
+    return [
+      failing(object, 'NotReloaded', `has changed since the ${title} started, which may still use the old content`, {
+        isGuess: true,
+        next: 'The mounted files change, but most programs read them only once. Reload the program, or restart the pod.',
+      }),
+    ];
+  });
 }

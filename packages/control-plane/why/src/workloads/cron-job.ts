@@ -8,7 +8,7 @@ import {
 } from '@trireme/api-machinery';
 import { jobs } from '@trireme/schema/resources';
 import type { CronJob } from '@trireme/schema/types/batch/v1';
-import { lastWarning, occurredSince } from '../events.ts';
+import { lastWarning, lastWriteMs, occurredSince } from '../events.ts';
 import { type Finding, failing, ok, waiting } from '../finding.ts';
 import type { Inquiry } from '../inquiry.ts';
 import { collect, type Reading } from '../reads.ts';
@@ -30,14 +30,27 @@ export function* explainCronJob(cronJob: CronJob, inquiry: Inquiry): Reading<Fin
     });
   }
   const due = timeText(dueMs);
-  const causes = yield* collect((yield* ownedBy(cronJob, jobs)).toSorted(newestFirst).slice(0, 1), inquiry.follow);
+  const latest = (yield* ownedBy(cronJob, jobs)).toSorted(newestFirst).slice(0, 1);
+  const causes = yield* collect(latest, inquiry.follow);
+  const active = status?.active?.length ?? 0;
+  const details = present(
+    `its schedule: "${spec.schedule}" in ${spec.timeZone ?? 'UTC, since it sets no timeZone'}`,
+    active > 1 && `${active} runs overlap, because concurrencyPolicy is Allow`,
+    active > 0 &&
+      spec.concurrencyPolicy === 'Replace' &&
+      `concurrencyPolicy is Replace, so the next run ends this one; the last success: ${status?.lastSuccessfulTime ?? 'never'}`,
+    causes.length > 0 &&
+      latest.some((job) => lastWriteMs(job) < lastWriteMs(cronJob)) &&
+      'its latest Job is older than its last change, and keeps the earlier template until you delete that Job',
+  );
   if (inquiry.nowMs < dueMs + patienceMs) {
-    if (causes.length === 0) return ok(cronJob, 'Scheduled', `runs next at ${due}`);
-    return waiting(cronJob, 'LastRunIncomplete', 'has not completed its latest run', { causes });
+    if (causes.length === 0) return ok(cronJob, 'Scheduled', `runs next at ${due}`, { details });
+    return waiting(cronJob, 'LastRunIncomplete', 'has not completed its latest run', { causes, details });
   }
   if (spec.concurrencyPolicy === 'Forbid' && status?.active?.length) {
     return waiting(cronJob, 'RunBlocked', `has not started its run of ${due}, since it forbids two runs at a time`, {
       causes,
+      details,
       next: 'Wait for the Job or delete it. With activeDeadlineSeconds, a Job cannot block later runs for ever.',
     });
   }

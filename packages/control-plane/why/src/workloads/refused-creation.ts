@@ -1,3 +1,5 @@
+import { selectorOfLabels } from '@trireme/api-machinery';
+import { isPodReady } from '@trireme/rules/pods';
 import type { ApiObject } from '@trireme/schema';
 import {
   limitranges,
@@ -8,10 +10,14 @@ import {
   serviceaccounts,
   services,
 } from '@trireme/schema/resources';
+import type { ReplicaSet } from '@trireme/schema/types/apps/v1';
 import { eventsOf } from '../events.ts';
 import { type Finding, failing, named, notFound } from '../finding.ts';
+import { missingPort } from '../general/follow-references.ts';
 import { followName, type Inquiry } from '../inquiry.ts';
-import { list, type Reading } from '../reads.ts';
+import { podsOf } from '../network/endpoints.ts';
+import { accessTo } from '../network/policies.ts';
+import { get, list, type Reading } from '../reads.ts';
 import { kubectl, kubectlOn, present } from '../wording.ts';
 
 /** A finding if the latest attempt of the owner's controller to create an object failed. */
@@ -28,12 +34,16 @@ export function* refusedCreation(owner: ApiObject, error: string, inquiry: Inqui
   const rule = refusingRule(owner, error);
   if (rule) return failing(owner, 'CreationRefused', message, { causes: [rule] });
   const isWebhookDown = error.includes('failed calling webhook');
-  const [, service, namespace] = isWebhookDown ? (/https:\/\/([\w-]+)\.([\w-]+)\.svc/.exec(error) ?? []) : [];
+  const [, service, namespace, port = 443] = isWebhookDown
+    ? (/https:\/\/([\w-]+)\.([\w-]+)\.svc(?::(\d+))?/.exec(error) ?? [])
+    : [];
   const [, runtimeClass] = /RuntimeClass "([^"]+)" not found/.exec(error) ?? [];
   return failing(owner, 'CreationRefused', message, {
     details: [error.replace(/^.*? is forbidden: /, '')],
     causes: [
-      ...(service ? yield* followName(inquiry, services, service, namespace) : []),
+      ...(service && !/x509|tls:/.test(error)
+        ? yield* webhookServer(owner, service, namespace, Number(port), inquiry)
+        : []),
       ...(runtimeClass ? yield* followName(inquiry, runtimeclasses, runtimeClass) : []),
       ...(yield* limitingRanges(owner, error)),
     ],
@@ -98,4 +108,38 @@ function* limitingRanges({ metadata: { namespace } }: ApiObject, error: string):
         : [];
     }),
   );
+}
+
+function* webhookServer(
+  owner: ApiObject,
+  name: string,
+  namespace: string | undefined,
+  port: number,
+  inquiry: Inquiry,
+): Reading<readonly Finding[]> {
+  const service = yield* get(services, name, namespace);
+  const causes = yield* followName(inquiry, services, name, namespace);
+  if (typeof service !== 'object') return causes;
+  const { selector } = service.spec ?? {};
+  const labels = (owner as Partial<ReplicaSet>).spec?.template?.metadata?.labels;
+  if (
+    selector &&
+    owner.metadata.namespace === namespace &&
+    selectorOfLabels(selector).matches(labels) &&
+    !(yield* podsOf(service))?.some(isPodReady)
+  ) {
+    return [
+      failing(service, 'NoEndpoints', 'serves the webhook with these very pods, so the webhook blocks its own server', {
+        next: 'Exempt these pods by the namespaceSelector or objectSelector of the webhook, or set failurePolicy: Ignore until they run.',
+      }),
+    ];
+  }
+  if (causes.length > 0) return causes;
+  const { causes: closed, notes } = yield* accessTo(service);
+  const narrow = failing(service, 'ClosedByPolicy', 'has network policies that may not admit the API server', {
+    isGuess: true,
+    details: notes,
+    next: 'The API server is no pod. Admit its addresses, or all clients, at the port of the webhook.',
+  });
+  return [...missingPort(service, port, 'the webhook'), ...closed, ...(notes.length > 0 ? [narrow] : [])];
 }

@@ -1,14 +1,15 @@
 import { getCondition, selectorOfLabels } from '@trireme/api-machinery';
-import { counted } from '@trireme/base';
+import { counted, getOwn } from '@trireme/base';
 import { isPodTerminal } from '@trireme/rules/pods';
 import type { ApiObject } from '@trireme/schema';
-import { pods, services } from '@trireme/schema/resources';
+import { events, pods, services } from '@trireme/schema/resources';
 import type { DaemonSet, Deployment, ReplicaSet, StatefulSet } from '@trireme/schema/types/apps/v1';
-import { type Finding, failing, ok, waiting } from '../finding.ts';
+import type { Pod } from '@trireme/schema/types/core/v1';
+import { type Finding, failing, ok, waiting, withDetails } from '../finding.ts';
 import type { Inquiry } from '../inquiry.ts';
 import { missingObject } from '../missing.ts';
-import { followPods } from '../pod/pod-status.ts';
-import { get, type Reading } from '../reads.ts';
+import { endedLately, exceededOwnLimit, followPods } from '../pod/pod-status.ts';
+import { collect, get, list, type Reading } from '../reads.ts';
 import { kubectlOn, labelsText, present } from '../wording.ts';
 import { ownedBy, unobserved } from './owned.ts';
 import { lastRefusal, refusedCreation } from './refused-creation.ts';
@@ -88,8 +89,13 @@ export function* explainReplicas(
   const early = (stale || existing < wanted ? yield* lastRefusal(set, inquiry) : undefined) ?? stale;
   if (early) return early;
   const owned = yield* ownedBy(set, pods, set.spec.selector);
-  // Pods that were evicted and replaced stay for a long time.
-  const causes = yield* followPods(available < wanted ? owned : owned.filter((pod) => !isPodTerminal(pod)), inquiry);
+  // Pods that were evicted and replaced stay for a long time. After a pod's own limit, its successor will be evicted too.
+  const counts = (pod: Pod): boolean =>
+    !isPodTerminal(pod) || (exceededOwnLimit(pod) && endedLately(pod, inquiry.nowMs));
+  const found = yield* followPods(available < wanted ? owned : owned.filter(counts), inquiry);
+  const causes = yield* collect(found, function* (cause) {
+    return [cause.reason === 'Unschedulable' ? withDetails(cause, yield* schedulingNotes(set, cause)) : cause];
+  });
   return availability(set, wanted, available, causes);
 }
 
@@ -119,4 +125,25 @@ export function outdatedPods(set: StatefulSet | DaemonSet, count: number, partit
   return waiting(set, 'UpdateHeld', `${message}, since its partition is ${partition}`, {
     next: 'Lower spec.updateStrategy.rollingUpdate.partition.',
   });
+}
+
+/** Facts that a pod without a node does not show: where its requests come from, and why it was created. */
+function* schedulingNotes({ metadata, spec }: PodSet, { nodes = [] }: Finding): Reading<readonly string[]> {
+  const lacking = ['cpu', 'memory'].filter((name) =>
+    nodes.some((node) => 'message' in node && node.message.includes(`Insufficient ${name}`)),
+  );
+  if (lacking.length === 0) return [];
+  const preempted = (yield* list(events, {
+    namespace: metadata.namespace,
+    fieldSelector: 'reason=Preempted',
+  }))?.findLast(({ involvedObject }) => involvedObject.name?.replace(/-[^-]*$/, '') === metadata.name);
+  return present(
+    ...lacking.map(
+      (name) =>
+        spec.template?.spec?.containers.some(
+          ({ resources }) => getOwn(resources?.limits, name) && !getOwn(resources?.requests, name),
+        ) && `the template has a limit of ${name} and no request, so the pod requests its limit`,
+    ),
+    preempted && `the pod before it gave way to a higher priority: ${preempted.message}`,
+  );
 }

@@ -57,7 +57,7 @@ export const workloadCases: Readonly<Record<string, Case>> = {
     ],
     later: [deployment()],
     chain: 'PodsUnavailable > CreationRefused > NoEndpoints',
-    says: 'Next: Repair the server',
+    says: 'blocks its own server',
   },
   'default limit below the request': {
     objects: [object('v1', 'LimitRange', { spec: { limits: [{ type: 'Container', default: { cpu: '100m' } }] } })],
