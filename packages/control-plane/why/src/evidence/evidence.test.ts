@@ -193,6 +193,22 @@ it.each<[string, keyof typeof states, Facts]>([
     { log: 'proxyconnect: timeout', spec: { env: [{ name: 'HTTP_PROXY', value: 'http://a.test' }] } },
   ],
   ['ok SelectsReplicas?', 'ready', { log: 'ERROR: read-only transaction', evidence: { peers: [{ host: 'web' }] } }],
+  ['failing ServiceLinkCollision?', 'crashed', { log: 'cannot connect to web:0' }],
+  ['failing UserUnknown', 'crashed', { log: 'KeyError: getpwuid(): uid not found: 1234' }],
+  [
+    'failing NameInvalid?',
+    'crashed',
+    { log: "bad address 'web:80'", spec: { env: [{ name: 'HOST', value: 'web:80' }] } },
+  ],
+  ['failing ConnectsToItself?', 'crashed', { log: "Can't connect to local MySQL server through socket '/run/a.sock'" }],
+  ['failing SettingRefused?', 'crashed', { log: '>>> "1Gi"\nmust be a number', spec: { args: ['--size', '1Gi'] } }],
+  [
+    'failing SetUpSkipped?',
+    'crashed',
+    { log: "Unknown database 'shop'", spec: { env: [{ name: 'A_DB', value: 'shop' }] } },
+  ],
+  ['ok Ready', 'ready', { evidence: { files: [{ container: 'app', written: [], directories: ['/srv/data'] }] } }],
+  ['ok LogsErrors?', 'ready', { log: 'sh: a: not found', evidence: writing('/srv/app.db') }],
   ['failing VariableNotSet', 'crashed', { log: 'DB_URL is not set' }],
   ['failing NotFound', 'crashed', { log: "/data/a: Permission denied\nwget: bad address 'db'" }],
 ])('says "%s" of a pod that is %s, with %j', (expected, state, facts) => {

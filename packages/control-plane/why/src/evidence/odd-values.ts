@@ -16,7 +16,7 @@ const flaws: Readonly<Record<OddVariable['flaw'], readonly [text: string, next: 
     'Encode a value once for "data" of a Secret, and not at all for "stringData".',
   ],
   'url-password': [
-    'is a URL whose password has a special character that breaks the URL',
+    'is no valid URL, because its password has an unescaped special character',
     'Percent-encode the password, or pass it in a variable of its own.',
   ],
   unexpanded: [

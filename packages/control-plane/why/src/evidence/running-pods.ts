@@ -63,11 +63,12 @@ function* troubleOf(container: PodContainer, inquiry: Inquiry): Reading<Trouble>
   ].map((cause) => (cause.isGuess || cause.reason === 'NameNotResolved' ? asDoubt(cause) : cause));
   if (faults.length > 0 || inquiry.isScan) return { details: [...notes, ...details], causes: faults };
   const explained = errors.length > 0 ? yield* diagnose(container, log, inquiry) : [];
+  const data = grave.length > 0 ? {} : yield* unpersistedData(container);
   const doubts = [
     ...(explained.length > 0 ? explained : yield* failingLookups(pod, log, inquiry, false)),
     ...(explained.length > 0 ? [] : yield* blockedPeers(pod, spec, [], inquiry)),
     ...(yield* throttling(container, inquiry)),
-    ...(explained.length > 0 ? [] : yield* unpersistedData(container)),
+    ...(data.causes ?? []),
     ...(yield* unreadFiles(container, inquiry)),
   ];
   if (notes.length > 0) {
@@ -86,5 +87,8 @@ function* troubleOf(container: PodContainer, inquiry: Inquiry): Reading<Trouble>
       }),
     );
   }
-  return { details: [...details, ...(yield* variableNotes(container))], causes: doubts.map(asDoubt) };
+  return {
+    details: [...details, ...(data.details ?? []), ...(yield* variableNotes(container))],
+    causes: doubts.map(asDoubt),
+  };
 }

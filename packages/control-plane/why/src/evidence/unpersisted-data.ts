@@ -5,8 +5,8 @@ import { present } from '../wording.ts';
 
 const isScratch = (path: string): boolean => /\/(te?mp|run|logs?|\.?cache)\/|\.(log|pid|lock|out)$/.test(path);
 
-/** A guess, if the program keeps its files where they end with the pod. */
-export function* unpersistedData(container: PodContainer): Reading<readonly Finding[]> {
+/** Tells if the program keeps its files where they end with the pod. Many programs mean to, so only an unused claim makes it a cause. */
+export function* unpersistedData(container: PodContainer): Reading<Pick<Finding, 'details' | 'causes'>> {
   const { pod, spec } = container;
   const { written = [], directories = [] } =
     (yield* podEvidence(pod))?.files?.find((each) => each.container === spec.name) ?? {};
@@ -15,7 +15,7 @@ export function* unpersistedData(container: PodContainer): Reading<readonly Find
   );
   const volumes = paths.map((path) => volumeOf(container, mountOf(container, path)));
   const [[path], [volume]] = [paths, volumes];
-  if (!path || volumes.some((each) => each && !each.emptyDir)) return [];
+  if (!path || volumes.some((each) => each && !each.emptyDir)) return {};
   const details = (pod.spec.volumes ?? []).flatMap(({ name, persistentVolumeClaim: claim }) => {
     const mount = spec.volumeMounts?.find((each) => each.name === name);
     return present(
@@ -26,11 +26,10 @@ export function* unpersistedData(container: PodContainer): Reading<readonly Find
   const place = volume
     ? `in the emptyDir "${volume.name}", which ends with the pod`
     : 'outside its volumes, where files end with the container';
-  return [
-    failing(pod, 'DataNotPersisted', `${written.includes(path) ? 'writes' : 'works in'} ${path} ${place}`, {
-      isGuess: true,
-      details,
-      next: "If this data must last, mount a claim at the program's directory.",
-    }),
-  ];
+  const isWritten = written.includes(path);
+  const message = `${isWritten ? 'writes' : 'works in'} ${path} ${place}`;
+  if (!isWritten || details.length === 0)
+    return { details: isWritten || volume || details.length > 0 ? [`"${spec.name}" ${message}`, ...details] : [] };
+  const next = "If this data must last, mount the claim at the program's directory.";
+  return { causes: [failing(pod, 'DataNotPersisted', message, { isGuess: true, details, next })] };
 }

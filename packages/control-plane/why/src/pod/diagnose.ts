@@ -16,8 +16,8 @@ import { missingFile, namedMount } from './missing-file.ts';
 import type { PodContainer } from './pod-container.ts';
 import { mountOf, pathsIn } from './pod-container.ts';
 import { missingSubPaths } from './pod-needs.ts';
-import { refusedSetting, unsetVariable } from './refused-setting.ts';
-import { refusedLogin, troubleOfServers } from './servers.ts';
+import { refusedSetting, unsetVariable, wrongHostSetting } from './refused-setting.ts';
+import { refusedLogin, skippedSetUp, troubleOfServers } from './servers.ts';
 
 /**
  * The causes behind the trouble of a container. `lines`: the errors of its runtime, and its log. The operating system words its
@@ -70,11 +70,13 @@ function* causesOfLine(container: PodContainer, line: string, inquiry: Inquiry):
     (yield* wrongPlatform(container, line)) ??
     (yield* portInUse(container, line)) ??
     (yield* mountWithoutSpace(container, line)) ??
+    (yield* wrongHostSetting(container, line)) ??
     (yield* missingFile(container, line)) ??
     bySettings(container, line) ??
     (yield* fileAccess(container, line)) ??
     missingRight(container, line) ??
     (yield* refusedLogin(container, line)) ??
+    (yield* skippedSetUp(container, line)) ??
     (yield* unsetVariable(container, line)) ??
     (isLockError(line) ? yield* heldVolume(container, true) : undefined);
   return cause ? [cause] : [];
@@ -83,7 +85,16 @@ function* causesOfLine(container: PodContainer, line: string, inquiry: Inquiry):
 type Rule = (container: PodContainer, line: string) => Finding | undefined;
 
 const bySettings: Rule = (container, line) =>
-  [brokenInterpreter, notExecutable, privilegedPort, kernelSetting, missingToken, serviceLink, literalVariable]
+  [
+    brokenInterpreter,
+    notExecutable,
+    privilegedPort,
+    kernelSetting,
+    missingToken,
+    serviceLink,
+    literalVariable,
+    unknownUser,
+  ]
     .map((rule) => rule(container, line))
     .find(Boolean);
 
@@ -203,14 +214,17 @@ const missingToken: Rule = ({ pod, spec }, line) =>
     : undefined;
 
 const serviceLink: Rule = ({ pod }, line) =>
-  /tcp:\/\/[\d.]+:\d+/.test(line) &&
-  /invalid|parse|format|convert|number|integer|bad |resolve|not found|unknown/i.test(line) &&
+  ((/tcp:\/\/[\d.]+:\d+/.test(line) &&
+    /invalid|parse|format|convert|number|integer|bad |resolve|not found|unknown|\bport\W{1,4}tcp:|:tcp:/i.test(line) &&
+    !/^\w+=/.test(line)) ||
+    (isNetworkError(line) && /[a-z]:(0|NaN)(: |$)/.test(line))) &&
   pod.spec.enableServiceLinks !== false
     ? failing(
         pod,
         'ServiceLinkCollision',
         'gets a variable NAME_PORT=tcp://… for each Service, and its program takes one for a setting',
         {
+          isGuess: !line.includes('tcp://'),
           next: 'Set enableServiceLinks: false in the pod.',
         },
       )
@@ -236,3 +250,15 @@ const literalVariable: Rule = ({ pod, spec }, line) => {
     { next: `Write $(${name}), which Kubernetes expands.` },
   );
 };
+
+const unknownUser: Rule = (container, line) =>
+  /(look ?up|find name for|no user exists for|unknown) (effective |local )?(user ?id|uid)|getpwuid|uid not found/i.test(
+    line,
+  )
+    ? failing(
+        container.pod,
+        'UserUnknown',
+        `runs as ${userOf(container)}, which /etc/passwd of its image does not have`,
+        { next: "Set runAsUser to the number of the image's own user." },
+      )
+    : undefined;

@@ -146,6 +146,12 @@ function commandNote(
   exitCode: number,
 ): readonly string[] {
   if (exitCode !== 0 && !log.some((line) => /\broot\b|usage:|not found|no such file/i.test(line))) return [];
+  const [daemon] =
+    /--(daemoni[sz]e|daemon|fork|background|detach)\b(?![ =](no|false))|&\s*$/.exec(
+      [...(command ?? []), ...(args ?? [])].join(' '),
+    ) ?? [];
+  if (daemon && exitCode === 0)
+    return [`${daemon.trim()} puts the program into the background, and a container ends with its first process`];
   return present(
     command
       ? `"command" runs ${command[0]} in place of the image's entry point`

@@ -1,5 +1,5 @@
 const errorLike =
-  /\b(error|exception|fatal|panic|fail(ed|ure)?|denied|refused|forbidden|cannot|can't|could not|unable|emerg|crit|err|noauth|wrongpass|unauthorized|too many|not allowed|invalid|not permitted|no space left|no such file|read-only file system)\b|Error\b|Exception\b/i;
+  /\b(error|exception|fatal|panic|fail(ed|ure)?|denied|refused|forbidden|cannot|can't|could not|unable|emerg|crit|err|noauth|wrongpass|unauthorized|too many|not allowed|invalid|not permitted|no space left|no such file|read-only file system)\b|: (command )?not found|Error\b|Exception\b/i;
 const shownLines = 5;
 
 export const isErrorLine = (line: string): boolean => errorLike.test(line);

@@ -130,6 +130,17 @@ function refusedRequest(
     /(allowed|invalid|trusted|blocked|unknown|bad)[ _]?(http_)?(host|domain)|host header|host\b.{0,40}not allowed/i,
   );
   const hasHost = httpGet.httpHeaders?.some(({ name }) => name.toLowerCase() === 'host');
+  if (status === '403' && says(/forbidden by rule|client denied|(ip|address) .{0,40}not allowed/i))
+    return failing(
+      pod,
+      'ProbeNotAuthorized',
+      "has a rule of access that refuses the kubelet, which probes from the node's address",
+      { next: `Allow that address for the path of the ${fields[kind]}.` },
+    );
+  if (!status && isCutOff)
+    return failing(pod, 'ProbeRequestRefused', 'closes the connection of its probe without an answer in HTTP', {
+      next: 'If the port speaks another protocol, use tcpSocket or scheme: HTTPS. If the program serves only its own hosts, set a Host in httpHeaders.',
+    });
   if (hasHost || !status || !(isHostLogged || status === '400' || status === '421')) return undefined;
   if (!isHostLogged && status === '400') {
     return failing(pod, 'ProbeRequestRefused', 'probes with a request that its program calls bad', {

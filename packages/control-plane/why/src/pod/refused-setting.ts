@@ -2,9 +2,10 @@ import type { ApiObject } from '@trireme/schema';
 import { configmaps, secrets } from '@trireme/schema/resources';
 import { type Finding, failing } from '../finding.ts';
 import { keysOf } from '../missing.ts';
+import { isLookupError } from '../network/addresses-in.ts';
 import { get, type Reading } from '../reads.ts';
 import { kubectlOn, listed, present, titleOf } from '../wording.ts';
-import { type PodContainer, pathsIn } from './pod-container.ts';
+import { mountOf, type PodContainer, pathsIn } from './pod-container.ts';
 import { mountedFiles, type Setting, variablesOf } from './settings.ts';
 
 const complaint =
@@ -14,8 +15,9 @@ const maxFileLines = 2000;
 /** Traces a program's complaint to the variable, the argument or the line of a mounted file that the complaint quotes. */
 export function* refusedSetting(container: PodContainer, log: readonly string[]): Reading<Finding | undefined> {
   const { pod, spec, title } = container;
+  // Some programs quote the setting in the line above their complaint.
   const complaints = log
-    .filter((line) => complaint.test(line))
+    .filter((line, at) => complaint.test(line) || (/^\W+ ['"]/.test(line) && complaint.test(log[at + 1] ?? '')))
     .slice(-3)
     .toReversed();
   if (complaints.length === 0) return undefined;
@@ -54,7 +56,9 @@ export function* refusedSetting(container: PodContainer, log: readonly string[])
       );
     }
     const argument = [...(spec.command ?? []).slice(1), ...(spec.args ?? [])].find(
-      (each) => each.startsWith('-') && [each, ...each.split('='), each.replace(/^-|=.*/g, '')].some(isCited),
+      (each, at, all) =>
+        (each.startsWith('-') || all[at - 1]?.startsWith('--')) &&
+        [each, ...each.split('='), each.replace(/^-|=.*/g, '')].some(isCited),
     );
     if (argument) {
       return failing(
@@ -130,4 +134,33 @@ export function* unsetVariable({ pod, spec, title }: PodContainer, line: string)
     details,
     next: `If the program needs this variable, add it to "env"${spec.envFrom ? ', or give it a key of its own in a source of "envFrom"' : ''}.`,
   });
+}
+
+/** A finding if a client has more than a name as its host, or has got no host and tries a local socket. */
+export function* wrongHostSetting(container: PodContainer, line: string): Reading<Finding | undefined> {
+  const { pod, spec, title } = container;
+  const isLocal = /connect.{0,60}socket ['"]\//i.test(line) && pod.spec.containers.length === 1 && !spec.ports;
+  if (!isLocal && !isLookupError(line)) return undefined;
+  const variables = yield* variablesOf(pod, spec);
+  if (isLocal && !pathsIn(line).some((path) => mountOf(container, path))) {
+    const names = new Set([...variables, ...(spec.env ?? [])].map(({ name }) => name));
+    return failing(pod, 'ConnectsToItself', `gives the client in its ${title} no host, so it tries a local socket`, {
+      isGuess: true,
+      details: [`its variables: ${listed([...names], 10)}`],
+      next: 'Put the name of the Service into the variable or the argument that the program reads.',
+    });
+  }
+  const wrong = variables.find(
+    ({ name, value }) =>
+      /HOST(NAME)?$/.test(name) &&
+      /^[\w+.-]+:[\w./:-]+$/.test(value) &&
+      [`"${value}"`, `'${value}'`, `${value}:`].some((text) => line.replace(/: /g, ' ').includes(text)),
+  );
+  return (
+    wrong &&
+    failing(pod, 'NameInvalid', `looks up all of ${wrong.name}=${wrong.value} as the name of a host`, {
+      isGuess: true,
+      next: 'Give only the name, without a scheme or a port.',
+    })
+  );
 }

@@ -12,11 +12,12 @@ import { isNetworkError } from '../network/addresses-in.ts';
 import { servicesInUse } from '../network/dependencies.ts';
 import { podsOf } from '../network/endpoints.ts';
 import { collect, get, logTail, type Reading } from '../reads.ts';
-import { listedNames, titleOf } from '../wording.ts';
+import { listedNames, present, titleOf } from '../wording.ts';
 import { fileAccess } from './file-access.ts';
 import { isErrorLine, isMildLine, shownLog } from './log-lines.ts';
 import { type PodContainer, suspectsOf } from './pod-container.ts';
 import { followPods } from './pod-status.ts';
+import { variablesOf } from './settings.ts';
 
 // The error of a client often has its cause in the server that it has reached.
 
@@ -93,8 +94,10 @@ function* troubleOfServer(server: PodContainer, inquiry: Inquiry): Reading<reado
 }
 
 /** The variables that can hold a password. `text` has no value. */
-function credentialsOf({ env = [], envFrom = [] }: Container) {
+function credentialsOf({ env = [], envFrom = [], command = [], args = [] }: Container) {
+  const [flag] = /--[\w-]{0,20}pass(word)?\b/.exec([...command, ...args].join(' ')) ?? [];
   return [
+    ...present(flag).map((name) => ({ secret: undefined, text: `the command has ${name}` })),
     ...env.flatMap(({ name, valueFrom: { secretKeyRef: ref } = {} }) => {
       if (ref) return [{ secret: ref.name, text: `${name} is the key "${ref.key}" of secret/${ref.name}` }];
       return /PASS|AUTH|TOKEN/.test(name) ? [{ secret: undefined, text: `${name} is set without a Secret` }] : [];
@@ -166,4 +169,30 @@ function outdatedPassword({ pod, spec, status }: PodContainer, isServer: boolean
       ];
     });
   });
+}
+
+/** A guess, if a server lacks a database or a user that its variables name. Images create these only in an empty volume. */
+export function* skippedSetUp(container: PodContainer, line: string): Reading<Finding | undefined> {
+  const [, missing] =
+    (/does not exist|unknown database/i.test(line) && /(?:database|role|user) ["']([\w-]+)["']/i.exec(line)) || [];
+  if (!missing) return undefined;
+  for (const { pod, spec } of [
+    ...(yield* serversOf(container, [line])).flatMap(({ containers }) => containers),
+    container,
+  ]) {
+    const [claim] = claimNamesOf(pod);
+    const variable =
+      claim &&
+      (yield* variablesOf(pod, spec)).find(
+        ({ name, value }) => value === missing && /_(DB|DATABASE)$/.test(name) === /database/i.test(line),
+      );
+    if (variable)
+      return failing(
+        pod,
+        'SetUpSkipped',
+        `has ${variable.name}=${missing}, which applies only to new data, and the claim ${claim} had data already`,
+        { isGuess: true, next: `Create "${missing}" in the database by hand.` },
+      );
+  }
+  return undefined;
 }
