@@ -5,7 +5,7 @@ import { type ApiObject, isKind } from '@trireme/schema';
 import { ingresses } from '@trireme/schema/resources';
 import type { Ingress } from '@trireme/schema/types/networking/v1';
 import type { ServedCertificate } from '@trireme/telemetry';
-import { asDoubt, distinct, type Finding, failing, withDetails } from '../finding.ts';
+import { asDoubt, distinct, type Finding, failing, ok, withDetails } from '../finding.ts';
 import { collect, list, type Reading } from '../reads.ts';
 import { listed, present, titleOf } from '../wording.ts';
 
@@ -46,7 +46,7 @@ export function* judgeCertificates(object: ApiObject, all: readonly ServedCertif
     const origin = served.isSelfSigned ? 'self-signed' : `issued by ${served.issuer}${alone}`;
     return `certificate of ${host || 'all hosts'}: until ${timeText(served.notAfterMs)}, ${origin}`;
   });
-  return { details, causes: distinct(causes) };
+  return { details, causes: causes.length > 0 ? distinct(causes) : lackingChain(object, wanted) };
 }
 
 function faultOf(object: ApiObject, { host, served }: ServedCertificate, nowMs: number): Finding | undefined {
@@ -110,4 +110,19 @@ function* sourcesOf(ingress: Ingress, host: string): Reading<readonly string[]> 
     entryFor(ingress, host)?.secretName && `it names ${secretOf(ingress)}`,
     older && `${titleOf(older)} names ${secretOf(older)} for this host, and the oldest Ingress decides`,
   );
+}
+
+/** Only a doubt: a private root can sign certificates directly. */
+function lackingChain(object: ApiObject, all: readonly ServedCertificate[]): readonly Finding[] {
+  const alone = all.find(
+    ({ served }) => typeof served === 'object' && served.chainLength === 1 && !served.isSelfSigned,
+  );
+  if (!alone) return [];
+  const message = `serves the certificate for ${alone.host || 'all hosts'} without a chain, so only clients that trust its issuer directly can verify it`;
+  return [
+    ok(object, 'ChainIncomplete', message, {
+      isGuess: true,
+      next: 'Unless the issuer is a root, append the intermediate certificates to tls.crt.',
+    }),
+  ];
 }

@@ -1,4 +1,5 @@
 import type { ApiObject } from '@trireme/schema';
+import { configmaps } from '@trireme/schema/resources';
 import { expect, it } from 'vitest';
 import { explain } from '../explain.ts';
 import { firstCauses } from '../finding.ts';
@@ -80,6 +81,7 @@ function verdict(
   const answer = (read: Read): unknown => {
     if (read.type === 'evidence') return { items: [{ ...none, ...evidence }] };
     if (read.type === 'log') return log;
+    if (read.type === 'resources') return [{ ref: configmaps, verbs: ['watch'] }];
     if (read.type === 'listeners') return [{ protocol: 'TCP', address: '::', port: listensOn }];
     if (!('ref' in read)) return undefined;
     const ofKind = objects.filter(({ kind }) => kind === read.ref.kind);
@@ -208,7 +210,26 @@ it.each<[string, keyof typeof states, Facts]>([
     { log: "Unknown database 'shop'", spec: { env: [{ name: 'A_DB', value: 'shop' }] } },
   ],
   ['ok Ready', 'ready', { evidence: { files: [{ container: 'app', written: [], directories: ['/srv/data'] }] } }],
-  ['ok LogsErrors?', 'ready', { log: 'sh: a: not found', evidence: writing('/srv/app.db') }],
+  ['failing CommandNotFound', 'crashed', { log: 'sh: jq: not found' }],
+  ['failing NotFound?', 'crashed', { log: 'configmaps "lock" not found' }],
+  ['failing Crashed', 'crashed', { log: 'configmaps "web" not found' }],
+  [
+    'failing SubjectNamespaceWrong?',
+    'crashed',
+    {
+      log: 'User "system:serviceaccount:shop:app" cannot list resource "pods" in API group "" in the namespace "shop"',
+      others: [
+        object('rbac.authorization.k8s.io/v1', 'Role', {
+          rules: [{ verbs: ['*'], apiGroups: ['*'], resources: ['*'] }],
+        }),
+        object('rbac.authorization.k8s.io/v1', 'RoleBinding', {
+          roleRef: { kind: 'Role', name: 'web' },
+          subjects: [{ kind: 'ServiceAccount', name: 'app', namespace: 'default' }],
+        }),
+      ],
+    },
+  ],
+  ['ok LogsErrors?', 'ready', { log: 'error', evidence: writing('/srv/app.db') }],
   ['failing VariableNotSet', 'crashed', { log: 'DB_URL is not set' }],
   ['failing NotFound', 'crashed', { log: "/data/a: Permission denied\nwget: bad address 'db'" }],
 ])('says "%s" of a pod that is %s, with %j', (expected, state, facts) => {
@@ -224,6 +245,7 @@ const serving = (served: unknown, host = 'a.test') => ({ certificates: [{ host, 
 
 it.each<[string, object, string?]>([
   ['ok Ready', serving(valid)],
+  ['ok ChainIncomplete?', serving({ ...valid, chainLength: 1 })],
   ['failing CertificateExpired', serving({ ...valid, notAfterMs: 1 })],
   ['failing CertificateNameWrong', serving({ ...valid, coversHost: false })],
   ['failing CertificateUnusable', serving('unusable')],

@@ -114,3 +114,17 @@ function subjectOf(read: ApiRead): string {
 function titleOf(read: ApiRead): string {
   return `${'ref' in read ? read.ref.resource : subjectOf(read)}${'ref' in read && read.ref.namespaced && !read.namespace ? ' of all namespaces' : ''}`;
 }
+
+/** Joins the gaps of several answers that differ only in their node. */
+export function joinNodes(gaps: readonly string[]): readonly string[] {
+  const node = /(?<= \()[\w.-]+(?=: )/;
+  return [...Map.groupBy(gaps, (gap) => gap.replace(node, '')).values()].map((same) =>
+    (same[0] ?? '').replace(
+      node,
+      listed(
+        same.flatMap((gap) => node.exec(gap)?.[0] ?? []),
+        3,
+      ),
+    ),
+  );
+}

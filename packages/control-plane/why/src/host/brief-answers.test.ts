@@ -1,5 +1,6 @@
 import type { Pod } from '@trireme/schema/types/core/v1';
 import { expect, it, vi } from 'vitest';
+import { joinNodes } from './answers.ts';
 import { createBriefAnswers } from './brief-answers.ts';
 import type { ClusterReader } from './cluster-reader.ts';
 
@@ -29,4 +30,12 @@ it('bounds the requests to nodes, still reads the logs of troubled pods, and say
   for (let at = 0; at < 100; at++)
     expect(JSON.stringify(await examine(pod(`crashed-${at}`, false)))).toContain('last words');
   expect(await examine(pod('crashed', false))).toEqual({ unread: [expect.stringContaining('further')], unchecked: [] });
+});
+
+it('joins the nodes that have the same gap', () => {
+  expect(joinNodes(['logs (a: down)', 'logs (b: down)', 'logs (c: old)', 'ports (forbidden)'])).toEqual([
+    'logs (a, b: down)',
+    'logs (c: old)',
+    'ports (forbidden)',
+  ]);
 });

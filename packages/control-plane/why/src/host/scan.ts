@@ -12,7 +12,7 @@ import { groupProblems, type ProblemReport } from '../problems.ts';
 import { storedResources } from '../reads.ts';
 import { selectFrom } from '../select-objects.ts';
 import { titleOf } from '../wording.ts';
-import { createAnswers } from './answers.ts';
+import { createAnswers, joinNodes } from './answers.ts';
 import { scanReleases } from './ask-release.ts';
 import type { WhyDeps } from './ask-why.ts';
 import { createBriefAnswers } from './brief-answers.ts';
@@ -94,7 +94,7 @@ export async function scanForProblems(deps: WhyDeps, { namespace, kind, isBrief 
     problems: groupProblems([...findings.flat(), ...releases.value]),
     examined: Object.fromEntries(counted.flatMap(([resource, { length }]) => (length > 0 ? [[resource, length]] : []))),
     unread: [...unread].sort(),
-    unchecked: [...unchecked].sort(),
+    unchecked: joinNodes([...unchecked].sort()),
   };
 }
 

@@ -3,7 +3,7 @@ import type { ClusterRole, ClusterRoleBinding, Role, RoleBinding } from '@trirem
 import { type Finding, failing, named } from '../finding.ts';
 import type { Inquiry } from '../inquiry.ts';
 import { collect, get, list, type Reading } from '../reads.ts';
-import { kubectl, listed, present, titleOf } from '../wording.ts';
+import { kubectl, kubectlOn, listed, present, titleOf } from '../wording.ts';
 
 const refusal =
   /User "system:serviceaccount:([\w.-]+):([\w.-]+)" cannot (\w+) resource "([^"]+)" in API group "([^"]*)"(?: in the namespace "([^"]+)")?/;
@@ -57,6 +57,19 @@ export function* deniedAccess(lines: readonly string[], inquiry: Inquiry): Readi
     );
     return `${titleOf(binding)} grants that, but only ${reaches(binding) ? `to ${listed(subjects)}` : 'in its namespace'}`;
   });
+  const astray = granting.find(
+    (binding) =>
+      reaches(binding) && binding.subjects?.some((each) => each.kind === 'ServiceAccount' && each.name === name),
+  );
+  const mistakes = astray
+    ? [
+        failing(astray, 'SubjectNamespaceWrong', `names the account ${name} in another namespace than ${home}`, {
+          isGuess: true,
+          next: `Set the namespace of that subject to ${home}, or add a subject.`,
+          command: kubectlOn(astray, 'edit'),
+        }),
+      ]
+    : [];
   const account = named(serviceaccounts, name, home);
   const what = group ? `${resource}.${group}` : resource;
   return [
@@ -66,7 +79,7 @@ export function* deniedAccess(lines: readonly string[], inquiry: Inquiry): Readi
       `may not ${verb} ${what} in ${namespace ? `the namespace ${namespace}` : 'the whole cluster'}`,
       {
         details: [`its bindings: ${listed(own.map(titleOf))}`, ...nearMisses.slice(0, 3)],
-        causes: yield* collect(own, inquiry.follow),
+        causes: [...mistakes, ...(yield* collect(own, inquiry.follow))],
         next: `Grant this by a ${namespace ? 'Role and a RoleBinding' : 'ClusterRole and a ClusterRoleBinding'}, or set serviceAccountName to an account that has it.`,
         command: kubectl(
           named(roles, name, namespace),

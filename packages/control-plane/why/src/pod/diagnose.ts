@@ -9,6 +9,7 @@ import { isNetworkError } from '../network/addresses-in.ts';
 import { unreachableDependencies } from '../network/dependencies.ts';
 import { get, listenersOf, type Reading } from '../reads.ts';
 import { listed, present } from '../wording.ts';
+import { awaitedObject } from './awaited-object.ts';
 import { deniedAccess } from './denied-access.ts';
 import { fileAccess, isDenial, isFromApi, mountConflict, userOf } from './file-access.ts';
 import { isErrorLine, isMildLine } from './log-lines.ts';
@@ -71,6 +72,7 @@ function* causesOfLine(container: PodContainer, line: string, inquiry: Inquiry):
     (yield* portInUse(container, line)) ??
     (yield* mountWithoutSpace(container, line)) ??
     (yield* wrongHostSetting(container, line)) ??
+    (yield* awaitedObject(container, line)) ??
     (yield* missingFile(container, line)) ??
     bySettings(container, line) ??
     (yield* fileAccess(container, line)) ??
@@ -94,6 +96,7 @@ const bySettings: Rule = (container, line) =>
     serviceLink,
     literalVariable,
     unknownUser,
+    missingProgram,
   ]
     .map((rule) => rule(container, line))
     .find(Boolean);
@@ -262,3 +265,15 @@ const unknownUser: Rule = (container, line) =>
         { next: "Set runAsUser to the number of the image's own user." },
       )
     : undefined;
+
+const missingProgram: Rule = ({ pod, spec, title }, line) => {
+  const [, program] = /^(?:\S*sh|\S+: (?:line )?\d+): ([\w.+-]+): (?:command )?not found$/.exec(line) ?? [];
+  return program
+    ? failing(
+        pod,
+        'CommandNotFound',
+        `calls "${program}" in its ${title}, but finds no such program in ${spec.image}`,
+        { next: 'Use an image that has this program, or correct its name or PATH.' },
+      )
+    : undefined;
+};

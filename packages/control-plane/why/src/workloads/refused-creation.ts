@@ -1,5 +1,6 @@
 import { selectorOfLabels } from '@trireme/api-machinery';
-import { isPodReady } from '@trireme/rules/pods';
+import { getOwn } from '@trireme/base';
+import { containersOf, isPodReady } from '@trireme/rules/pods';
 import type { ApiObject } from '@trireme/schema';
 import {
   limitranges,
@@ -12,13 +13,13 @@ import {
 } from '@trireme/schema/resources';
 import type { ReplicaSet } from '@trireme/schema/types/apps/v1';
 import { eventsOf } from '../events.ts';
-import { type Finding, failing, named, notFound } from '../finding.ts';
+import { type Finding, failing, named, notFound, withDetails } from '../finding.ts';
 import { missingPort } from '../general/follow-references.ts';
 import { followName, type Inquiry } from '../inquiry.ts';
 import { podsOf } from '../network/endpoints.ts';
 import { accessTo } from '../network/policies.ts';
 import { get, list, type Reading } from '../reads.ts';
-import { kubectl, kubectlOn, present } from '../wording.ts';
+import { kubectl, kubectlOn, present, titleOf } from '../wording.ts';
 
 /** A finding if the latest attempt of the owner's controller to create an object failed. */
 export function* lastRefusal(owner: ApiObject, inquiry: Inquiry): Reading<Finding | undefined> {
@@ -32,7 +33,10 @@ export function* lastRefusal(owner: ApiObject, inquiry: Inquiry): Reading<Findin
 export function* refusedCreation(owner: ApiObject, error: string, inquiry: Inquiry): Reading<Finding> {
   const message = `cannot create ${owner.kind === 'CronJob' ? 'Jobs' : 'pods'}`;
   const rule = refusingRule(owner, error);
-  if (rule) return failing(owner, 'CreationRefused', message, { causes: [rule] });
+  if (rule)
+    return failing(owner, 'CreationRefused', message, {
+      causes: [withDetails(rule, yield* amountSources(owner, error))],
+    });
   const isWebhookDown = error.includes('failed calling webhook');
   const [, service, namespace, port = 443] = isWebhookDown
     ? (/https:\/\/([\w-]+)\.([\w-]+)\.svc(?::(\d+))?/.exec(error) ?? [])
@@ -119,10 +123,10 @@ function* webhookServer(
 ): Reading<readonly Finding[]> {
   const service = yield* get(services, name, namespace);
   const causes = yield* followName(inquiry, services, name, namespace);
-  if (typeof service !== 'object') return causes;
-  const { selector } = service.spec ?? {};
+  const selector = typeof service === 'object' ? service.spec?.selector : undefined;
   const labels = (owner as Partial<ReplicaSet>).spec?.template?.metadata?.labels;
   if (
+    typeof service === 'object' &&
     selector &&
     owner.metadata.namespace === namespace &&
     selectorOfLabels(selector).matches(labels) &&
@@ -134,7 +138,14 @@ function* webhookServer(
       }),
     ];
   }
-  if (causes.length > 0) return causes;
+  const advice = {
+    next: 'If the server of the webhook was uninstalled, delete its configuration. Otherwise start it, or correct its Service.',
+    command: 'kubectl get validatingwebhookconfigurations,mutatingwebhookconfigurations',
+  };
+  if (causes.length > 0 || typeof service !== 'object')
+    return causes.map((cause) =>
+      ['NotFound', 'SelectorMatchesNothing'].includes(cause.reason) ? { ...cause, ...advice } : cause,
+    );
   const { causes: closed, notes } = yield* accessTo(service);
   const narrow = failing(service, 'ClosedByPolicy', 'has network policies that may not admit the API server', {
     isGuess: true,
@@ -142,4 +153,30 @@ function* webhookServer(
     next: 'The API server is no pod. Admit its addresses, or all clients, at the port of the webhook.',
   });
   return [...missingPort(service, port, 'the webhook'), ...closed, ...(notes.length > 0 ? [narrow] : [])];
+}
+
+/** The amounts in a quota's refusal that the template's main containers do not show: defaults, and those of init containers. */
+function* amountSources(owner: ApiObject, error: string): Reading<readonly string[]> {
+  const [, part = 'requests', resource] =
+    /exceeded quota: \S+ requested: (?:(limits|requests)\.)?(cpu|memory|ephemeral-storage)=/.exec(error) ?? [];
+  const spec = (owner as Partial<ReplicaSet>).spec?.template?.spec;
+  if (!resource || !spec) return [];
+  const isLimit = part === 'limits';
+  const [fallback] = ((yield* list(limitranges, { namespace: owner.metadata.namespace })) ?? []).flatMap((range) =>
+    (range.spec?.limits ?? []).flatMap((item) => {
+      const amount = getOwn(isLimit ? item.default : item.defaultRequest, resource);
+      return present(amount && `${amount}, the default of ${titleOf(range)}`);
+    }),
+  );
+  return containersOf(spec)
+    .flatMap((container) => {
+      const { limits, requests } = container.resources ?? {};
+      const own = getOwn(isLimit ? limits : { ...limits, ...requests }, resource);
+      const isInit = !spec.containers.includes(container);
+      const amount = own ? isInit && own : fallback;
+      return present(
+        amount && `the ${isInit ? 'init ' : ''}container "${container.name}" has ${part}.${resource}=${amount}`,
+      );
+    })
+    .slice(0, 5);
 }

@@ -59,6 +59,15 @@ export const workloadCases: Readonly<Record<string, Case>> = {
     chain: 'PodsUnavailable > CreationRefused > NoEndpoints',
     says: 'blocks its own server',
   },
+  'default limit above the quota': {
+    objects: [
+      object('v1', 'LimitRange', { spec: { limits: [{ type: 'Container', default: { cpu: '2' } }] } }),
+      object('v1', 'ResourceQuota', { spec: { hard: { 'limits.cpu': '1' } } }),
+    ],
+    later: [deployment()],
+    chain: 'PodsUnavailable > CreationRefused > QuotaExceeded',
+    says: 'limits.cpu=2, the default of limitrange/',
+  },
   'default limit below the request': {
     objects: [object('v1', 'LimitRange', { spec: { limits: [{ type: 'Container', default: { cpu: '100m' } }] } })],
     later: [deployment(running({ resources: { requests: { cpu: '200m' } } }))],
