@@ -8,9 +8,10 @@ import type { PodContainer } from './pod-container.ts';
 export function* awaitedObject({ pod }: PodContainer, line: string): Reading<Finding | undefined> {
   const [, resource, group = '', name] =
     /\b([a-z]{1,40}s)(?:\.([a-z\d.-]{1,80}))? \\?"([a-z\d][a-z\d.-]{0,252})\\?" not found/.exec(line) ?? [];
-  const ref = name && (yield* servedResources()).find((each) => each.resource === resource && each.group === group);
+  if (!name) return undefined;
+  const ref = (yield* servedResources()).find((each) => each.resource === resource && each.group === group);
   const { namespace } = pod.metadata;
-  if (!name || !ref || !ref.namespaced || (yield* get(ref, name, namespace)) !== 'absent') return undefined;
+  if (!ref?.namespaced || (yield* get(ref, name, namespace)) !== 'absent') return undefined;
   // The line does not name the namespace.
   const missing = asGuess(yield* missingObject(ref, name, namespace));
   const records = ref.kind === 'Job' ? yield* hintedNames(secrets, { namespace, labelSelector: recordSelector() }) : [];
