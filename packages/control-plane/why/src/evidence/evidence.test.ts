@@ -213,22 +213,6 @@ it.each<[string, keyof typeof states, Facts]>([
   ['failing CommandNotFound', 'crashed', { log: 'sh: jq: not found' }],
   ['failing NotFound?', 'crashed', { log: 'configmaps "lock" not found' }],
   ['failing Crashed', 'crashed', { log: 'configmaps "web" not found' }],
-  [
-    'failing SubjectNamespaceWrong?',
-    'crashed',
-    {
-      log: 'User "system:serviceaccount:shop:app" cannot list resource "pods" in API group "" in the namespace "shop"',
-      others: [
-        object('rbac.authorization.k8s.io/v1', 'Role', {
-          rules: [{ verbs: ['*'], apiGroups: ['*'], resources: ['*'] }],
-        }),
-        object('rbac.authorization.k8s.io/v1', 'RoleBinding', {
-          roleRef: { kind: 'Role', name: 'web' },
-          subjects: [{ kind: 'ServiceAccount', name: 'app', namespace: 'default' }],
-        }),
-      ],
-    },
-  ],
   ['ok LogsErrors?', 'ready', { log: 'error', evidence: writing('/srv/app.db') }],
   ['failing VariableNotSet', 'crashed', { log: 'DB_URL is not set' }],
   ['failing NotFound', 'crashed', { log: "/data/a: Permission denied\nwget: bad address 'db'" }],

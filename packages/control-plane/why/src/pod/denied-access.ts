@@ -61,15 +61,10 @@ export function* deniedAccess(lines: readonly string[], inquiry: Inquiry): Readi
     (binding) =>
       reaches(binding) && binding.subjects?.some((each) => each.kind === 'ServiceAccount' && each.name === name),
   );
-  const mistakes = astray
-    ? [
-        failing(astray, 'SubjectNamespaceWrong', `names the account ${name} in another namespace than ${home}`, {
-          isGuess: true,
-          next: `Set the namespace of that subject to ${home}, or add a subject.`,
-          command: kubectlOn(astray, 'edit'),
-        }),
-      ]
-    : [];
+  const correction = astray && {
+    next: `${titleOf(astray)} names the account ${name} in another namespace. Correct that to ${home}, or add a subject.`,
+    command: kubectlOn(astray, 'edit'),
+  };
   const account = named(serviceaccounts, name, home);
   const what = group ? `${resource}.${group}` : resource;
   return [
@@ -79,7 +74,7 @@ export function* deniedAccess(lines: readonly string[], inquiry: Inquiry): Readi
       `may not ${verb} ${what} in ${namespace ? `the namespace ${namespace}` : 'the whole cluster'}`,
       {
         details: [`its bindings: ${listed(own.map(titleOf))}`, ...nearMisses.slice(0, 3)],
-        causes: [...mistakes, ...(yield* collect(own, inquiry.follow))],
+        causes: yield* collect(own, inquiry.follow),
         next: `Grant this by a ${namespace ? 'Role and a RoleBinding' : 'ClusterRole and a ClusterRoleBinding'}, or set serviceAccountName to an account that has it.`,
         command: kubectl(
           named(roles, name, namespace),
@@ -88,6 +83,7 @@ export function* deniedAccess(lines: readonly string[], inquiry: Inquiry): Readi
           `--verb=${verb}`,
           `--resource=${what}`,
         ),
+        ...correction,
       },
     ),
   ];

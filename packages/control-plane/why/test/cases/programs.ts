@@ -180,7 +180,7 @@ export const programCases: Readonly<Record<string, Case>> = {
   'missing permission': {
     objects: [...reader('default'), pod(says(refusal('missing-permission')))],
     chain: 'Crashed > PermissionMissing',
-    says: 'rolebinding/web grants that, but only to ServiceAccount default/default',
+    says: 'only to ServiceAccount default/default\n\nNext: rolebinding/web names the account default in another namespace',
   },
   'granted permission': {
     objects: [...reader('granted-permission'), pod(says(refusal('granted-permission')))],
