@@ -28,19 +28,22 @@ export async function followEarlier(
   return { outcome: { isSuccess: false, text: `${outcome.text}. That run had another goal: run this command again` } };
 }
 
-/** Prints the lines of a driver on another machine. Undefined if it stops without an outcome. */
+/** Prints the lines of a driver on another machine. Undefined if it stops without an outcome, or if a rival has the lock. */
 export async function followRecord(
   time: Time,
   observed: ObservedCluster,
   id: string,
   say: Say,
+  isRival: (other: UpgradeRecord) => boolean = () => false,
 ): Promise<Outcome | undefined> {
   let last: UpgradeRecord | undefined;
   let changedAtMs = time.monotonic();
   let answeredAtMs = changedAtMs;
   for (; time.monotonic() - changedAtMs < (last?.silenceMs ?? staleMs); await sleep(time, pollMs)) {
     try {
-      const record = await readFromCluster(observed, id);
+      const found = await readFromCluster(observed);
+      if (found && found.id !== id && isRival(found)) return undefined;
+      const record = found?.id === id ? found : undefined;
       answeredAtMs = time.monotonic();
       for (const line of record?.lines.slice(last?.lines.length ?? 0) ?? []) say(line);
       if (record?.outcome) return record.outcome;
@@ -59,11 +62,10 @@ export async function followRecord(
   return undefined;
 }
 
-/** Undefined if the cluster has no record with that id. */
-async function readFromCluster(observed: ObservedCluster, id: string): Promise<UpgradeRecord | undefined> {
+async function readFromCluster(observed: ObservedCluster): Promise<UpgradeRecord | undefined> {
   try {
     const { record } = await readRecord(observed.api() as HttpTransport);
-    return record?.id === id ? record : undefined;
+    return record;
   } catch (error) {
     // That member may be restarting. The next try takes another.
     await observed.observe();

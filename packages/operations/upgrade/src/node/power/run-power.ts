@@ -105,7 +105,13 @@ async function planAndRun(
 async function start(session: Session, driver: Part, goal: PowerGoal): Promise<Outcome> {
   const { time, observed, say } = session;
   await requestJson(observed.routeTo(driver).transport, timed('POST', upgradePaths.startPower, goal));
-  const outcome = await followRecord(time, observed, goal.id, say);
+  const outcome = await followRecord(
+    time,
+    observed,
+    goal.id,
+    say,
+    (other) => !other.outcome && other.id !== goal.replaces,
+  );
   // A command that began at the same moment may have got the lock.
   if (!outcome) return (await followEarlier(time, observed, goal, say)).outcome ?? silentDriver;
   if (goal.type === 'reboot' || driver.isLocal) return outcome;
