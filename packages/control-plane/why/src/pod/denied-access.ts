@@ -3,7 +3,7 @@ import type { ClusterRole, ClusterRoleBinding, Role, RoleBinding } from '@trirem
 import { type Finding, failing, named } from '../finding.ts';
 import type { Inquiry } from '../inquiry.ts';
 import { collect, get, list, type Reading } from '../reads.ts';
-import { kubectl, listed, present, titleOf } from '../wording.ts';
+import { kubectl, kubectlOn, listed, present, titleOf } from '../wording.ts';
 
 const refusal =
   /User "system:serviceaccount:([\w.-]+):([\w.-]+)" cannot (\w+) resource "([^"]+)" in API group "([^"]*)"(?: in the namespace "([^"]+)")?/;
@@ -57,6 +57,14 @@ export function* deniedAccess(lines: readonly string[], inquiry: Inquiry): Readi
     );
     return `${titleOf(binding)} grants that, but only ${reaches(binding) ? `to ${listed(subjects)}` : 'in its namespace'}`;
   });
+  const astray = granting.find(
+    (binding) =>
+      reaches(binding) && binding.subjects?.some((each) => each.kind === 'ServiceAccount' && each.name === name),
+  );
+  const correction = astray && {
+    next: `${titleOf(astray)} names the account ${name} in another namespace. Correct that to ${home}, or add a subject.`,
+    command: kubectlOn(astray, 'edit'),
+  };
   const account = named(serviceaccounts, name, home);
   const what = group ? `${resource}.${group}` : resource;
   return [
@@ -75,6 +83,7 @@ export function* deniedAccess(lines: readonly string[], inquiry: Inquiry): Readi
           `--verb=${verb}`,
           `--resource=${what}`,
         ),
+        ...correction,
       },
     ),
   ];
