@@ -6,6 +6,8 @@ import { messageOf } from '@trireme/base';
 import { benchApi } from './api/bench-api.ts';
 import { type ApiBenchOptions, apiWorkloads, fullApiSize, quickApiSize } from './api/options.ts';
 import { benchControllers, controllerWorkloads } from './controllers/bench-controllers.ts';
+import { benchFleet, type FleetOptions } from './fleet/bench-fleet.ts';
+import { fleetWorkloads } from './fleet/measure-fleet.ts';
 import { fullNetworkSize, type NetworkBenchOptions, networkWorkloads, quickNetworkSize } from './network/options.ts';
 import { printReport } from './report/print.ts';
 import { isWhole, type Report } from './report/report.ts';
@@ -22,6 +24,7 @@ const usage = `Measures Trireme beside its alternatives, in one run on one machi
 
 Usage: npm run bench -- store [options]
        npm run bench -- api [options]
+       npm run bench -- fleet [--quick] [--nodes N,...] [--pods N,...] [--only WORKLOAD,...] [--peer DIRECTORY | --alone | --against CLONE] [--json FILE] [--profile PATH]
        npm run bench -- history [--quick] [--members 1|3] [--pods N] [--rounds R] [--profile PATH] [--dir PATH]
        npm run bench -- scheduler [--quick] [--only WORKLOAD,...] [--pods N] [--peer DIRECTORY] [--json FILE] [--profile PATH]
        npm run bench -- controllers [--quick] [--only WORKLOAD,...] [--rounds R] [--against CLONE] [--json FILE] [--profile PATH]
@@ -35,6 +38,7 @@ Usage: npm run bench -- store [options]
 
   store       our three members beside a three-member etcd
   api         our three members beside three kube-apiservers on etcd
+  fleet       one server under 1,000 nodes with a connection each, beside etcd and upstream's three programs
   history     writes to our three members, beside three that keep no history
   scheduler   our scheduler beside kube-scheduler, with 5,000 nodes on the same API server
   controllers large Deployments, the deletion of a full namespace, a thousand simulated nodes
@@ -46,14 +50,16 @@ Usage: npm run bench -- store [options]
   floors      the CPU time that Node.js itself needs for the other benchmarks
   generator   the load generator against a server that does nothing: what it can measure at most
 
-  --quick          short: one round of one second, 10,000 keys; for scheduler and controllers a tenth of the size
+  --quick          short: one round of one second, 10,000 keys; for fleet, scheduler and controllers a tenth of the size
   --json FILE      write the report as JSON too
   --etcd PATH      the etcd to measure against (default: 3.7.3 built with Go; else the one on PATH, else Debian's)
-  --peer DIRECTORY    has the kube-apiserver and etcd, kube-scheduler or kube-proxy (default: built with Go; else ours alone)
-  --against CLONE  for store, api and controllers: the peer is Trireme as that clone has it
+  --peer DIRECTORY    has etcd and the programs of Kubernetes (default: built with Go; else ours alone)
+  --alone          in place of --peer: measure only ours
+  --against CLONE  for store, api, fleet and controllers: the peer is Trireme as that clone has it
   --only WORKLOAD,...
                    store: ${storeWorkloads.join(', ')}
                    api: ${apiWorkloads.join(', ')}
+                   fleet: ${fleetWorkloads.join(', ')}
                    scheduler: ${schedulerWorkloads.join(', ')}
                    controllers: ${controllerWorkloads.join(', ')}
                    network: ${networkWorkloads.join(', ')}
@@ -62,6 +68,7 @@ Usage: npm run bench -- store [options]
   --rounds R       how often the sides alternate
   --keys N         how many keys there are, at least 200
   --pods N         how many pods there are
+  --nodes N,...    for fleet: the sizes, each with its number of --pods (default: ten for each node)
   --members N      for history: 1 or 3 (default) on each side
   --services N,... how many Services there are (default 10,1000,10000)
   --threads N      how many threads serve the Ingress, on each side (default 1)
@@ -81,6 +88,8 @@ const { values, positionals } = parseArgs({
     etcd: { type: 'string' },
     against: { type: 'string' },
     peer: { type: 'string' },
+    alone: { type: 'boolean', default: false },
+    nodes: { type: 'string' },
     pods: { type: 'string' },
     members: { type: 'string', default: '3' },
     only: { type: 'string' },
@@ -98,6 +107,7 @@ const { values, positionals } = parseArgs({
 });
 
 const scale = values.quick ? 0.1 : 1;
+const peer = values.alone ? 'none' : values.peer;
 const say = (line: string): void => void process.stderr.write(`${line}\n`);
 
 /** Each returns its report; undefined if there is no peer to measure against. */
@@ -106,8 +116,8 @@ const benchmarks: Readonly<Record<string, () => Promise<Report | undefined>>> = 
   http1: async () => (await import('./http1/bench-http1.ts')).benchHttp1(networkOptions(), say),
   store: () => benchStore({ ...storeOptions(), against: against() }, say),
   api: () => benchApi({ ...apiOptions(), against: against() }, say),
-  scheduler: () =>
-    benchScheduler({ ...runOptions(schedulerWorkloads), scale, pods: number('pods'), peer: values.peer }, say),
+  fleet: () => benchFleet(fleetOptions(), say),
+  scheduler: () => benchScheduler({ ...runOptions(schedulerWorkloads), scale, pods: number('pods'), peer }, say),
   controllers: () =>
     benchControllers(
       { ...runOptions(controllerWorkloads), scale, rounds: number('rounds') ?? 1, against: against() },
@@ -128,12 +138,12 @@ async function main(benchmark: string | undefined): Promise<number> {
     console.log(usage);
     return values.help ? 0 : 2;
   }
-  if (values.against !== undefined && !['store', 'api', 'controllers'].includes(benchmark))
+  if (values.against !== undefined && !['store', 'api', 'fleet', 'controllers'].includes(benchmark))
     throw new Error(`--against: ${benchmark} cannot measure another clone`);
   if (benchmark === 'generator') {
     const { benchGenerator } = await import('./generator/bench-generator.ts');
     const lines = await benchGenerator(
-      { clients: clients() ?? fullSize.clients, seconds: number('seconds') ?? 2 },
+      { clients: numbers('clients') ?? fullSize.clients, seconds: number('seconds') ?? 2 },
       say,
     );
     console.log(lines.join('\n'));
@@ -195,14 +205,21 @@ async function runHistory(): Promise<number> {
 
 function networkOptions(): NetworkBenchOptions {
   const size = values.quick ? quickNetworkSize : fullNetworkSize;
-  const services = values.services?.split(',').map((text) => positive('services', text)) ?? size.services;
+  const services = numbers('services') ?? size.services;
   const common = commonOptions({ ...size, warmSeconds: 0, watchers: 0 }, networkWorkloads);
   return {
     ...common,
     services: services.toSorted((a, b) => a - b),
     threads: number('threads') ?? 1,
-    peer: values.peer,
+    peer,
   };
+}
+
+function fleetOptions(): FleetOptions {
+  const [counts = [1000 * scale], pods] = [numbers('nodes'), numbers('pods')];
+  if (pods && pods.length !== counts.length) throw new Error('--pods: give as many numbers as for --nodes');
+  const sizes = counts.map((nodes, index) => ({ nodes, pods: pods?.[index] ?? nodes * 10 }));
+  return { ...runOptions(fleetWorkloads), sizes, scale, peer, against: against() };
 }
 
 function storeOptions(): StoreBenchOptions {
@@ -212,7 +229,7 @@ function storeOptions(): StoreBenchOptions {
 
 function apiOptions(): ApiBenchOptions {
   const size = values.quick ? quickApiSize : fullApiSize;
-  return { ...size, ...commonOptions(size, apiWorkloads), pods: number('pods') ?? size.pods, peer: values.peer };
+  return { ...size, ...commonOptions(size, apiWorkloads), pods: number('pods') ?? size.pods, peer };
 }
 
 /** The options that all comparisons with a peer have. */
@@ -223,7 +240,7 @@ function commonOptions<Workload extends string>(
   const seconds = number('seconds') ?? size.seconds;
   return {
     ...runOptions(workloads, size.only),
-    clients: clients() ?? size.clients,
+    clients: numbers('clients') ?? size.clients,
     seconds,
     warmSeconds: Math.min(size.warmSeconds, seconds),
     rounds: number('rounds') ?? size.rounds,
@@ -250,8 +267,8 @@ function against(): Release | undefined {
   return values.against === undefined ? undefined : prepareRelease(values.against);
 }
 
-function clients(): number[] | undefined {
-  return values.clients?.split(',').map((text) => positive('clients', text));
+function numbers(name: 'clients' | 'services' | 'nodes' | 'pods'): number[] | undefined {
+  return values[name]?.split(',').map((text) => positive(name, text));
 }
 
 function number(name: 'pods' | 'seconds' | 'rounds' | 'keys' | 'watchers' | 'threads'): number | undefined {

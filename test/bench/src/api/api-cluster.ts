@@ -5,7 +5,7 @@ import type { Cluster } from '../run/contender.ts';
 import type { Child, Command, Workshop } from '../run/processes.ts';
 import { lastLines } from '../run/processes.ts';
 
-/** Three members that serve the Kubernetes API. */
+/** Members that serve the Kubernetes API. */
 export interface ApiCluster extends Cluster {
   /** Process ids of each member. */
   memberPids(): readonly (readonly number[])[];
@@ -18,6 +18,8 @@ export interface ApiMember {
   readonly name: string;
   readonly port: number;
   readonly processes: readonly { readonly command: Command; readonly logFile: string }[];
+  /** Processes that start when the API server is ready. */
+  readonly clients?: ApiMember['processes'];
 }
 
 export type Credentials = NonNullable<Endpoint['tls']>;
@@ -36,7 +38,7 @@ export async function startApiCluster(
   first: readonly ApiMember[],
   planOthers: () => Promise<readonly ApiMember[]> = async () => [],
 ): Promise<ApiCluster> {
-  const children = new Map<ApiMember, readonly Child[]>();
+  const children = new Map<ApiMember, Child[]>();
   let startMs = 0;
   const endpointOf = async ({ port }: ApiMember): Promise<Endpoint> => ({
     ...{ host: '127.0.0.1', port },
@@ -44,13 +46,12 @@ export async function startApiCluster(
   });
   const start = async (members: readonly ApiMember[]): Promise<void> => {
     const beganMs = performance.now();
-    for (const member of members)
-      children.set(
-        member,
-        member.processes.map(({ command, logFile }) => workshop.run(command, logFile)),
-      );
+    const run = (processes: ApiMember['processes'] = []) =>
+      processes.map(({ command, logFile }) => workshop.run(command, logFile));
+    for (const member of members) children.set(member, run(member.processes));
     await Promise.all(members.map((member) => waitReady(member, children.get(member) ?? [], endpointOf)));
     startMs = performance.now() - beganMs;
+    for (const member of members) children.get(member)?.push(...run(member.clients));
   };
   const stop = async (): Promise<void> => {
     // API servers before their stores.

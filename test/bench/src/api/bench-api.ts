@@ -1,7 +1,8 @@
+import { ProtobufClient } from '../fleet/protobuf-client.ts';
 import { type ApiLoopWorkload, apiLoopWorkloads, benchNamespace, watchNamespaces } from '../load/api-jobs.ts';
 import { ask } from '../load/ask.ts';
 import { connectGrpc } from '../load/connection.ts';
-import { rssMb } from '../load/process-sample.ts';
+import { rssMb, totalCpuUs } from '../load/process-sample.ts';
 import { describeEnvironment } from '../report/environment.ts';
 import { judgeRegressions } from '../report/judge-regressions.ts';
 import { type Figure, type Report, type Row, spreadOf } from '../report/report.ts';
@@ -13,7 +14,7 @@ import { profileFlags } from '../run/profile.ts';
 import type { Release } from '../run/release.ts';
 import { createSession, type Session, settle, warnOfMachine } from '../run/session.ts';
 import type { ApiCluster } from './api-cluster.ts';
-import { judgeApi } from './demands.ts';
+import { firstListName, judgeApi } from './demands.ts';
 import { findPeer, type PeerPrograms } from './find-peer.ts';
 import type { ApiBenchOptions } from './options.ts';
 import { apiAlone, startOurMembers } from './our-members.ts';
@@ -51,7 +52,12 @@ export async function benchApi(options: ApiBenchOptions, say: (line: string) => 
       method: methodOf(options),
       rows,
       figures,
-      demands: against ? judgeRegressions(rows, []) : judgeApi(rows, figures),
+      demands: against
+        ? judgeRegressions(
+            rows,
+            figures.filter(({ name }) => name === firstListName),
+          )
+        : judgeApi(rows, figures),
       warnings: session.warnings,
       failed: session.failed,
     };
@@ -61,7 +67,7 @@ export async function benchApi(options: ApiBenchOptions, say: (line: string) => 
 }
 
 function startPeer(workshop: Workshop, peer: PeerPrograms | Release): Promise<ApiCluster> {
-  if ('apiserver' in peer) return startPeerMembers(workshop, peer);
+  if ('apiserver' in peer) return startPeerMembers(workshop, peer).then(({ cluster }) => cluster);
   return startOurMembers(workshop, [], { ...apiAlone, name: 'peer', program: peer.command });
 }
 
@@ -93,11 +99,13 @@ async function measureAll(
   if (wanted('memory')) figures.push(await memoryNow(sides, 'idle'));
   await fill(session, sides, 'pods', 0, options.pods);
   if (wanted('memory')) figures.push(await memoryNow(sides, `with ${options.pods} pods`));
+  if (wanted('first-list')) figures.push(await measureFirstList(sides));
   if (apiLoopWorkloads.some(wanted)) await warmUp(session, sides, options);
   for (const work of apiLoopWorkloads.filter(wanted))
     for (const clients of work.startsWith('list-') ? [1] : options.clients)
       rows.push(await measureLoops(session, sides, options, work, clients));
-  if (wanted('watch')) rows.push(await measureWatch(session, sides, options));
+  if (wanted('watch')) rows.push(await measureWatch(session, sides, options, false));
+  if (wanted('watch-burst')) rows.push(await measureWatch(session, sides, options, true));
   if (wanted('memory') && options.objects > options.pods) {
     await fill(session, sides, 'configmaps', options.pods, options.objects);
     figures.push(await memoryNow(sides, `with ${options.objects} objects`));
@@ -171,12 +179,29 @@ function measureLoops(
   });
 }
 
-function measureWatch(session: Session, sides: ApiSides, options: ApiBenchOptions): Promise<Row> {
+function measureWatch(session: Session, sides: ApiSides, options: ApiBenchOptions, isBurst: boolean): Promise<Row> {
   const { watchers, writesPerSecond } = options;
   return measureRow(session, sides, {
-    ...{ ...options, work: `watch-${writesPerSecond}/s`, clients: watchers, marginMs },
-    job: (common) => ({ type: 'api-watch', watchers, writesPerSecond, ...common }),
+    ...{ ...options, work: isBurst ? 'watch-burst' : `watch-${writesPerSecond}/s`, clients: watchers, marginMs },
+    job: (common) => ({ type: 'api-watch', watchers, writesPerSecond, isBurst, ...common }),
   });
+}
+
+/** One list at each member, which has not yet sent a pod in protobuf. */
+async function measureFirstList([ours, peer]: ApiSides): Promise<Figure> {
+  const measure = async (side: Running<ApiCluster>) => {
+    const cpuMs: number[] = [];
+    for (const endpoint of await endpointsOf(side)) {
+      await settle(side.cluster.pids);
+      const [client, beforeUs] = [new ProtobufClient(endpoint), totalCpuUs(side.cluster.pids())];
+      const { status } = await client.send({ method: 'GET', path: `/api/v1/namespaces/${benchNamespace}/pods` });
+      cpuMs.push((totalCpuUs(side.cluster.pids()) - beforeUs) / 1000);
+      client.close();
+      if (status !== 200) throw new Error(`list the pods at ${side.title}: status ${status}`);
+    }
+    return spreadOf(cpuMs);
+  };
+  return { name: firstListName, unit: 'ms', ours: await measure(ours), peer: peer ? await measure(peer) : null };
 }
 
 /** All members restart with their data. */
@@ -201,7 +226,7 @@ function methodOf(options: ApiBenchOptions): string[] {
     '3 members on each side with default settings, TLS and client certificates; no scheduler and no controllers.',
     `${options.pods} pods of 7 kB; reads, patches and applies choose them at random. Creations and deletions have pods of their own.`,
     'As client-go does, clients ask for gzip, and send the headers and the body of a request apart.',
-    `A client is a closed loop; clients share min(clients, 100) connections, dealt to the members in turn. Each watcher has its own, and sees one write in ${watchNamespaces.length}.`,
+    `A client is a closed loop; clients share min(clients, 100) connections, dealt to the members in turn. Each watcher has its own, and sees one write in ${watchNamespaces.length}; in watch-burst, it sees all of ${options.writesPerSecond} new pods a second.`,
     describeRounds(options),
     'CPU is user and system time of all processes of a side; RSS is the peak of the largest process. Figures of memory are sums of the processes of a member.',
   ];

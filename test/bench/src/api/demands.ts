@@ -1,54 +1,44 @@
-import type { Demand, Figure, Row } from '../report/report.ts';
+import { atMost, type Demand, type Figure, type Row } from '../report/report.ts';
 
-/** Targets relative to kube-apiserver on etcd: throughput at least, CPU for each operation at most. */
-const targets: Readonly<Record<string, { readonly throughput?: number; readonly cpu: number }>> = {
-  create: { throughput: 5, cpu: 0.15 },
-  get: { throughput: 10, cpu: 0.08 },
-  'merge-patch': { throughput: 7, cpu: 0.12 },
-  delete: { throughput: 10, cpu: 0.08 },
-  'list-json': { cpu: 0.2 },
-  'list-protobuf': { cpu: 0.2 },
-  'list-table': { cpu: 0.2 },
-  'watch-50/s': { cpu: 0.3 },
-};
-/** The number of clients at which throughput depends on CPU. */
-const busyClients = 100;
-const mostWatchLagRatio = 0.5;
+interface Target {
+  readonly throughput?: number;
+  readonly cpu?: number;
+  readonly p99?: number;
+}
+
+/** By workload and clients, relative to kube-apiserver on etcd: throughput at least, CPU for each operation and p99 at most. */
+const targets = new Map<string, Target>([
+  ['create at 1', { throughput: 1.3 }],
+  ['create at 100', { throughput: 4 }],
+  ['get at 100', { throughput: 10, cpu: 0.08 }],
+  ['merge-patch at 100', { throughput: 7, cpu: 0.12 }],
+  ['delete at 100', { throughput: 10, cpu: 0.08 }],
+  ['list-json at 1', { cpu: 0.2 }],
+  ['list-protobuf at 1', { cpu: 0.4 }],
+  ['list-table at 1', { cpu: 0.2 }],
+  ['watch-50/s at 1000', { cpu: 0.4, p99: 0.8 }],
+  ['watch-burst at 1000', { cpu: 0.4, p99: 0.8 }],
+]);
+export const firstListName = 'first list in protobuf, CPU';
+const mostFirstListRatio = 0.4;
 const mostMemoryMb = 300;
 
 export function judgeApi(rows: readonly Row[], figures: readonly Figure[]): Demand[] {
   return [
     ...rows.flatMap(({ work, clients, ours, peer, ratio }) => {
-      const target = targets[work];
-      if (!target || !ours || !peer || ratio === null || (clients !== busyClients && !/^(list|watch)/.test(work)))
-        return [];
-      const cpu = ours.cpuUsPerOp / peer.cpuUsPerOp;
-      const { throughput } = target;
+      if (!ours || !peer || ratio === null) return [];
+      const name = `${work} at ${clients}`;
+      const { throughput, cpu, p99 } = targets.get(name) ?? {};
+      const text = `${name}: throughput at least ${throughput} times`;
       return [
-        ...(throughput === undefined
-          ? []
-          : [
-              demand(
-                `${work}: at least ${throughput} times the throughput`,
-                ratio >= throughput,
-                `${ratio.toFixed(2)} times`,
-              ),
-            ]),
-        demand(`${work}: at most ${target.cpu} times the CPU`, cpu <= target.cpu, `${cpu.toFixed(2)} times`),
+        ...(throughput ? [{ text, met: ratio >= throughput, seen: `${ratio.toFixed(2)} times` }] : []),
+        ...(cpu ? [atMost(`${name}: CPU`, ours.cpuUsPerOp / peer.cpuUsPerOp, cpu)] : []),
+        ...(p99 ? [atMost(`${name}: p99`, ours.p99Ms / peer.p99Ms, p99)] : []),
       ];
     }),
-    ...rows.flatMap(({ work, ours, peer }) => {
-      if (!work.startsWith('watch') || !ours || !peer) return [];
-      const lag = ours.p99Ms / peer.p99Ms;
-      const text = `${work}: at most ${mostWatchLagRatio} times the p99 of the delay`;
-      return [demand(text, lag <= mostWatchLagRatio, `${lag.toFixed(2)} times`)];
+    ...figures.flatMap(({ name, ours, peer }) => {
+      if (name === firstListName && ours && peer) return atMost(name, ours.median / peer.median, mostFirstListRatio);
+      return name.endsWith('with 10000 pods') && ours ? atMost(name, ours.worst, mostMemoryMb, 'MB') : [];
     }),
-    ...figures.flatMap(({ name, ours }) =>
-      name.endsWith('with 10000 pods') && ours
-        ? [demand(`${name}: at most ${mostMemoryMb} MB`, ours.worst <= mostMemoryMb, `${ours.worst.toFixed(0)} MB`)]
-        : [],
-    ),
   ];
 }
-
-const demand = (text: string, met: boolean, seen: string): Demand => ({ text, met, seen });

@@ -1,7 +1,7 @@
 import { apiLoopWorkloads } from '../load/api-jobs.ts';
 import type { Release } from '../run/release.ts';
 
-export const apiWorkloads = [...apiLoopWorkloads, 'watch', 'start', 'memory'] as const;
+export const apiWorkloads = [...apiLoopWorkloads, 'first-list', 'watch', 'watch-burst', 'start', 'memory'] as const;
 export type ApiWorkload = (typeof apiWorkloads)[number];
 
 export interface ApiBenchOptions {

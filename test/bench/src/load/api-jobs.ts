@@ -44,6 +44,12 @@ export type ApiJob =
       readonly to: number;
       readonly clients: number;
     } & ApiTarget)
-  | ({ readonly type: 'api-watch'; readonly watchers: number; readonly writesPerSecond: number } & ApiTarget &
+  | ({
+      readonly type: 'api-watch';
+      readonly watchers: number;
+      readonly writesPerSecond: number;
+      /** The writes create pods, and every watcher sees each. */
+      readonly isBurst?: boolean;
+    } & ApiTarget &
       Omit<WindowTimes, 'until'> &
       WatchedProcesses);

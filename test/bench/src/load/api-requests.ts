@@ -81,7 +81,7 @@ function digitsAfter({ bytes, messageAt }: Template, mark: string): number[] {
 }
 
 /** A pod like those of a Deployment. With defaults and managedFields it takes about 7 kB. */
-export function podOf(podName: string): object {
+export function podOf(podName: string, ticks = 0): object {
   const probe = (port: number): object => ({ httpGet: { path: '/healthz', port }, periodSeconds: 5 });
   const container = (containerName: string, port: number): object => ({
     name: containerName,
@@ -99,7 +99,7 @@ export function podOf(podName: string): object {
     metadata: {
       name: podName,
       labels: { app: 'shop', tier: 'backend', 'pod-template-hash': '7d9c5b8f6d' },
-      annotations: { tick, 'example.com/owner': 'team-shop' },
+      annotations: { tick: `tick-${String(ticks).padStart(zeros.length, '0')}`, 'example.com/owner': 'team-shop' },
     },
     spec: {
       containers: [container('shop', 8080), container('proxy', 8081)],

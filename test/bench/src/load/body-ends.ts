@@ -16,9 +16,13 @@ export class BodyEnds {
     this.#sizeBytes += part.length;
   }
 
+  get isCompressed(): boolean {
+    return this.#head[0] === gzipMark;
+  }
+
   /** The beginning and the size of the content. A gzip stream ends with that size. */
   read(): { readonly head: string; readonly sizeBytes: number } {
-    if (this.#head[0] !== gzipMark) return { head: this.#head.toString('latin1'), sizeBytes: this.#sizeBytes };
+    if (!this.isCompressed) return { head: this.#head.toString('latin1'), sizeBytes: this.#sizeBytes };
     const head = gunzipSync(this.#head, { finishFlush: constants.Z_SYNC_FLUSH });
     return { head: head.toString('latin1', 0, headBytes), sizeBytes: this.#tail.readUInt32LE() };
   }

@@ -24,6 +24,8 @@ export interface Call {
   readonly isPlain?: boolean;
   /** Changes the message before it is sent. Its copy begins at `messageAt` in `out`. */
   fill(out: Buffer, messageAt: number, nowMs: number): void;
+  /** For a plain request: the headers of the answer have arrived. */
+  onHeaders?(status: number, retryAfter: string | undefined): void;
   /** Receives a message in `bytes` from `start` to `end`, valid until this returns. */
   onMessage(bytes: Buffer, start: number, end: number, nowMs: number): void;
   /** Called at the end of the call, with its gRPC status. For a plain request, a status below 100 is a failed connection. */
@@ -84,6 +86,10 @@ export class Connection {
         windowUpdateFrame(0, largestWindowBytes - initialWindowBytes),
       ]),
     );
+  }
+
+  get isOpen(): boolean {
+    return this.#closed === undefined;
   }
 
   get openCalls(): number {
@@ -209,7 +215,9 @@ export class Connection {
     }
     const reader = this.#calls.get(stream);
     if (reader?.call.isPlain && whole) {
-      reader.httpStatus = statusOf(bytes.subarray(start, end));
+      const { status, retryAfter } = readHeaders(bytes.subarray(start, end));
+      reader.httpStatus = status;
+      reader.call.onHeaders?.(status, retryAfter);
       if (ends) this.#endCall(stream, reader.httpStatus, '');
       return;
     }
@@ -255,10 +263,11 @@ export class Connection {
 }
 
 /** 200 is an entry of the static table, so most answers need no decoding. */
-function statusOf(block: Buffer): number {
-  if (block[0] === 0x88) return 200;
+function readHeaders(block: Buffer): { readonly status: number; readonly retryAfter?: string | undefined } {
+  if (block[0] === 0x88) return { status: 200 };
   const { fields } = new HeaderDecoder(maxHeaderListBytes, 0).decode(block);
-  return Number(fields.find(({ name }) => name === ':status')?.value);
+  const read = (header: string) => fields.find(({ name }) => name === header)?.value;
+  return { status: Number(read(':status')), retryAfter: read('retry-after') };
 }
 
 /** Decodes a percent-encoded gRPC status message. Invalid encodings are returned unchanged. */

@@ -3,7 +3,7 @@ import { Reader } from '@trireme/base/protobuf';
 // Finds the few fields of etcd's answers that the load checks, and decodes nothing else.
 
 /** Moves behind the next field with this tag; false if the message has none. */
-function skipTo(reader: Reader, wanted: number): boolean {
+export function skipTo(reader: Reader, wanted: number): boolean {
   while (reader.at < reader.end) {
     const tag = reader.tag();
     if (tag === wanted) return true;

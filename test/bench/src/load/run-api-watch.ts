@@ -6,8 +6,9 @@ import { type Call, type Connection, connectGrpc, type Endpoint } from './connec
 import { writeDigits } from './etcd-requests.ts';
 import { Histogram } from './histogram.ts';
 import type { JobResult } from './jobs.ts';
+import { meetPartner } from './partner.ts';
 import { createRequestTemplate, type Template } from './template.ts';
-import { type Counts, measureWindow, until } from './window.ts';
+import { type Counts, measureWindow, sleep, until } from './window.ts';
 
 type WatchJob = Extract<ApiJob, { type: 'api-watch' }>;
 
@@ -25,6 +26,8 @@ class FanRun implements Counts {
   written = 0;
   delivered = 0;
   failure: Error | undefined;
+  /** False if writes that one watcher sees can overtake each other. */
+  isOrdered = true;
 
   fail(problem: string): void {
     if (!this.stopping) this.failure ??= new Error(problem);
@@ -76,7 +79,7 @@ class Watcher implements Call {
       return;
     }
     const expected = this.#last + watchNamespaces.length;
-    if (sequence !== expected) run.fail(`a watcher saw change ${sequence} instead of ${expected}`);
+    if (run.isOrdered && sequence !== expected) run.fail(`a watcher saw change ${sequence} instead of ${expected}`);
     this.#last = sequence;
     run.delivered += 1;
     if (run.counting) run.latency.record(nowMs - (run.sentMs[sequence] ?? nowMs));
@@ -152,10 +155,11 @@ export async function runApiWatch(job: WatchJob): Promise<JobResult> {
     const connected = await connectAll(job.endpoints, job.watchers, job.watchers);
     all.push(...connected.map((each) => each.connection));
     for (const [index, lane] of connected.entries()) {
-      lane.connection.start(new Watcher(run, lane.endpoint, index % watchNamespaces.length));
+      lane.connection.start(new Watcher(run, lane.endpoint, job.isBurst ? 0 : index % watchNamespaces.length));
       lane.connection.flush();
     }
     await until(() => run.created === job.watchers, limitMs, run, `start ${job.watchers} watches`);
+    if (job.isBurst) return await burst(job, run, connection, first);
     const writer = new Writer(run, connection, first);
     timer = setInterval(() => writer.write(), 1000 / job.writesPerSecond);
     const measurement = await measureWindow(job, job, run);
@@ -168,6 +172,28 @@ export async function runApiWatch(job: WatchJob): Promise<JobResult> {
     run.stopping = true;
     for (const each of all) each.close();
   }
+}
+
+/** Creates pods at the job's rate, without waiting for answers. The measurement ends with the last delivery. */
+async function burst(job: WatchJob, run: FanRun, connection: Connection, endpoint: Endpoint): Promise<JobResult> {
+  const writes = Math.ceil((job.measureMs / 1000) * job.writesPerSecond);
+  const path = `/api/v1/namespaces/${watchNamespaces[0]}/pods`;
+  const create = async (sequence: number): Promise<void> => {
+    await sleep((sequence * 1000) / job.writesPerSecond);
+    run.sentMs[sequence] = performance.now();
+    const status = await ask(connection, endpoint, 'POST', path, podOf(`burst-${sequence}`, sequence)).catch(String);
+    if (status !== 201) run.fail(`a write failed with ${status}`);
+  };
+  run.isOrdered = false;
+  await meetPartner(job.partners);
+  for (let sequence = 1; sequence <= writes; sequence++) void create(sequence);
+  const measureMs = job.measureMs + 2 * limitMs;
+  const delivered = until(() => run.delivered === writes * job.watchers, measureMs, run, `deliver ${writes} pods`);
+  const [measurement] = await Promise.all([
+    measureWindow({ warmMs: 0, measureMs, until: delivered }, job, run),
+    delivered,
+  ]);
+  return { measurement };
 }
 
 /** Writes are dealt to the namespaces in turn, and so are watchers. */
@@ -185,7 +211,7 @@ function expectedDeliveries(watchers: number, writes: number): number {
 async function createPods(connection: Connection, endpoint: Endpoint): Promise<void> {
   for (const namespace of watchNamespaces) {
     const pods = `/api/v1/namespaces/${namespace}/pods`;
-    await ask(connection, endpoint, 'DELETE', `${pods}/watched`);
+    await ask(connection, endpoint, 'DELETE', pods);
     const status = await ask(connection, endpoint, 'POST', pods, podOf('watched'));
     if (status !== 201) throw new Error(`create the pod of ${namespace}: status ${status}`);
   }

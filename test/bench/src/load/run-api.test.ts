@@ -56,6 +56,11 @@ it('delivers every write to each watcher of its namespace', async () => {
   expect((await runApiWatch({ ...watch, ...common() })).measurement?.operations).toBeGreaterThan(0);
 });
 
+it('delivers every pod of a burst to all watchers', async () => {
+  const watch = { type: 'api-watch', watchers: 25, writesPerSecond: 20, isBurst: true } as const;
+  expect((await runApiWatch({ ...watch, ...common() })).measurement?.operations).toBe(100);
+});
+
 it('fails when the pods do not exist', async () => {
   const loops = { type: 'api-loops', work: 'get', clients: 3, pods: pods * 10_000, deletions: 0 } as const;
   await expect(runApiLoops({ ...loops, ...common() })).rejects.toThrow(/status 404/);

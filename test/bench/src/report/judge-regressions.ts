@@ -1,4 +1,4 @@
-import type { Demand, Figure, Row } from './report.ts';
+import { atMost, type Demand, type Figure, type Row } from './report.ts';
 
 const mostRatio = 1.1;
 
@@ -17,6 +17,4 @@ export function judgeRegressions(rows: readonly Row[], costs: readonly Figure[])
   ];
 }
 
-function demand(name: string, ratio: number): Demand {
-  return { text: `${name} at most ${mostRatio} times`, met: ratio <= mostRatio, seen: `${ratio.toFixed(2)} times` };
-}
+const demand = (name: string, ratio: number): Demand => atMost(name, ratio, mostRatio);

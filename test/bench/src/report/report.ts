@@ -52,6 +52,11 @@ export interface Demand {
   readonly seen: string;
 }
 
+export function atMost(name: string, value: number, most: number, unit = 'times'): Demand {
+  const seen = `${value.toFixed(unit === 'times' ? 2 : 0)} ${unit}`;
+  return { text: `${name} at most ${most} ${unit}`, met: value <= most, seen };
+}
+
 export interface Report {
   readonly benchmark: string;
   readonly date: string;

@@ -12,10 +12,12 @@ export function connectAdministrator(kubeconfigFile: string, server?: string): A
   return createApiClient(transportOf(kubeconfigFile, server), { time: createSystemTime() });
 }
 
-const parallelRequests = 50;
-
 /** Sends a request for each number below `count`, several at a time. */
-export async function sendAll(count: number, send: (index: number) => Promise<unknown>): Promise<void> {
+export async function sendAll(
+  count: number,
+  send: (index: number) => Promise<unknown>,
+  parallelRequests = 50,
+): Promise<void> {
   let next = 0;
   const loop = async (): Promise<void> => {
     while (next < count) await send(next++);

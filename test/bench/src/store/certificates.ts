@@ -1,6 +1,6 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { createCa, type Issued, issue } from '@trireme/pki';
+import { type Ca, createCa, type Issued, issue } from '@trireme/pki';
 
 export interface CertificateFiles {
   readonly cert: string;
@@ -9,6 +9,7 @@ export interface CertificateFiles {
 
 /** Certificate files of a cluster on loopback. */
 export interface ClusterCertificates {
+  readonly ca: Ca;
   readonly caFile: string;
   readonly client: { readonly ca: string; readonly cert: string; readonly key: string };
   /** For each member: the certificates for clients and for peers. */
@@ -48,6 +49,7 @@ export async function makeCertificates(
     });
   const client = await make('bench-client', ['system:masters']);
   return {
+    ca,
     caFile,
     client: { ca: ca.certificatePem, cert: client.certificatePem, key: client.privateKeyPem },
     members,
