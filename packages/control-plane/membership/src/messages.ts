@@ -57,6 +57,8 @@ export interface AgentJoinAnswer {
   readonly endpoints: readonly string[];
   /** Identifies the current CAs. Absent in answers of older members. */
   readonly trustId?: string;
+  /** The ranges of pods beside `network.podCidr`; '' if there are none. Absent if the member is older, or does not know them yet. */
+  readonly extraPodCidr?: string | undefined;
 }
 
 /** POST an AgentJoinRequest with the present client certificate of the node. The answer has new certificates. */
@@ -77,7 +79,7 @@ export interface CreateTokenRequest {
  */
 export const endpointsPath = '/trireme/v1/endpoints';
 
-export type EndpointsAnswer = Pick<AgentJoinAnswer, 'endpoints' | 'trustId'>;
+export type EndpointsAnswer = Pick<AgentJoinAnswer, 'endpoints' | 'trustId' | 'extraPodCidr'>;
 
 /** DELETE of /NAME below it removes a node. For administrators. */
 export const nodesPath = '/trireme/v1/nodes';

@@ -79,7 +79,9 @@ export async function runServer(given: ServerOptions): Promise<void> {
       keepPeerUrls({ time: world.time, logger, store, peers }, peerUrl, signal),
     );
   const moved = own?.untilChanged(() => peerHosts(store)) ?? new Promise<never>(() => undefined);
-  const api = await Promise.race([serveApi(world, options, identity, member, addresses), storeFailure, moved]);
+  const checked = identity.settings.checkChange({ ...world, kv: store.kv, client: member.client });
+  const serving = checked.then(() => serveApi(world, options, identity, member, addresses));
+  const api = await Promise.race([serving, storeFailure, moved]);
   if (api instanceof Error) throw api;
   logger.log('info', 'ready', {
     server: httpsUrl(clusterAddress(addresses, identity)),

@@ -80,6 +80,7 @@ export async function serveApi(
       pki: identity.certificates.pki,
       shared: identity.sharedIn(store.kv),
       settings: identity.record,
+      extraPodCidr: identity.settings.extraPodCidr,
       admitSettings: (offer) => identity.settings.admit(store.kv, offer),
       store,
       client,

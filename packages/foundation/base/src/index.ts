@@ -58,10 +58,12 @@ export { InvariantError, invariant, unreachable } from './invariant.ts';
 export { formatIp, type IpAddress, isIpv4, isIpv6, parseIp } from './ip-address.ts';
 export {
   bareHost,
+  familiesOf,
   hostPort,
   type IpFamily,
   ipFamilyOf,
   rangeOfFamily,
+  rangesOfFamily,
   splitRanges,
   urlHost,
   withoutPort,

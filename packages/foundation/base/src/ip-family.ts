@@ -38,3 +38,13 @@ export function splitRanges(text: string): readonly string[] {
 export function rangeOfFamily(text: string, family: IpFamily): string | undefined {
   return splitRanges(text).find((range) => ipFamilyOf(range) === family);
 }
+
+/** As `rangeOfFamily`, for the pods of a cluster, which can have several ranges of a family. */
+export function rangesOfFamily(text: string, family: IpFamily): readonly string[] {
+  return splitRanges(text).filter((range) => ipFamilyOf(range) === family);
+}
+
+/** The families of `splitRanges`, each once, the primary first. */
+export function familiesOf(text: string): readonly IpFamily[] {
+  return [...new Set(splitRanges(text).map(ipFamilyOf))];
+}

@@ -132,6 +132,10 @@ export const controlLoops = {
       default: '30000-32767',
       takers: ['server', 'up'],
     }),
+    'extra-pod-cidr <cidrs>': row('podRanges', 'further ranges of pods, with commas, for when --pod-cidr is full', {
+      takers: ['server'],
+      backup: 'file',
+    }),
   },
 } as const satisfies Section;
 

@@ -27,7 +27,7 @@ type TextType =
   | (typeof pathTypes)[number]
   | ('text' | 'secret' | 'names' | 'durationText' | 'algorithms' | 'authorizers' | 'repository' | 'socket' | 'proxyUrl')
   | ('clusterName' | 'machineName' | 'domain' | 'host' | 'listenAddress' | 'ipAddresses' | 'virtualAddress')
-  | ('podRange' | 'nodePodRange' | 'serviceRange' | 'loadBalancer' | 'ranges' | 'email' | 'httpsUrl');
+  | ('podRange' | 'podRanges' | 'nodePodRange' | 'serviceRange' | 'loadBalancer' | 'ranges' | 'email' | 'httpsUrl');
 type ListType = 'listenAddresses' | 'hosts' | 'members' | 'etcdUrls' | 'claims' | 'plugins' | 'sharedFlags';
 
 /** The value of each named type. The command line has a parser for each. */

@@ -1,4 +1,4 @@
-import { type Family, isOfFamily, type NftChain } from './rule-set.ts';
+import { anyOf, type Family, isOfFamily, type NftChain } from './rule-set.ts';
 
 export interface BaseContext {
   readonly family: Family;
@@ -86,10 +86,15 @@ function egressChains({
 }: BaseContext): readonly NftChain[] {
   if (clusterAddresses === undefined || podCidr === undefined) return [{ name: 'egress', rules: [] }];
   const addresses = [...new Set(clusterAddresses)].filter((each) => isOfFamily(each, family)).sort();
-  const ranges = [podCidr, clusterCidr, ...(serviceCidr === undefined ? [] : [serviceCidr]), ...linkRanges[family]];
+  const ranges = [
+    podCidr,
+    anyOf(clusterCidr),
+    ...(serviceCidr === undefined ? [] : [serviceCidr]),
+    ...linkRanges[family],
+  ];
   const others = ranges.map((range) => `${family} daddr != ${range}`);
   const toOthers = [...others, ...(addresses.length > 0 ? [`${family} daddr != { ${addresses.join(', ')} }`] : [])];
-  const opening = `ct state invalid,new,untracked ${family} saddr ${hasPlugin ? clusterCidr : podCidr}`;
+  const opening = `ct state invalid,new,untracked ${family} saddr ${hasPlugin ? anyOf(clusterCidr) : podCidr}`;
   return [{ name: 'egress', rules: [`${opening} ${toOthers.join(' ')} goto reject-chain`] }];
 }
 
@@ -118,7 +123,7 @@ function lookupChains({ family, nodeAddresses, serviceCidr, nodePortsOn }: BaseC
 function masqueradeChains({ family, podCidr, clusterCidr, hasPlugin }: BaseContext): readonly NftChain[] {
   const multicast = family === 'ip' ? '224.0.0.0/4' : 'ff00::/8';
   const own = podCidr === undefined || podCidr === clusterCidr ? '' : `${family} daddr != ${podCidr} `;
-  const leaving = `${family} daddr != ${clusterCidr} ${own}${family} daddr != ${multicast}`;
+  const leaving = `${family} daddr != ${anyOf(clusterCidr)} ${own}${family} daddr != ${multicast}`;
   return [
     { name: 'mark-for-masquerade', rules: [`meta mark set meta mark or ${masqueradeMark}`] },
     {

@@ -12,6 +12,11 @@ export function isOfFamily(text: string, family: Family): boolean {
   return nftFamily(ipFamilyOf(text)) === family;
 }
 
+/** The operand that matches ranges of one family, which have commas between them. */
+export function anyOf(ranges: string): string {
+  return ranges.includes(',') ? `{ ${ranges.replaceAll(',', ', ')} }` : ranges;
+}
+
 /** One nftables table as data. Names are unique within their list. Lists whose order has no meaning are sorted. */
 export interface RuleSet {
   readonly family: Family;

@@ -2,7 +2,7 @@ import { cidrContains, parseCidr, parseIp } from '@trireme/base';
 import { endpointText, type Target } from './endpoints.ts';
 import { addressType, type Lookup } from './lookups.ts';
 import { nftName } from './names.ts';
-import type { Family, NftChain } from './rule-set.ts';
+import { anyOf, type Family, type NftChain } from './rule-set.ts';
 import type { RulePart, SetDefinition } from './rule-table.ts';
 import type { ServicePortPlan } from './service-ports.ts';
 
@@ -54,7 +54,7 @@ function spreadChain(
 ): NftChain {
   const toClusterIp = `${family} daddr ${plan.clusterIp} ${plan.protocol} dport ${plan.port}`;
   const isInternal = kind === (plan.internalLocal ? 'local' : 'service');
-  const fromOutside = masqueradeAll ? '' : ` ${family} saddr != ${clusterCidr}`;
+  const fromOutside = masqueradeAll ? '' : ` ${family} saddr != ${anyOf(clusterCidr)}`;
   const sticky = plan.affinitySeconds === undefined ? [] : targets;
   const choices = targets.map((target, index) => `${index} : goto ${endpointName(plan, target)}`);
   return {
@@ -79,7 +79,7 @@ function externalChain(
   const toCluster = `goto ${nftName('service', ...plan.nameParts)}`;
   if (!plan.externalLocal) return { name, rules: ['jump mark-for-masquerade', ...(hasCluster ? [toCluster] : [])] };
   const shortcuts = [
-    `${family} saddr ${clusterCidr} ${toCluster}`,
+    `${family} saddr ${anyOf(clusterCidr)} ${toCluster}`,
     'fib saddr type local jump mark-for-masquerade',
     `fib saddr type local ${toCluster}`,
   ];

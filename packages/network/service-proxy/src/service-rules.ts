@@ -19,7 +19,7 @@ export interface NodeRulesInput {
   readonly externalAddresses?: readonly string[] | undefined;
   /** The range of this node's pods. Undefined until the node has one. */
   readonly podCidr?: string | undefined;
-  /** The range of all pods. Traffic is masqueraded from outside this range to Services, and from pods to addresses outside it. */
+  /** The ranges of all pods, with commas. Traffic is masqueraded from outside them to Services, and from pods to addresses outside them. */
   readonly clusterCidr: string;
   /** Packets to unused addresses in this range are rejected. Absent if the cluster has no Services of this family. */
   readonly serviceCidr?: string | undefined;

@@ -1,5 +1,5 @@
 import { addressType, type Lookup } from './lookups.ts';
-import type { NftChain } from './rule-set.ts';
+import { anyOf, type NftChain } from './rule-set.ts';
 import { type ChainContext, isExternal, isInRanges, type ServiceChains } from './service-chains.ts';
 import type { ServicePortPlan } from './service-ports.ts';
 
@@ -37,7 +37,7 @@ function choiceChain(count: number, { family, clusterCidr, masqueradeAll }: Chai
   return {
     name: `one-of/${count}`,
     rules: [
-      `${masqueradeAll ? '' : `${family} saddr != ${clusterCidr} `}jump mark-for-masquerade`,
+      `${masqueradeAll ? '' : `${family} saddr != ${anyOf(clusterCidr)} `}jump mark-for-masquerade`,
       `numgen random mod ${count} vmap { ${choices.join(', ')} }`,
     ],
   };

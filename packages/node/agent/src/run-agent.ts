@@ -22,7 +22,7 @@ import { type HeldIdentity, holdIdentity } from './identity/held-identity.ts';
 import { holdName, isNameLost } from './identity/hold-name.ts';
 import { identifyNode } from './identity/identify-node.ts';
 import { refuseCopiedNode, waitForNode } from './identity/node-data.ts';
-import { readNodeIdentity } from './identity/node-identity.ts';
+import { clusterCidrOf, readNodeIdentity } from './identity/node-identity.ts';
 import { noteRemoval } from './identity/removal.ts';
 import { keepHostPorts } from './keep-host-ports.ts';
 import { checkKernelParameters } from './kernel-parameters.ts';
@@ -104,7 +104,8 @@ export async function runAgent(flags: AgentOptions): Promise<void> {
   const { addresses, changed } = nodeAddresses(machine, options, address, podCidr);
   const supervisor = createSupervisor(world, { tableFile: join(root, 'run', 'agent.json') });
   const egress = options.egress ?? identity.network.egress ?? 'on';
-  const pulls = pullEnvironment(options.pullProxy, egress, [identity.network.podCidr, identity.network.serviceCidr]);
+  const clusterCidr = clusterCidrOf(held.current());
+  const pulls = pullEnvironment(options.pullProxy, egress, [clusterCidr, identity.network.serviceCidr]);
   const setup = {
     paths,
     podCidr,
@@ -114,7 +115,7 @@ export async function runAgent(flags: AgentOptions): Promise<void> {
     streamIdleTimeoutMs: options.streamingConnectionIdleTimeout,
   };
   const encrypts = host && options.nodeRoutes === 'wireguard';
-  const publicKey = encrypts ? await prepareWireGuard(logger, root, identity.network.podCidr, podCidr) : undefined;
+  const publicKey = encrypts ? await prepareWireGuard(logger, root, clusterCidr, podCidr) : undefined;
   const network = host && (await readNodeNetwork(logger, options, addresses, podCidr, publicKey));
   const runtime = host
     ? await startRealRuntime(

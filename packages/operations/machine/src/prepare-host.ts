@@ -104,5 +104,6 @@ function needsOf(server: ServerOptions | undefined, agent: AgentOptions): HostNe
     ports: portsOfRoles({ server: server !== undefined, node, wireguard }, { ...own, kubelet: agent.kubeletPort }),
     dataDir: (server ?? agent).dataDir,
     ...(founds && { podCidr: server.podCidr, serviceCidr: server.serviceCidr }),
+    ...((founds || server?.changeSetting) && { extraPodCidr: server.extraPodCidr }),
   };
 }

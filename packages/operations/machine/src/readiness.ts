@@ -7,7 +7,7 @@ import { getCondition } from '@trireme/api-machinery';
 import type { MemberReport } from '@trireme/membership';
 import { memberKubeconfig, probe, readMemberRecord } from '@trireme/membership/node';
 import type { HttpTransport } from '@trireme/ports';
-import { awaitsNetworkPlugin } from '@trireme/rules/nodes';
+import { awaitsNetworkPlugin, fullPodRangesRemedy, podRangeProblem } from '@trireme/rules/nodes';
 import type { Node } from '@trireme/schema/types/core/v1';
 import { advertisedAddress, type ServerOptions } from '@trireme/server';
 
@@ -59,6 +59,8 @@ export async function nodeProblem(
     nodeTransport(() => identity),
     (each) => getNode(each, identity.nodeName),
   );
+  const full = podRangeProblem(node);
+  if (full) return `${full}. ${fullPodRangesRemedy}`;
   const ready = getCondition(node?.status?.conditions, 'Ready');
   // The API's times are whole seconds.
   if (!ready || Date.parse(ready.lastHeartbeatTime ?? '') < Math.floor(sinceMs / 1000) * 1000)

@@ -1,7 +1,7 @@
 import { clockOffset } from '@trireme/adapter-system';
 import type { HttpTransport } from '@trireme/ports';
 import { acmeStateMap, readAcmeState } from '@trireme/rules/acme';
-import { isNodeReady } from '@trireme/rules/nodes';
+import { isNodeReady, podRangeProblem } from '@trireme/rules/nodes';
 import { claimOfVolume, isHeldByMove } from '@trireme/rules/volumes';
 import type { Node, PersistentVolume, PersistentVolumeClaim, Pod } from '@trireme/schema/types/core/v1';
 import { countPaths } from '@trireme/service-proxy';
@@ -63,6 +63,7 @@ export async function askNodes(
       ready,
       address: node?.status?.addresses?.find((address) => address.type === 'InternalIP')?.address ?? '',
       podCidr: node?.spec?.podCIDRs?.join() ?? '',
+      podRangeProblem: podRangeProblem(node),
       pods: pods?.filter((pod) => pod.spec.nodeName === name).length,
       routes: paths.get(name),
       version: isForeign ? kubeletVersion : kubeletVersion && versionText(versionOfKubelet(kubeletVersion)),

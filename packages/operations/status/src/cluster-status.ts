@@ -124,6 +124,8 @@ export interface NodeStatus {
   readonly ready: boolean;
   readonly address: string;
   readonly podCidr: string;
+  /** Why the cluster cannot give it a `podCidr`. */
+  readonly podRangeProblem?: string | undefined;
   /** Absent if the pods could not be listed. */
   readonly pods?: number | undefined;
   /** Absent for simulated nodes and for those of older versions. */

@@ -35,15 +35,14 @@ export async function runAgent(cluster: Cluster): Promise<void> {
   let { trustId } = own;
   const addresses = () => cluster.checks.members().map(({ process }) => process.address);
   const transport = world.network.connect(host, addresses, () => ({ ca: own.caPem, cert: own.kubeletClient, key }));
-  const trusted = (found: string | undefined): void => {
-    trustId = found ?? trustId;
-  };
   void followMembers(
     { transport, time, logger },
     own.endpoints,
     () => undefined,
     new AbortController().signal,
-    trusted,
+    (answer) => {
+      trustId = answer.trustId ?? trustId;
+    },
   );
   for (;;) {
     await sleep(time, 2000);

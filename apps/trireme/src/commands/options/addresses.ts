@@ -14,6 +14,8 @@ export const clusterPodRange = rangesParser(
   { IPv4: { shortest: 8, longest: 24 }, IPv6: { shortest: 32, longest: 64 } },
   '10.244.0.0/16,fd00:10:244::/56',
 );
+/** Any number of those, with commas between them. */
+export const podRanges = (text: string): string => text.split(',').map(clusterPodRange).join();
 /** The ranges of one node's pods. */
 export const nodePodRange = rangesParser(
   { IPv4: { shortest: 8, longest: 29 }, IPv6: { shortest: 32, longest: 120 } },

@@ -7,6 +7,8 @@ export interface ClusterTraffic {
   readonly name: string;
   /** All of one IP family. */
   readonly ranges: readonly string[];
+  /** A text that changes when the ranges of this name change, so that the rules in chains of nftables are replaced. */
+  readonly revision?: string | undefined;
   /** The only link on which packets of these ranges reach the machine itself. Default: any. */
   readonly link?: string | undefined;
 }
@@ -97,7 +99,7 @@ function commentOf({ name }: Pick<ClusterTraffic, 'name'>, family: IpFamily): st
  */
 export function nftInsertions(listing: string, traffic: ClusterTraffic): string {
   const { nftables } = JSON.parse(listing) as Listing;
-  const comment = commentOf(traffic, familyOf(traffic));
+  const comment = commentOf(traffic, familyOf(traffic)) + (traffic.revision ? ` #${shortTag(traffic.revision)}` : '');
   const ip = familyKeywords[familyOf(traffic)];
   const chain = nftables.find((each) => each.chain)?.chain;
   const rules = nftables.flatMap(({ rule }) => (rule ? [rule] : []));
@@ -113,14 +115,15 @@ export function nftInsertions(listing: string, traffic: ClusterTraffic): string 
   ];
   const matches = chain.hook === 'input' ? input : forward;
   const at = `${chain.family} ${chain.table} ${chain.name}`;
-  return matches.map((match) => `insert rule ${at} ${match} accept comment "${comment}"\n`).join('');
+  const insertions = matches.map((match) => `insert rule ${at} ${match} accept comment "${comment}"\n`);
+  return nftDeletions(listing, traffic, familyOf(traffic)) + insertions.join('');
 }
 
 /** Commands that delete the cluster's rules from a chain. */
 export function nftDeletions(listing: string, traffic: Pick<ClusterTraffic, 'name'>, family: IpFamily): string {
   const comment = commentOf(traffic, family);
   return (JSON.parse(listing) as Listing).nftables
-    .flatMap(({ rule }) => (rule?.comment === comment ? [rule] : []))
+    .flatMap(({ rule }) => (rule?.comment?.split(' #')[0] === comment ? [rule] : []))
     .map(({ family, table, chain, handle }) => `delete rule ${family} ${table} ${chain} handle ${handle}\n`)
     .join('');
 }

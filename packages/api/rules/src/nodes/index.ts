@@ -25,5 +25,6 @@ export {
   nodeKeyAnnotation,
   simulatedUsageNote,
 } from './node-state.ts';
+export { describeFullPodRanges, fullPodRangesAnnotation, fullPodRangesRemedy, podRangeProblem } from './pod-range.ts';
 export { portsOfNodes } from './ports-of-nodes.ts';
 export { registriesSecret } from './registries-secret.ts';

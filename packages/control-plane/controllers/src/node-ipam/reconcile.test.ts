@@ -62,8 +62,31 @@ describe('node ipam', () => {
     const full = plan([node('a'), node('b')], { clusterCidrs, reservedCidrs: ['10.0.0.0/25'] });
     expect(describePlan(full)).toEqual([
       'patch nodes a {"spec":{"podCIDR":"10.0.1.0/24","podCIDRs":["10.0.1.0/24","fd00::/64"]}}',
-      'event Normal CIDRNotAvailable: Node b status is now: CIDRNotAvailable',
+      'patch nodes b {"metadata":{"annotations":{"trireme.dev/full-pod-ranges":"10.0.0.0/23"}}}',
     ]);
     expect(full.requeueAfterMs).toBe(30_000);
+  });
+
+  it('names the cure, and takes a block of an added range only for the family that is full', () => {
+    const metadata = { name: 'b', annotations: { 'trireme.dev/full-pod-ranges': '10.0.0.0/24' } };
+    const all = [node('a', '10.0.0.0/24', 'fd00::/64'), { ...node('b'), metadata }];
+    const clusterCidrs = ['10.0.0.0/24', 'fd00::/48'];
+    expect(describePlan(plan(all, { clusterCidrs })).join()).toMatch(
+      /^event Warning CIDRNotAvailable.*--extra-pod-cidr/,
+    );
+    expect(describePlan(plan(all, { clusterCidrs: [...clusterCidrs, 'fd00:1::/48', '10.7.0.0/16'] }))).toEqual([
+      'patch nodes b {"metadata":{"annotations":{"trireme.dev/full-pod-ranges":null}},"spec":{"podCIDR":"10.7.0.0/24","podCIDRs":["10.7.0.0/24","fd00:0:0:1::/64"]}}',
+    ]);
+  });
+
+  it('works only for a node that needs or frees a block', () => {
+    const [watch] = createNodeIpamController({ clusterCidrs: ['10.244.0.0/16'] }).watches;
+    const [served, waiting, deleted] = [node('a', '10.244.0.0/24'), node('b'), node('c', '10.244.1.0/24')];
+    const view = createView([served, waiting]);
+    expect([served, waiting, deleted].map((each) => watch?.keys(each, view, undefined))).toEqual([
+      [],
+      ['all'],
+      ['all'],
+    ]);
   });
 });

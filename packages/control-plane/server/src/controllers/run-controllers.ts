@@ -25,6 +25,8 @@ import { type HttpTransport, randomSuffix, sleep, type Time } from '@trireme/por
 import type { CallExtender, ExtenderRequest } from '@trireme/scheduler/host';
 import { formatJson, parseExactJson } from '@trireme/schema';
 import type { ControllersOptions } from '../server-options.ts';
+import { clusterSettingsIn } from '../settings/agree-on-settings.ts';
+import { extraPodCidrOf } from '../settings/extra-pod-ranges.ts';
 import { acmeClientOf } from './acme-client.ts';
 import { helmKubeconfig, helmProgram } from './helm-program.ts';
 import { loadCloud } from './load-cloud.ts';
@@ -50,7 +52,7 @@ const callExtender: CallExtender = ({ url, body, timeoutMs, tls }) =>
     request.end(formatJson(body));
   });
 
-const casEveryMs = 5000;
+const compareMs = 5000;
 
 function disabledLoops({ disableScheduler, disableControllerManager }: ControllersOptions): readonly ControlLoop[] {
   return [
@@ -59,12 +61,19 @@ function disabledLoops({ disableScheduler, disableControllerManager }: Controlle
   ];
 }
 
-/** Resolves when the cluster's CAs have changed, or the signal aborts. */
-async function untilOtherCas(time: Time, pki: string, rootCa: string, signal: AbortSignal): Promise<void> {
-  for (await sleep(time, casEveryMs, signal); !signal.aborted; await sleep(time, casEveryMs, signal)) {
-    const secrets = readSecrets(pki);
-    if (secrets && caBundle(secrets) !== rootCa) return;
+/** Resolves with the reason when the cluster differs from what this process has started with, or the signal aborts. */
+async function untilOutdated(
+  time: Time,
+  dataDir: string,
+  used: { readonly rootCa: string; readonly extraPodCidr: string },
+  signal: AbortSignal,
+) {
+  for (await sleep(time, compareMs, signal); !signal.aborted; await sleep(time, compareMs, signal)) {
+    const secrets = readSecrets(join(dataDir, 'pki'));
+    if (secrets && caBundle(secrets) !== used.rootCa) return 'the cluster has new CAs';
+    if (extraPodCidrOf(clusterSettingsIn(dataDir)) !== used.extraPodCidr) return 'the cluster has other ranges of pods';
   }
+  return undefined;
 }
 
 /** Runs scheduler and controllers until a signal asks them to end, then releases their leases. */
@@ -102,6 +111,7 @@ export async function runControllers(options: ControllersOptions): Promise<void>
     });
   }
   const { podCidr, serviceCidr } = record.network;
+  const extraPodCidr = extraPodCidrOf(clusterSettingsIn(options.dataDir));
   const { cloudProvider, ingress, loadBalancer = cloudProvider === 'external' ? 'off' : undefined } = options;
   const identity = `${options.identity}_${randomSuffix(random)}`;
   const loops = createControlLoops(
@@ -109,7 +119,7 @@ export async function runControllers(options: ControllersOptions): Promise<void>
     {
       identity,
       ...(await podCas(pki, secrets, record.clusterName, time.now())),
-      podCidr,
+      podCidr: `${podCidr},${extraPodCidr}`,
       serviceCidr,
       disabled: disabledLoops(options),
       acme: acmeClientOf(options),
@@ -148,7 +158,7 @@ export async function runControllers(options: ControllersOptions): Promise<void>
     const role = { server: record.name, defines: options.helmCharts === 'on' };
     tasks.start('install the HelmCharts', (signal) => followCharts(charts, role, signal));
   }
-  const changed = untilOtherCas(time, pki, rootCa, tasks.signal).then(() => 'the cluster has new CAs');
+  const changed = untilOutdated(time, options.dataDir, { rootCa, extraPodCidr }, tasks.signal);
   logger.log('info', 'ending', { why: await Promise.race([tasks.untilEnd(), changed]) });
   await tasks.stop();
   process.exit();

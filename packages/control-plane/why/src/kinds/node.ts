@@ -1,6 +1,6 @@
 import { getCondition, isConditionTrue, selectorOf } from '@trireme/api-machinery';
 import { counted } from '@trireme/base';
-import { isNodeReady } from '@trireme/rules/nodes';
+import { fullPodRangesRemedy, isNodeReady, podRangeProblem } from '@trireme/rules/nodes';
 import { isPodActive } from '@trireme/rules/pods';
 import { isReplicated, onlyCopyOn } from '@trireme/rules/volumes';
 import { nodes, persistentvolumes, poddisruptionbudgets, pods } from '@trireme/schema/resources';
@@ -57,6 +57,8 @@ export function* lostNodeOf({ spec }: PodTemplateSpec): Reading<readonly Finding
 }
 
 function notReady(node: Node): Finding {
+  const full = podRangeProblem(node);
+  if (full) return failing(node, 'CIDRNotAvailable', `cannot start: ${full}`, { next: fullPodRangesRemedy });
   const ready = getCondition(node.status?.conditions, 'Ready');
   if (ready?.status === 'False') {
     return failing(node, 'NodeNotReady', 'reports that it is not ready', {

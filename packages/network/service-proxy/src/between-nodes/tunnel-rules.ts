@@ -1,6 +1,6 @@
 import { ipFamilyOf } from '@trireme/base';
 import { podBridge, type Tunnel } from '@trireme/ports';
-import { type NftSet, nftFamily, type RuleSet } from '../rule-set.ts';
+import { anyOf, type NftSet, nftFamily, type RuleSet } from '../rule-set.ts';
 
 export const tunnelTable = 'trireme-tunnel';
 
@@ -36,7 +36,7 @@ export function tunnelRules(tunnel: Tunnel, nodeAddresses: readonly string[], cl
         // Runs after the chain of Services, which must see its packets to clear their mark.
         hook: 'type nat hook postrouting priority 105; policy accept',
         // Replies return through the tunnel only to addresses in the range of pods.
-        rules: [`oifname "${device}" ${family} saddr != ${clusterCidr} masquerade fully-random`],
+        rules: [`oifname "${device}" ${family} saddr != ${anyOf(clusterCidr)} masquerade fully-random`],
       },
     ],
     udp: [],

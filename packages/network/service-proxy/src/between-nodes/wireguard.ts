@@ -1,7 +1,7 @@
-import { formatCidr, formatIp, hostPort, ipFamilyOf, rangeOfFamily, splitRanges } from '@trireme/base';
+import { familiesOf, formatCidr, formatIp, hostPort, rangeOfFamily, rangesOfFamily } from '@trireme/base';
 import { podBridge, type WireGuardLink } from '@trireme/ports';
 import type { Node } from '@trireme/schema/types/core/v1';
-import { nftFamily, type RuleSet } from '../rule-set.ts';
+import { anyOf, nftFamily, type RuleSet } from '../rule-set.ts';
 import { pathBetween, peersOf, routedNodes } from './node-paths.ts';
 import { bridgeAddress, tunnelMtu } from './tunnel.ts';
 
@@ -10,13 +10,14 @@ export const wireGuard = { device: 'trireme-wg', port: 51_830, table: 'trireme-w
 
 /**
  * The tables that keep the packets of pods off all other links, also while the device or a peer is missing. They depend on nothing
- * in the API. Each argument has one range, or one of each family with a comma between them.
+ * in the API. Each argument has ranges with commas between them.
  */
 export function wireGuardRules(clusterCidr: string, podCidr: string): readonly RuleSet[] {
-  return splitRanges(clusterCidr).flatMap((all): readonly RuleSet[] => {
-    const own = rangeOfFamily(podCidr, ipFamilyOf(all));
+  return familiesOf(clusterCidr).flatMap((ipFamily): readonly RuleSet[] => {
+    const all = anyOf(rangesOfFamily(clusterCidr, ipFamily).join());
+    const own = rangeOfFamily(podCidr, ipFamily);
     if (!own) return [];
-    const family = nftFamily(ipFamilyOf(all));
+    const family = nftFamily(ipFamily);
     const links = `{ "lo", "${podBridge}", "${wireGuard.device}" }`;
     const hook = (type: string, at: string, priority: number) =>
       `type ${type} hook ${at} priority ${priority}; policy accept`;
@@ -46,8 +47,8 @@ export function wireGuardRules(clusterCidr: string, podCidr: string): readonly R
 
 /** The device of the node `self`, for all families. Undefined until the node has published its key. */
 export function wireGuardLink(nodes: readonly Node[], self: string, clusterCidr: string): WireGuardLink | undefined {
-  const networks = splitRanges(clusterCidr).flatMap((range) => {
-    const family = nftFamily(ipFamilyOf(range));
+  const networks = familiesOf(clusterCidr).flatMap((ipFamily) => {
+    const family = nftFamily(ipFamily);
     const all = routedNodes(nodes, family);
     const me = all.find(({ name }) => name === self);
     if (!me?.link?.publicKey) return [];

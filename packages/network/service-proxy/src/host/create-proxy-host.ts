@@ -1,4 +1,4 @@
-import { equalJson, type IpFamily, ipFamilyOf, rangeOfFamily, splitRanges } from '@trireme/base';
+import { equalJson, familiesOf, type IpFamily, rangeOfFamily, rangesOfFamily } from '@trireme/base';
 import type { Metrics } from '@trireme/base/metrics';
 import type { InformerFactory } from '@trireme/client';
 import type { ConnectionTable, Logger, PacketFilter, RouteTable, Time } from '@trireme/ports';
@@ -39,9 +39,9 @@ export interface ProxyHostOptions {
   readonly nodeAddresses: readonly string[];
   /** The ranges of this node's pods. Default: `spec.podCIDRs` of the Node. */
   readonly podCidr?: string | undefined;
-  /** One range, or one of each family with a comma between them. The proxy makes rules for these families. */
+  /** The ranges of all pods, with commas between them. The proxy makes rules for their families. */
   readonly clusterCidr: string;
-  /** As `clusterCidr`. */
+  /** One range, or one of each family. */
   readonly serviceCidr: string;
   /** 'off': this node's pods can connect only to pods, Services, nodes and API servers. Default 'on'. */
   readonly egress?: 'on' | 'off' | undefined;
@@ -71,7 +71,7 @@ export function createProxyHost(deps: ProxyHostDeps, options: ProxyHostOptions):
   const serviceInformer = informers.informer(services);
   const sliceInformer = informers.informer(endpointslices);
   const nodeInformer = informers.informer(nodes);
-  const families = splitRanges(clusterCidr).map(ipFamilyOf);
+  const families = familiesOf(clusterCidr);
   const metrics = createProxyMetrics(time, families, deps.metrics);
   const tables = families.map((family) => {
     const measured = metrics.of(family);
@@ -144,7 +144,7 @@ function nodeRulesInput(options: ProxyHostOptions, node: Node | undefined, famil
   return {
     nodeName: options.nodeName,
     nodeAddresses: options.nodeAddresses,
-    clusterCidr: rangeOfFamily(options.clusterCidr, family) ?? '',
+    clusterCidr: rangesOfFamily(options.clusterCidr, family).join(),
     // A cluster with one range for Services has no Services of the other family.
     serviceCidr: options.servesServices === false ? undefined : rangeOfFamily(options.serviceCidr, family),
     podCidr: rangeOfFamily(options.podCidr ?? rangesOf(node) ?? '', family),

@@ -1,4 +1,4 @@
-import { createDeferred, equalJson, ipFamilyOf, messageOf, splitRanges } from '@trireme/base';
+import { createDeferred, equalJson, familiesOf, messageOf, rangesOfFamily } from '@trireme/base';
 import type { InformerFactory } from '@trireme/client';
 import type { Logger, NodeRoute, RouteTable, Time } from '@trireme/ports';
 import { nodes } from '@trireme/schema/resources';
@@ -24,7 +24,7 @@ export interface RouteHostDeps {
 
 export interface RouteHostOptions {
   readonly nodeName: string;
-  /** The range of all pods, or one of each family with a comma between them. */
+  /** The ranges of all pods, with commas between them. */
   readonly clusterCidr: string;
   /** How often an idle host compares everything. It looks for lost routes and tables more often. */
   readonly resyncMs: number;
@@ -47,9 +47,10 @@ export function createRouteHost(deps: RouteHostDeps, options: RouteHostOptions):
   const resyncMs = wireGuard?.encryptedCidr ? wireGuardResyncMs : options.resyncMs;
   const keepWireGuard = wireGuard && createWireGuardKeeper(wireGuard, logger, options);
   const informer = deps.informers.informer(nodes);
-  const networks = splitRanges(clusterCidr).map((range) => {
-    const family = nftFamily(ipFamilyOf(range));
-    return { range, family, tunnel: tunnels && createTunnelKeeper(tunnels, logger, family) };
+  const networks = familiesOf(clusterCidr).map((ipFamily) => {
+    const family = nftFamily(ipFamily);
+    const ranges = rangesOfFamily(clusterCidr, ipFamily).join();
+    return { ranges, family, tunnel: tunnels && createTunnelKeeper(tunnels, logger, family) };
   });
   const attempted = createDeferred<void>();
   let wanted: readonly NodeRoute[] = [];
@@ -61,8 +62,8 @@ export function createRouteHost(deps: RouteHostDeps, options: RouteHostOptions):
     const errors: unknown[] = [];
     const collect = (error: unknown): void => void errors.push(error);
     await keepWireGuard?.(all, isResync).catch(collect);
-    for (const { range, tunnel } of networks)
-      await tunnel?.keep(nodeTunnel(all, nodeName, range), isResync).catch(collect);
+    for (const { ranges, tunnel } of networks)
+      await tunnel?.keep(nodeTunnel(all, nodeName, ranges), isResync).catch(collect);
     wanted = networks.flatMap(({ family }) => nodeRoutes({ nodes: all, self: nodeName, family }));
     await replaceRoutes(deps.routes, logger, wanted).catch(collect);
     attempted.resolve();

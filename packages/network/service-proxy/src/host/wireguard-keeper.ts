@@ -1,4 +1,4 @@
-import { ipFamilyOf, splitRanges } from '@trireme/base';
+import { familiesOf } from '@trireme/base';
 import type { Logger, PacketFilter, WireGuard } from '@trireme/ports';
 import type { Node } from '@trireme/schema/types/core/v1';
 import { nodeLinkOf } from '../between-nodes/node-link.ts';
@@ -25,7 +25,7 @@ export function createWireGuardKeeper(
 ): KeepWireGuard {
   if (encryptedCidr === undefined) {
     // An earlier process may have encrypted.
-    const unchecked = new Set(splitRanges(clusterCidr).map(ipFamilyOf).map(nftFamily));
+    const unchecked = new Set(familiesOf(clusterCidr).map(nftFamily));
     return async () => {
       for (const family of unchecked) {
         if (await nft.list(family)) {

@@ -21,6 +21,11 @@ export function readNodeIdentity(directory: string): NodeIdentity | undefined {
   return readJsonFile<NodeIdentity>(join(directory, nodeFileName));
 }
 
+/** All ranges of the cluster's pods, with commas between them. */
+export function clusterCidrOf({ network, extraPodCidr }: NodeIdentity): string {
+  return extraPodCidr ? `${network.podCidr},${extraPodCidr}` : network.podCidr;
+}
+
 export function hasExpired({ kubeletClient }: NodeIdentity, nowMs: number): boolean {
   return new X509Certificate(kubeletClient).validToDate.getTime() < nowMs;
 }

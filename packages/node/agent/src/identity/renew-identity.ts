@@ -25,7 +25,7 @@ export async function renewIdentity(
   const body = await joinRequest(keys, { nodeName, address });
   const request = { what: 'renew the certificates', method: 'POST', path: renewPath, body } as const;
   const answer = await requestJson<AgentJoinAnswer>(transport, request);
-  return { ...answer, nodeName, keys };
+  return { extraPodCidr: known.extraPodCidr, ...answer, nodeName, keys };
 }
 
 export interface Renewal {

@@ -3,6 +3,7 @@ import { createDnsForwarder, createDnsServer, type Upstream } from '@trireme/ada
 import { isInRanges, parseAddress } from '@trireme/adapter-system';
 import { ipFamilyOf } from '@trireme/base';
 import { createDnsHost, type DnsHost, publishClusterDns } from '@trireme/dns/host';
+import { clusterCidrOf } from '../identity/node-identity.ts';
 import { readMachineResolvConf } from '../machine-resolv-conf.ts';
 import type { NodeContext, NodePart } from './node-part.ts';
 import type { ProxyOptions } from './proxy-options.ts';
@@ -20,7 +21,7 @@ export function createNodeDns(context: NodeContext): NodePart & Pick<DnsHost, 'l
   const server = createDnsServer({
     answer: dns.answer,
     listen: options.nodeIp.map((host) => ({ host, port })),
-    isClient: (address) => isInRanges(address, [network.podCidr, options.podCidr]) || isOwn(address),
+    isClient: (address) => isInRanges(address, [clusterCidrOf(identity), options.podCidr]) || isOwn(address),
     logger,
   });
   const publisher = publishClusterDns(context, {

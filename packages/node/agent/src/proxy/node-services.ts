@@ -11,10 +11,11 @@ import {
   restoreForwarding,
   tuneConntrack,
 } from '@trireme/adapter-host-network';
-import { ipFamilyOf, splitRanges } from '@trireme/base';
+import { familiesOf, rangesOfFamily } from '@trireme/base';
 import { networkPolicyTable, nftFamily, tunnelTable, wireGuard } from '@trireme/service-proxy';
 import type { OpenHealthPort } from '@trireme/service-proxy/host';
 import { createPolicyHost, createProxyHost, createSyncLoop } from '@trireme/service-proxy/host';
+import { clusterCidrOf } from '../identity/node-identity.ts';
 import { readWireGuardKey } from '../node-wireguard.ts';
 import type { NodeContext, NodePart } from './node-part.ts';
 
@@ -44,14 +45,15 @@ const firewallRepeatMs = 30_000;
 export function createNodeServices(context: NodeContext): NodePart {
   const { logger, identity, options } = context;
   const { clusterName, nodeName, network } = identity;
-  const ranges = splitRanges(network.podCidr);
+  const clusterCidr = clusterCidrOf(identity);
+  const families = familiesOf(clusterCidr);
   const servesServices = options.serviceProxy !== 'off';
   const proxy = createProxyHost(
     {
       ...context,
       nft: createNftables({ logger }),
       conntrack: createConntrack({ logger }),
-      routes: createRoutes({ logger }, { families: ranges.map((range) => nftFamily(ipFamilyOf(range))) }),
+      routes: createRoutes({ logger }, { families: families.map(nftFamily) }),
       tunnels: { devices: createTunnels({ logger }), nft: createNftables({ logger }, { table: tunnelTable }) },
       wireGuard: {
         devices: createWireGuard({ logger }, () => readWireGuardKey(options.directory)),
@@ -65,7 +67,7 @@ export function createNodeServices(context: NodeContext): NodePart {
       nodeName,
       nodeAddresses: options.nodeIp,
       podCidr: options.podCidr,
-      clusterCidr: network.podCidr,
+      clusterCidr,
       serviceCidr: network.serviceCidr,
       egress: options.egress,
       servesServices,
@@ -81,12 +83,13 @@ export function createNodeServices(context: NodeContext): NodePart {
     context,
     { minPauseMs: firewallRepeatMs, resyncMs: firewallRepeatMs, what },
     async () => {
-      const reset = await restoreForwarding(ranges.map(ipFamilyOf));
+      const reset = await restoreForwarding(families);
       if (reset.length > 0)
         logger.log('warn', 'another program reset kernel settings that pods need; restored them', {
           reset: reset.join(),
         });
-      for (const range of ranges) await acceptTraffic({ name: `${clusterName}/${nodeName}`, ranges: [range] });
+      const traffic = { name: `${clusterName}/${nodeName}`, revision: identity.extraPodCidr };
+      for (const family of families) await acceptTraffic({ ...traffic, ranges: rangesOfFamily(clusterCidr, family) });
     },
   );
   return {
@@ -110,7 +113,7 @@ function createNodePolicies(context: NodeContext): NodePart {
   return {
     // Rules of an earlier start would block traffic for ever.
     async start() {
-      for (const family of splitRanges(options.podCidr).map(ipFamilyOf).map(nftFamily))
+      for (const family of familiesOf(options.podCidr).map(nftFamily))
         if (await nft.list(family)) await nft.apply(`delete table ${family} ${networkPolicyTable}\n`);
     },
     stop: async () => undefined,

@@ -4,15 +4,19 @@ import { createProcessTasks, createSystemWorld, metricsSocket, serveMetrics } fr
 import { CodedError } from '@trireme/base';
 import { createMetrics } from '@trireme/base/metrics';
 import { createApiClient, createInformerFactory, createRequestMetrics } from '@trireme/client';
+import { sleep } from '@trireme/ports';
 import { createAddressHost } from '@trireme/service-proxy/host';
 import { followIdentity } from '../identity/held-identity.ts';
+import { clusterCidrOf } from '../identity/node-identity.ts';
 import { createNodeDns } from './node-dns.ts';
 import { createNodeHttp } from './node-http.ts';
 import type { NodeContext, NodePart } from './node-part.ts';
 import { createNodeServices } from './node-services.ts';
 import type { ProxyOptions } from './proxy-options.ts';
 
-/** Runs until a signal asks it to end. The rules and the HTTP data path stay, so connections go on. */
+const compareMs = 5000;
+
+/** Runs until a signal asks it to end, or the agent must start it with new ranges. The rules and the HTTP data path stay, so connections go on. */
 export async function runProxy(options: ProxyOptions): Promise<void> {
   const world = createSystemWorld();
   const { time, random, logger } = world;
@@ -38,8 +42,12 @@ export async function runProxy(options: ProxyOptions): Promise<void> {
   // Not awaited: API servers of an older version do not let nodes read Ingresses.
   tasks.start('serve HTTP routes', () => http.start());
   await Promise.all(parts.map((part) => part.start()));
-  await tasks.untilEnd();
-  logger.log('info', 'ending; the service rules stay in place');
+  const untilOtherRanges = async (): Promise<string> => {
+    while (clusterCidrOf(identityNow()) === clusterCidrOf(context.identity)) await sleep(time, compareMs);
+    return 'the cluster has other ranges of pods';
+  };
+  const why = await Promise.race([tasks.untilEnd(), untilOtherRanges()]);
+  logger.log('info', 'ending; the service rules stay in place', { why });
   await Promise.all([http, ...parts].map((part) => part.stop()));
   informers.stop();
   process.exit();

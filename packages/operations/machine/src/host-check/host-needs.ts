@@ -24,6 +24,7 @@ export interface HostNeeds {
   readonly dataDir: string;
   /** Each is one range, or one of each IP family with a comma between them. Absent: not known, and not checked. */
   readonly podCidr?: string | undefined;
+  readonly extraPodCidr?: string | undefined;
   readonly serviceCidr?: string | undefined;
 }
 

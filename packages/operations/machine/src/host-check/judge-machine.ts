@@ -226,8 +226,13 @@ function judgeDisk({ disk }: Measurements, { node }: HostNeeds): Result {
   return disk.freeBytes < lowBytes ? warning(`only ${free}`, remedy) : ok(free);
 }
 
-function judgeRanges({ routes }: Measurements, { podCidr, serviceCidr }: HostNeeds): Result | readonly Result[] {
-  const ranges = Object.entries({ '--pod-cidr': podCidr, '--service-cidr': serviceCidr }).flatMap(([flag, given]) =>
+function judgeRanges({ routes }: Measurements, needs: HostNeeds): Result | readonly Result[] {
+  const flags = {
+    '--pod-cidr': needs.podCidr,
+    '--extra-pod-cidr': needs.extraPodCidr,
+    '--service-cidr': needs.serviceCidr,
+  };
+  const ranges = Object.entries(flags).flatMap(([flag, given]) =>
     given === undefined ? [] : splitRanges(given).map((range) => ({ flag, range })),
   );
   if (ranges.length === 0) return unknown("the cluster's ranges were not given");
@@ -238,7 +243,7 @@ function judgeRanges({ routes }: Measurements, { podCidr, serviceCidr }: HostNee
     const route = inside ?? overlapping[0];
     if (!route) return [];
     const message = `${flag} ${range} overlaps the route to ${route.range}${route.device && ` on ${route.device}`}`;
-    const remedy = `Create the cluster with another ${flag}`;
+    const remedy = `${flag === '--extra-pod-cidr' ? 'Choose' : 'Create the cluster with'} another ${flag}`;
     // A wide route, such as 10.0.0.0/8 to a VPN, may have no hosts in the range.
     return [inside ? obstacle(message, remedy) : warning(message, `${remedy}, if that network uses these addresses`)];
   });

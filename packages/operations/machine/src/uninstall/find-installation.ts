@@ -2,7 +2,7 @@ import { basename, join } from 'node:path';
 import { type NodePaths, nodePaths, readNodeRecord } from '@trireme/adapter-containerd';
 import { defaultConfigFile, readConfig, type ServicePart, withChanges } from '@trireme/adapter-installation';
 import { pathsIn } from '@trireme/adapter-system';
-import { readNodeIdentity } from '@trireme/agent';
+import { clusterCidrOf, readNodeIdentity } from '@trireme/agent';
 import { findEarlierStart, partIn } from '../machine-parts.ts';
 import { placeDataDirectory } from '../plan-setup.ts';
 import type { FlagReader, PartOptions } from '../setup-request.ts';
@@ -40,7 +40,7 @@ export function findInstallation(flags: FlagReader, dataDir: string | undefined)
     const identity = readNodeIdentity(directory);
     if (!identity) return [];
     const paths = nodePaths({ cluster: identity.clusterName, node: basename(directory), home: agent.dataDir });
-    return [{ paths, podCidr: identity.network.podCidr, isReal: readNodeRecord(paths).paths !== undefined }];
+    return [{ paths, podCidr: clusterCidrOf(identity), isReal: readNodeRecord(paths).paths !== undefined }];
   });
   return { server: optionsOf('server'), agent, nodes };
 }

@@ -1,6 +1,6 @@
 import { createNftables, createRoutes, forgetTraffic } from '@trireme/adapter-host-network';
 import { mustRun, runCommand } from '@trireme/adapter-system';
-import { cidrsOverlap, ipFamilyOf, parseCidr, splitRanges } from '@trireme/base';
+import { cidrsOverlap, familiesOf, parseCidr, splitRanges } from '@trireme/base';
 import { podBridge, silentLogger } from '@trireme/ports';
 import { replicationTable } from '@trireme/replication/linux';
 import { networkPolicyTable, nftFamily, tunnelDevices, tunnelTable, wireGuard } from '@trireme/service-proxy';
@@ -22,7 +22,7 @@ export async function networkItems({ podCidr }: InstalledNode): Promise<readonly
   const tables = (await runCommand('nft', ['list', 'tables'])).stdout
     .split('\n')
     .filter((line) => ownTables.includes(line.split(' ')[2] ?? ''));
-  const routes = createRoutes(deps, { families: ranges.map((range) => nftFamily(ipFamilyOf(range))) });
+  const routes = createRoutes(deps, { families: familiesOf(podCidr).map(nftFamily) });
   const links = (await mustRun('ip', ['-brief', 'address'])).split('\n').map((line) => line.split(/\s+/));
   // Other container networks also call their bridge cni0, so it must have an address of this cluster.
   const isOwn = ([name = '', ...rest]: readonly string[]): boolean =>
@@ -45,6 +45,6 @@ export async function networkItems({ podCidr }: InstalledNode): Promise<readonly
 /** Also removes the node's rules from the machine's firewalls. */
 export async function removeNodeNetwork(node: InstalledNode): Promise<void> {
   for (const item of await networkItems(node)) await item.remove();
-  for (const range of splitRanges(node.podCidr))
-    await forgetTraffic({ name: `${node.paths.cluster}/${node.paths.node}` }, ipFamilyOf(range));
+  for (const family of familiesOf(node.podCidr))
+    await forgetTraffic({ name: `${node.paths.cluster}/${node.paths.node}` }, family);
 }

@@ -1,3 +1,4 @@
+import { fullPodRangesRemedy } from '@trireme/rules/nodes';
 import { versionText } from '@trireme/upgrade-api';
 import { type Check, findingsOf, namesOf, unknownFor } from './finding.ts';
 
@@ -25,9 +26,13 @@ export const checkMembers: Check = ({ members }) => {
 export const checkNodes: Check = ({ nodes, nodesProblem, podsProblem }) => {
   const { warning, unmeasured } = findingsOf('node');
   if (nodesProblem !== undefined) return unmeasured(`The nodes: they cannot be listed (${nodesProblem}).`);
-  const down = nodes.filter(({ ready }) => !ready);
+  const down = nodes.filter(({ ready, podRangeProblem }) => !ready && !podRangeProblem);
+  const waiting = nodes.filter(({ ready, podRangeProblem }) => !ready && podRangeProblem);
   const remedy = (name: string) => `Check its machine and its agent, and see: ./trireme why node/${name}`;
   return [
+    ...(waiting[0]
+      ? warning(`Nodes that wait because ${waiting[0].podRangeProblem}: ${namesOf(waiting)}. ${fullPodRangesRemedy}`)
+      : []),
     ...(down.length > mostNodeLines
       ? warning(`Nodes that are not Ready: ${namesOf(down)}. For each: ${remedy('NAME')}`)
       : down.flatMap(({ name, problem }) =>

@@ -38,9 +38,16 @@ export function joinRoutes(deps: JoinRouteDeps): readonly MemberRoute[] {
   ];
 }
 
-async function listEndpoints({ endpoints, held }: JoinRouteDeps, { peer }: MemberRequest): Promise<HttpResponse> {
+async function listEndpoints(
+  { endpoints, held, extraPodCidr }: JoinRouteDeps,
+  { peer }: MemberRequest,
+): Promise<HttpResponse> {
   if (!peer.certificate) return text(403, 'only members and nodes of the cluster may list its members');
-  return json({ endpoints: await endpoints(), trustId: trustIdOf(held.current()) } satisfies EndpointsAnswer);
+  return json({
+    endpoints: await endpoints(),
+    trustId: trustIdOf(held.current()),
+    extraPodCidr: extraPodCidr?.(),
+  } satisfies EndpointsAnswer);
 }
 
 /** A node that renews its certificates has no token, and proves itself with the present certificate. */

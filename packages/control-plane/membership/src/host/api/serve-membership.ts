@@ -21,7 +21,9 @@ import type { MemberRequest, MemberRoute } from './member-route.ts';
 import { answerRotationRequest } from './rotation-routes.ts';
 import { answerTokenRequest } from './token-routes.ts';
 
-export interface MembershipDeps extends Pick<JoinRouteDeps, 'admitSettings'>, Pick<AdmitMemberDeps, 'answers'> {
+export interface MembershipDeps
+  extends Pick<JoinRouteDeps, 'admitSettings' | 'extraPodCidr'>,
+    Pick<AdmitMemberDeps, 'answers'> {
   readonly time: Time;
   readonly logger: Logger;
   readonly pki: Pki;
@@ -71,6 +73,7 @@ export function serveMembership(
       hosts,
       endpoints,
       admitSettings: deps.admitSettings,
+      extraPodCidr: deps.extraPodCidr,
       async addMember(request) {
         await deps.releases?.checkJoiningServer(request.format);
         return admitMember({ member: store, logger, answers: deps.answers }, settings.clusterName, request);

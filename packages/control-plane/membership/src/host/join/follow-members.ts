@@ -10,15 +10,15 @@ const answerTimeoutMs = 5000;
 
 /**
  * Asks the API every few seconds which members there are, until the signal aborts, and passes each changed list to `learnt`.
- * Members come and go, also the one through which a node joined. While no member answers, the last list stays valid. `trusted`
- * gets the `trustId` of each answer.
+ * Members come and go, also the one through which a node joined. While no member answers, the last list stays valid. `answered`
+ * gets each answer.
  */
 export function followMembers(
   { transport, time, logger }: { readonly transport: HttpTransport; readonly time: Time; readonly logger: Logger },
   known: readonly string[],
   learnt: (endpoints: readonly string[]) => void,
   signal: CancelSignal,
-  trusted: (trustId: string | undefined) => void = () => undefined,
+  answered: (answer: EndpointsAnswer) => void = () => undefined,
 ): Promise<void> {
   let last = inOrder(known);
   const ask = (limit: AbortSignal) =>
@@ -31,7 +31,7 @@ export function followMembers(
   const run = async (): Promise<void> => {
     const answer = await withTimeout(time, answerTimeoutMs, ask, () => undefined).catch(() => undefined);
     const { endpoints = [] } = answer ?? {};
-    trusted(answer?.trustId);
+    if (answer) answered(answer);
     // Each member lists itself first, so only the set matters.
     const now = inOrder(endpoints);
     if (endpoints.length === 0 || now === last || signal.aborted) return;

@@ -18,6 +18,7 @@ export interface AdmitAgentDeps {
   readonly pki: Pki;
   readonly held: HeldSecrets;
   readonly settings: ClusterSettings;
+  readonly extraPodCidr?: (() => AgentJoinAnswer['extraPodCidr']) | undefined;
   /** The names and addresses under which clients reach this member. */
   readonly hosts: ApiHosts;
   /** URLs of the API at all live members, this one first. */
@@ -90,6 +91,7 @@ export async function admitAgent(
     network,
     endpoints,
     trustId: trustIdOf(secrets),
+    extraPodCidr: deps.extraPodCidr?.(),
   };
 }
 
