@@ -51,7 +51,7 @@ export function* changesAtOnset(container: PodContainer, inquiry: Inquiry): Read
     .filter(([, ms]) => ms > onsetMs - 24 * hourMs)
     .sort(([, a], [, b]) => Math.abs(a - onsetMs) - Math.abs(b - onsetMs))
     .slice(0, maxLines)
-    .map(([text, ms]) => `near the start of the trouble, at ${timeText(ms)}: ${text}`);
+    .map(([text, ms]) => `${placeInTime(ms - onsetMs)} the trouble, at ${timeText(ms)}: ${text}`);
 }
 
 /** How the pods of the latest revision differ from those of the one before. */
@@ -74,4 +74,9 @@ function leavesOf(value: unknown, path = ''): readonly (readonly [path: string, 
     return value.flatMap(({ name, ...rest }, at) => leavesOf(rest, `${path}[${name ?? at}]`));
   if (isJsonObject(value)) return Object.entries(value).flatMap(([key, each]) => leavesOf(each, `${path}.${key}`));
   return [[path, Array.isArray(value) ? value.join(' ') : String(value)]];
+}
+
+function placeInTime(sinceOnsetMs: number): string {
+  if (Math.abs(sinceOnsetMs) <= hourMs / 4) return 'near the start of';
+  return sinceOnsetMs < 0 ? 'before' : 'during';
 }
