@@ -18,6 +18,8 @@ const reportFile =
 const testLimitMs = /^(test|tools)\b/.test(relative(workspaceRoot, process.cwd())) ? 6 * hangMs : 2 * hangMs;
 
 process.env.NODE_COMPILE_CACHE ??= compileCacheOf(workspaceRoot);
+// No test may use the Docker or Podman of the machine.
+process.env.TRIREME_DRIVER = 'direct';
 
 /**
  * Tests of adapters wait for the kernel, so they run first, while the simulations keep the processors busy. The slow tests in a

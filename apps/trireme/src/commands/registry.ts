@@ -24,6 +24,7 @@ import { registerLoad } from './load/command.ts';
 import { registerLogs } from './logs/command.ts';
 import { registerMember } from './member/command.ts';
 import { registerNode } from './node/command.ts';
+import { registerNodeLink } from './node-link/command.ts';
 import { registerDiff, registerGet, registerHistory, registerUndelete } from './past/command.ts';
 import { registerProbe } from './probe/command.ts';
 import { registerProxy } from './proxy/command.ts';
@@ -81,6 +82,6 @@ export const commandGroups: Readonly<Record<string, readonly ((program: Command)
   'This program': [registerInstall, registerKubectlPlugins, registerCompletion, registerVersion, registerHelp],
   Internal: [
     ...[registerControllers, registerProxy, registerHttpProxy, registerWatchdog, registerProbe, registerDaemon],
-    ...[registerUpgradeWorker, registerCheckObjects],
+    ...[registerUpgradeWorker, registerCheckObjects, registerNodeLink],
   ],
 };

@@ -1,4 +1,5 @@
 import { readFileSync } from 'node:fs';
+import type { Readable, Writable } from 'node:stream';
 import { writeFileAtomically } from '@trireme/adapter-system';
 import type { Life } from './restart-delay.ts';
 
@@ -8,13 +9,16 @@ export interface ProcessSpec {
   readonly name: string;
   readonly command: string;
   readonly args: readonly string[];
-  readonly env?: Readonly<Record<string, string>>;
+  /** Changes to the supervisor's environment. Undefined removes a variable. */
+  readonly env?: Readonly<Record<string, string | undefined>>;
   readonly logFile: string;
   /**
    * The process gets a pipe from its supervisor as standard input. The pipe closes when the supervisor ends in any way, and the
    * process takes over. A later supervisor does not adopt it.
    */
   readonly lifeline?: boolean;
+  /** Gets the standard input and output of each start. The log has only standard error, and no later supervisor adopts it. */
+  readonly attach?: (pipes: { readonly stdin: Writable; readonly stdout: Readable }) => void;
   /** A running process of another revision is restarted instead of adopted. Absent: any process of this name is adopted. */
   readonly revision?: string;
   /** An open file that the process gets as descriptor 3. */

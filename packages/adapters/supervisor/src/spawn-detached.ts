@@ -24,10 +24,17 @@ export function spawnDetached(
   }
   const child = spawn(spec.command, spec.args, {
     detached: true,
-    stdio: [spec.lifeline ? 'pipe' : 'ignore', log, log, ...(spec.descriptor === undefined ? [] : [spec.descriptor])],
+    stdio: [
+      spec.lifeline || spec.attach ? 'pipe' : 'ignore',
+      spec.attach ? 'pipe' : log,
+      log,
+      ...(spec.descriptor === undefined ? [] : [spec.descriptor]),
+    ],
     env: { ...process.env, ...spec.env },
   });
   closeSync(log);
+  const { stdin, stdout } = child;
+  if (stdin && stdout) spec.attach?.({ stdin, stdout });
   const startedMs = time.monotonic();
   let ended = false;
   const end = (cause: string): void => {

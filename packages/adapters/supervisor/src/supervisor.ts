@@ -90,7 +90,7 @@ class ProcessSupervisor implements Supervisor {
     if (this.#kept.has(name)) return;
     const { time, logger } = this.#deps;
     const spec = specNow();
-    const known = spec.lifeline ? undefined : this.#before.find((state) => state.name === name);
+    const known = spec.lifeline || spec.attach ? undefined : this.#before.find((state) => state.name === name);
     const fresh: ProcessState = { name, state: 'waiting', ...firstLife, logFile: spec.logFile };
     this.#kept.set(name, { specNow, state: fresh });
     if (!known || !isRunning(known)) return void this.#start(spec, fresh);

@@ -42,6 +42,7 @@ export {
   untilAddressChanges,
 } from './network/addresses.ts';
 export { checkRanges } from './network/check-ranges.ts';
+export { isPortFree } from './network/is-port-free.ts';
 export { createProcessTasks, type ProcessTasks } from './process-tasks.ts';
 export { removeRecursively } from './remove-recursively.ts';
 export { type CommandOptions, type CommandResult, commandEnvironment, mustRun, runCommand } from './run-command.ts';

@@ -10,6 +10,8 @@ export interface CommandResult {
 
 export interface CommandOptions {
   readonly stdin?: string | undefined;
+  /** Default: `commandEnvironment()`. */
+  readonly env?: NodeJS.ProcessEnv;
   /** The program is killed after this time, and `stderr` says so. Default 30 s; 0 for no limit. */
   readonly timeoutMs?: number | undefined;
 }
@@ -29,9 +31,9 @@ export function runCommand(
   args: readonly string[],
   options: CommandOptions = {},
 ): Promise<CommandResult> {
-  const { stdin = '', timeoutMs = 30_000 } = options;
+  const { stdin = '', timeoutMs = 30_000, env = commandEnvironment() } = options;
   return new Promise((resolve) => {
-    const child = spawn(command, args, { env: commandEnvironment(), timeout: timeoutMs, killSignal: 'SIGKILL' });
+    const child = spawn(command, args, { env, timeout: timeoutMs, killSignal: 'SIGKILL' });
     const out: Buffer[] = [];
     const err: Buffer[] = [];
     const textOf = (chunks: readonly Buffer[]): string => Buffer.concat(chunks).toString();

@@ -34,6 +34,7 @@ export {
   encryptionPath,
   endpointsPath,
   joinPaths,
+  kubeletPortsVariable,
   type ListedMember,
   type MemberReport,
   machineLoopbackVariable,

@@ -10,6 +10,8 @@ export type Egress = 'on' | 'off';
 export const egressVariable = 'TRIREME_EGRESS';
 /** The HTTP proxy through which a node's containerd pulls images. */
 export const pullProxyVariable = 'TRIREME_PULL_PROXY';
+/** For a server whose nodes are in containers: a JSON file with a port of the loopback for each node's kubelet. */
+export const kubeletPortsVariable = 'TRIREME_KUBELET_PORTS';
 /** Set for a node whose pull proxy also leads to the loopback of its machine. */
 export const machineLoopbackVariable = 'TRIREME_MACHINE_LOOPBACK';
 /** 'host:port' of the DNS server that a node's DNS asks first. */

@@ -14,6 +14,7 @@ import { hostOf } from '@trireme/membership/host';
 import { certificateFiles, readMemberRecord } from '@trireme/membership/node';
 import type { StoreMember, World } from '@trireme/ports';
 import { type Address, memberAddresses } from './member-addresses.ts';
+import { hasRelayedNodes } from './relayed-nodes.ts';
 import type { ServerOptions } from './server-options.ts';
 
 /** Waits for the address of a member. Undefined if its flags name the address. */
@@ -21,7 +22,7 @@ export async function findMemberAddress(world: World, flags: ServerOptions): Pro
   const { advertise, listen } = memberAddresses(flags, () => '');
   if (advertise.host !== '') {
     // A router may translate this address, so the member starts without it.
-    if (parseIp(advertise.host) && !(await network.has(advertise.host)))
+    if (parseIp(advertise.host) && !hasRelayedNodes() && !(await network.has(advertise.host)))
       world.logger.log('warn', 'other machines may not reach this member. Check --advertise-address and --listen', {
         why: describeMissing(network, advertise.host),
       });

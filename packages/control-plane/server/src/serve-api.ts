@@ -29,6 +29,7 @@ import { createServerBackups, type ServerBackups } from './backup/server-backups
 import { readHealthMetrics } from './health/health-metrics.ts';
 import { memberAnswers } from './health/probe-members.ts';
 import type { Identity } from './identify.ts';
+import { listenTogether } from './listen-together.ts';
 import { isWildcard, type MemberAddresses } from './member-addresses.ts';
 import { createReplicaArbiter } from './replicas/replica-arbiter.ts';
 import { replicaRoutes } from './replicas/replica-routes.ts';
@@ -105,8 +106,7 @@ export async function serveApi(
   const localUrl: string = httpsUrl(isWildcard(first.host) ? { ...first, host: '127.0.0.1' } : first);
   logger.log('info', 'serving', { addresses: own.addresses.map((each) => `${each.host}:${each.port}`).join(' ') });
   while (!member.api.ready()) await new Promise<void>((resolve) => time.after(pollMs, resolve));
-  const sharedListen = shared.map((address) => ({ ...address, reusePort: true }));
-  const together = await createHttpsServer({ handler, tls, logger, listen: sharedListen });
+  const together = await listenTogether(time, { handler, tls, logger, listen: shared });
   return {
     localUrl,
     backups,

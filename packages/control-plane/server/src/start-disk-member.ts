@@ -36,6 +36,7 @@ import { connectKeyService } from './member/connect-key-service.ts';
 import { readEncryptionFile } from './member/encryption-file.ts';
 import { createNodeDialer } from './member/node-dialer.ts';
 import type { Address } from './member-addresses.ts';
+import { hasRelayedNodes } from './relayed-nodes.ts';
 import type { AccessOptions, AuditOptions, HistoryFlags } from './server-options.ts';
 import { checkObjectsCommand } from './server-options.ts';
 import type { OpenStore, ServerStore } from './store/server-store.ts';
@@ -109,7 +110,7 @@ export async function startDiskMember(
   const metrics = createMetrics();
   addProcessMetrics(metrics);
   addVersionMetric(metrics, thisVersion());
-  const connectRemote = createRemoteConnector();
+  const connectRemote = createRemoteConnector(hasRelayedNodes() ? async () => false : undefined);
   const audit = await openAudit(world, { dataDirectory, metrics, connectRemote }, options.audit);
   const isFounder = readNextStart(dataDirectory)?.type === 'found';
   const member = await startMember(

@@ -13,6 +13,19 @@ export const up = {
     'runtime <kind>': row(['containerd', 'simulated'], 'the container runtime', {
       otherwise: 'containerd if it can run',
     }),
+    'driver <kind>': row(['direct', 'docker', 'podman'], 'where the nodes run', {
+      otherwise: 'the first that works',
+      variable: 'TRIREME_DRIVER',
+    }),
+    'mount <directory>': row('mounts', 'a directory that nodes see under the same path, or none', {
+      repeatable: true,
+      scope: 'machine',
+    }),
+    'registry [boolean]': row('boolean', 'run a registry for images on localhost', { scope: 'machine' }),
+    'registry-port <port>': row({ from: 1024, to: 65_535 }, 'the port of that registry', {
+      otherwise: '5001, or the next free one',
+      scope: 'machine',
+    }),
     'port <port>': row({ from: 1024, to: 65_000 }, 'the port of the API', {
       otherwise: '6443, or the next free block',
     }),

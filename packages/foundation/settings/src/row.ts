@@ -28,7 +28,7 @@ type TextType =
   | ('text' | 'secret' | 'names' | 'durationText' | 'algorithms' | 'authorizers' | 'repository' | 'socket' | 'proxyUrl')
   | ('clusterName' | 'machineName' | 'domain' | 'host' | 'listenAddress' | 'ipAddresses' | 'virtualAddress')
   | ('podRange' | 'podRanges' | 'nodePodRange' | 'serviceRange' | 'loadBalancer' | 'ranges' | 'email' | 'httpsUrl');
-type ListType = 'listenAddresses' | 'hosts' | 'members' | 'etcdUrls' | 'claims' | 'plugins' | 'sharedFlags';
+type ListType = 'listenAddresses' | 'hosts' | 'members' | 'etcdUrls' | 'claims' | 'plugins' | 'sharedFlags' | 'mounts';
 
 /** The value of each named type. The command line has a parser for each. */
 export interface TypeValues

@@ -9,6 +9,7 @@ import type { Home } from './home.ts';
  */
 export function adminTransport({ etcdClient }: Home, port: number, connectTimeoutMs = 1000): HttpTransport {
   const read = (file: string): string => readFileSync(file, 'utf8');
-  const tls = { ca: read(etcdClient.ca), cert: read(etcdClient.cert), key: read(etcdClient.key) };
+  // Read for each request, because the keeper outlives these certificates.
+  const tls = () => ({ ca: read(etcdClient.ca), cert: read(etcdClient.cert), key: read(etcdClient.key) });
   return createHttpsTransport({ endpoints: [`https://127.0.0.1:${port}`], tls, connectTimeoutMs });
 }

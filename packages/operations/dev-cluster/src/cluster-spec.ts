@@ -1,6 +1,7 @@
 import { join, parse } from 'node:path';
 import { splitRanges } from '@trireme/base';
 import { type OptionsOf, pickOptions, type SectionName, type SectionOptions, settingsOf } from '@trireme/settings';
+import type { Engine } from './containers/engine.ts';
 
 /** The sections of settings that cluster.json has in an object of their own. Earlier releases read them there after a rollback. */
 export const nestedSections = ['admission', 'access', 'audit', 'backup'] as const;
@@ -15,11 +16,18 @@ export interface ClusterSpec extends NestedSettings, Omit<OptionsOf<'up'>, keyof
   readonly formatVersion: 1;
   readonly name: string;
   readonly runtime: 'containerd' | 'simulated';
+  /** The engine whose containers are the nodes. Absent: they are processes of this machine. */
+  readonly driver?: Engine['program'];
+  /** Present with `driver`, and for a cluster that has had a registry. */
+  readonly engine?: ClusterEngine;
+  readonly mount?: readonly string[];
+  readonly registry?: boolean;
+  readonly registryPort?: number;
   /** The port of the API for clients. Every ready member listens on it. */
   readonly port: number;
   /**
    * The address at which nodes reach every member, and for which its certificate is valid: '127.0.0.1', or the host's address on
-   * the node network.
+   * the node network. With `driver`, each node has this address, and passes its connections to the host.
    */
   readonly controlPlaneHost: string;
   /** The address that Service kubernetes forwards to. Absent: `controlPlaneHost`. */
@@ -38,6 +46,28 @@ export interface ClusterSpec extends NestedSettings, Omit<OptionsOf<'up'>, keyof
   readonly nodeCidr?: string;
   /** The port of the proxy through which nodes pull images. Absent with the simulated runtime. */
   readonly pullProxyPort?: number;
+}
+
+export interface ClusterEngine extends Engine {
+  /** In the names and labels of all that the cluster has in the engine. */
+  readonly id: string;
+  /** These are found at each start of a cluster with `driver`. */
+  readonly nodeImage?: string;
+  readonly hasModules?: boolean;
+  readonly clockLagMs?: number;
+}
+
+/** The address of this machine at which it serves the nodes. */
+export function servingHost({ driver, controlPlaneHost }: ClusterSpec): string {
+  return driver ? '127.0.0.1' : controlPlaneHost;
+}
+
+export type ClusterPorts = Pick<ClusterSpec, 'port' | 'members' | 'pullProxyPort'>;
+
+/** The ports of the servers and the keeper. */
+export function listeningPorts({ port, members, pullProxyPort }: ClusterPorts): readonly number[] {
+  const ofMembers = members.flatMap(({ apiPort, peerPort, etcdPort }) => [apiPort, peerPort, etcdPort]);
+  return [port, ...ofMembers, pullProxyPort].filter((each) => each !== undefined);
 }
 
 export type GivenSettings = SectionOptions<Exclude<SectionName, 'up'>, 'up'>;
@@ -76,7 +106,7 @@ export interface NodeSpec {
   readonly name: string;
   /** The node's addresses on the node network, one of each family of its pods; 127.0.0.1 with the simulated runtime. */
   readonly address: string;
-  /** The node's network namespace; absent with the simulated runtime. */
+  /** The node's network namespace; absent with the simulated runtime, and with `driver`. */
   readonly namespace?: string;
   /** 0: the kubelet takes a free port. */
   readonly kubeletPort: number;

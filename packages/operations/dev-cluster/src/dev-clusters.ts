@@ -1,10 +1,12 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { thisProgram } from '@trireme/adapter-supervisor';
-import { certificatesOf, type Keeper, type KeptClusters } from '@trireme/target';
+import { readJsonFile } from '@trireme/adapter-system';
+import { certificatesOf, type Keeper, type KeptClusters, type LocalhostPort } from '@trireme/target';
 import { withClusterLock } from './cluster-lock.ts';
 import type { ClusterSpec } from './cluster-spec.ts';
 import { pinProgram, readPinnedProgram } from './daemon/pinned-programs.ts';
 import { clusterNames, type Home, homeOf, requireSpec } from './home.ts';
+import { listedKeepers } from './keeper-lock.ts';
 import { processStatuses } from './process-statuses.ts';
 import { requireStopped } from './stopped-cluster.ts';
 import { replaceKeeper } from './up/start-keeper.ts';
@@ -51,6 +53,9 @@ function keeperOf(clusterName: string, home: Home, spec: ClusterSpec): Keeper {
   const onWait = (text: string): void => void process.stderr.write(`${text}\n`);
   return {
     runtime,
+    driver: spec.driver,
+    kubeletPorts: () => new Map(Object.entries(readJsonFile<Record<string, number>>(home.kubeletPortsFile) ?? {})),
+    localhostPorts: () => (listedKeepers(home).length > 0 && readJsonFile<LocalhostPort[]>(home.localhostFile)) || [],
     network: { podCidr, serviceCidr, clusterDomain, dnsAddress },
     hasEncryptionFile: spec.encryptionProviderConfig !== undefined,
     adminFiles: home.etcdClient,

@@ -26,6 +26,10 @@ export interface Home {
   /** Locked while the keeper or its standby lives. */
   readonly keeperLock: string;
   readonly daemonLog: string;
+  /** The ports of Services that the keeper has opened. */
+  readonly localhostFile: string;
+  /** The keeper's ports that lead to the kubelets in containers, by the name of the node. */
+  readonly kubeletPortsFile: string;
   memberDirectory(ordinal: number): string;
   nodeDirectory(nodeName: string): string;
 }
@@ -50,6 +54,8 @@ export function homeOf(name: string): Home {
     daemonTable: join(run, 'up.json'),
     keeperLock: join(run, 'keeper.lock'),
     daemonLog: join(logs, 'up.log'),
+    localhostFile: join(run, 'localhost.json'),
+    kubeletPortsFile: join(run, 'kubelets.json'),
     memberDirectory: (ordinal) => join(directory, 'members', String(ordinal)),
     nodeDirectory: (nodeName) => join(directory, 'nodes', nodeName),
   };

@@ -2,6 +2,7 @@
 
 export { changeSpec } from './change-spec.ts';
 export { type ClusterSpec, givenAuditLog, portsOf } from './cluster-spec.ts';
+export { baseImage, imagePackages } from './containers/recipes.ts';
 export type { DaemonOptions } from './daemon/run-daemon.ts';
 export { devClusters } from './dev-clusters.ts';
 export { type DownOptions, podLimitsMs } from './down/down-options.ts';

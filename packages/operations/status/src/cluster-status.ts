@@ -1,7 +1,7 @@
 import type { Egress } from '@trireme/membership';
 import type { AcmeCertificate } from '@trireme/rules/acme';
 import type { PathCounts } from '@trireme/service-proxy';
-import type { ProcessStatus } from '@trireme/target';
+import type { LocalhostPort, ProcessStatus } from '@trireme/target';
 import type { ProblemReport } from '@trireme/why/problems';
 import type { ClaimStatus } from './claim-status.ts';
 import type { MemberHealth } from './member-health.ts';
@@ -48,6 +48,9 @@ export interface ClusterFacts {
   readonly name: string;
   /** Only for a cluster of `up`. */
   readonly runtime?: 'containerd' | 'simulated';
+  /** These two only for nodes in containers. */
+  readonly driver?: 'docker' | 'podman';
+  readonly localhostPorts?: readonly LocalhostPort[];
   /** Whether pods, DNS and image pulls may reach beyond the cluster. */
   readonly egress?: Egress | undefined;
   /** The free space on the disk with the cluster's data, images and pods. */

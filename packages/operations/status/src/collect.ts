@@ -28,6 +28,7 @@ export async function collectStatus(
   const facts: ClusterFacts = {
     name: target.name,
     ...(keeper && { runtime: keeper.runtime, etcdClient: keeper.adminFiles }),
+    ...(keeper?.driver && { driver: keeper.driver, localhostPorts: keeper.localhostPorts() }),
     egress: target.egress,
     freeDiskBytes: keeper && freeDiskBytes(target.directory ?? ''),
     server: serverOf(target),

@@ -17,6 +17,7 @@ export {
   defaultClusterName,
   type Keeper,
   type KeptClusters,
+  type LocalhostPort,
   type PinnedProgram,
   type ProcessStatus,
   type Target,

@@ -53,6 +53,11 @@ interface LocalNode extends LocalPart {
 /** The port for what only a cluster of `up` has and can do. */
 export interface Keeper {
   readonly runtime: 'containerd' | 'simulated';
+  /** Present if the nodes are containers. This machine then has neither their files nor a route to them. */
+  readonly driver?: 'docker' | 'podman' | undefined;
+  /** By the name of such a node, the port of the loopback that leads to its kubelet. */
+  kubeletPorts(): ReadonlyMap<string, number>;
+  localhostPorts(): readonly LocalhostPort[];
   /** The cluster was made for these ranges and this encryption, so a restore cannot change them. */
   readonly network: ClusterSettings['network'];
   readonly hasEncryptionFile: boolean;
@@ -70,6 +75,17 @@ export interface Keeper {
   pin(process: string, program: PinnedProgram): void;
   /** Replaces the keeper by one of this program. Servers and agents keep running. */
   replace(): Promise<void>;
+}
+
+/** A port of a Service that the keeper opens on this machine, for nodes in containers. */
+export interface LocalhostPort {
+  /** 'default/web' */
+  readonly service: string;
+  readonly servicePort: number;
+  /** Absent if it is not open. */
+  readonly localPort?: number | undefined;
+  /** Why it is not open, or has another number. */
+  readonly problem?: string | undefined;
 }
 
 /** The program that the keeper starts for one process in place of its own. `upgrade` sets it, and it holds until `down`. */

@@ -44,6 +44,7 @@ export const parsers: Parsers = {
   ...{ clusterName, machineName, domain, host: hostName, listenAddress, ipAddresses, virtualAddress, proxyUrl },
   ...{ podRange: clusterPodRange, podRanges, nodePodRange, serviceRange, ranges, loadBalancer: loadBalancerAddresses },
   listenAddresses: repeated(listenAddress),
+  mounts: (text, before = []) => (text === 'none' ? [] : [...before, directory(text)]),
   hosts: repeated(hostName),
   members: repeated(memberAddress),
   algorithms: namesOf(signatureAlgorithms),

@@ -41,9 +41,9 @@ export async function chooseNodes(
   return chosen.filter(({ isSimulated }) => !isSimulated);
 }
 
-/** The nodes of `up` get images directly, and all others through the API server and their kubelets. */
+/** Nodes that are processes of `up` get images directly, and all others through the API server and their kubelets. */
 async function loadTargets(cluster: Target): Promise<readonly LoadTarget[]> {
-  if (cluster.keeper) {
+  if (cluster.keeper && !cluster.keeper.driver) {
     const { name: clusterName, keeper } = cluster;
     return cluster.nodes
       .filter(({ isRemoved }) => !isRemoved)

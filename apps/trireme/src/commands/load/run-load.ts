@@ -9,14 +9,13 @@ import type { ClusterOptions } from '../options/index.ts';
 import { imageNames, openArchive } from './image-archive.ts';
 import { chooseNodes } from './load-targets.ts';
 
-/** The arguments that write an image to an archive. */
-const engines: Readonly<Record<string, (image: string, file: string) => readonly string[]>> = {
-  docker: (image, file) => ['save', '--output', file, image],
-  // `podman save` would name the image `shop:1` as `localhost/shop:1`, which pods do not find by the name that the user gave.
-  podman: (image, file) => ['push', '--quiet', image, `docker-archive:${file}:${fullImageName(image)}`],
-};
+type Ask = (...args: readonly string[]) => Promise<{ readonly stdout: string }>;
 
-const run = promisify(execFile);
+/** How each engine writes an image to an archive. */
+const engines = {
+  docker: (ask: Ask, image: string, file: string) => ask('save', '--output', file, image),
+  podman: saveFromPodman,
+};
 
 export interface LoadOptions extends ClusterOptions {
   /** Empty: all nodes. */
@@ -36,7 +35,9 @@ export async function runLoad(sources: readonly string[], options: LoadOptions):
     const directory = await mkdtemp(join(process.env.TMPDIR || '/var/tmp', 'trireme-load-'));
     saved.push(directory);
     const file = join(directory, 'image.tar');
-    await progress.stage(`save ${source}`, () => saveLocalImage(withDefaultTag(source) ?? source, file));
+    await progress.stage(`save ${source}`, () =>
+      saveLocalImage(withDefaultTag(source) ?? source, file, cluster.keeper?.driver),
+    );
     return file;
   };
   const archives: { readonly source: string; readonly file: string; readonly names: readonly string[] }[] = [];
@@ -61,13 +62,14 @@ export async function runLoad(sources: readonly string[], options: LoadOptions):
 }
 
 /** Writes an image of this machine's Docker or Podman to an archive. `image` has a tag, or Docker would save all its tags. */
-async function saveLocalImage(image: string, file: string): Promise<void> {
+async function saveLocalImage(image: string, file: string, first: keyof typeof engines = 'docker'): Promise<void> {
   const answers: string[] = [];
-  for (const [program, save] of Object.entries(engines)) {
+  for (const program of new Set([first, 'docker', 'podman'] as const)) {
+    const ask: Ask = (...args) => promisify(execFile)(program, args);
     try {
       // The package podman-docker installs Podman under Docker's name.
-      if (program === 'docker' && /podman/i.test((await run(program, ['--version'])).stdout)) continue;
-      await run(program, save(image, file));
+      if (program === 'docker' && /podman/i.test((await ask('--version')).stdout)) continue;
+      await engines[program](ask, image, file);
       return;
     } catch (error) {
       const said = (error as { stderr?: string }).stderr?.trim().split('\n').at(-1) || messageOf(error);
@@ -77,6 +79,22 @@ async function saveLocalImage(image: string, file: string): Promise<void> {
   const user = process.env.SUDO_USER;
   const hint = user ? `. Root does not see the images of ${user}'s Podman: give an archive of podman save` : '';
   throw new CodedError('no-image', `find the image ${image}: no file has this name; ${answers.join('; ')}${hint}`);
+}
+
+/** Podman names the image `shop:1` as `localhost/shop:1`, which pods do not find by the name that the user gave. */
+async function saveFromPodman(ask: Ask, image: string, file: string): Promise<void> {
+  const name = fullImageName(image);
+  // The client of a Podman in a virtual machine cannot push to a file, so the image gets the name for a moment.
+  const isRemote = (await ask('info', '--format', '{{.Host.ServiceIsRemote}}')).stdout.trim() === 'true';
+  if (!isRemote) return void (await ask('push', '--quiet', image, `docker-archive:${file}:${name}`));
+  const idOf = async (text: string) => (await ask('image', 'inspect', '--format', '{{.Id}}', text)).stdout.trim();
+  const [id, formerId] = await Promise.all([idOf(image), idOf(name).catch(() => undefined)]);
+  await ask('tag', id, name);
+  try {
+    await ask('save', '--quiet', '--output', file, name);
+  } finally {
+    await (formerId ? ask('tag', formerId, name) : ask('untag', id, name));
+  }
 }
 
 function isMissing(error: unknown): boolean {

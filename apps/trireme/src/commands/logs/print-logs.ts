@@ -35,6 +35,8 @@ async function findLog(part: MemberPart | NodePart | 'up', options: LogsOptions)
   const cluster = options.target({ accepts: ownNode?.source && 'any-node' });
   const open = (source: LogSource) =>
     openLog(source, options).catch((cause: unknown) => notOpened(cluster.name, cause));
+  // These files are in the node's container.
+  if (cluster.keeper?.driver && nodePart && nodePart !== 'agent') return logOfNode(cluster, nodePart, options);
   if (cluster.keeper) return open(logOfUp(requireSpec(cluster.name), part, options));
   if (nodePart) {
     const own = cluster.directory === undefined ? undefined : ownNode;

@@ -1,8 +1,8 @@
-import type { Command } from 'commander';
+import { type Command, Option } from 'commander';
 import { type ClusterOptions, examples, machineName, withCluster } from '../options/index.ts';
 
 export function registerNode(program: Command): void {
-  const node = program.command('node').description('remove nodes from the cluster');
+  const node = program.command('node').description('remove nodes from the cluster, or build their image');
   withCluster(
     node
       .command('remove')
@@ -15,4 +15,15 @@ export function registerNode(program: Command): void {
     const { removeNode } = await import('./remove-node.ts');
     await removeNode(name, options);
   });
+  node
+    .command('image')
+    .description('build the image for nodes in Docker or Podman, as `up` does if it is missing, and print its name')
+    .addOption(
+      new Option('--driver <engine>', 'the engine (default: the first that works)').choices(['docker', 'podman']),
+    )
+    .addHelpText('after', examples('node image', 'node image --driver podman'))
+    .action(async ({ driver }: { readonly driver?: 'docker' | 'podman' }) => {
+      const { printNodeImage } = await import('@trireme/dev-cluster/node-image');
+      await printNodeImage(driver);
+    });
 }

@@ -91,7 +91,7 @@ const flagged: readonly (readonly [command: string, args: string])[] = [
   ['store recover', '--cluster trireme --member 1 --force-new-cluster'],
 ];
 const withoutCluster =
-  /^(up|setup|adopt|uninstall|server|agent|service .*|store serve|store snapshot status|check host|envtest|test-cluster|simulate|types|kubectl-plugins|install|completion|version|help)$/;
+  /^(up|setup|adopt|uninstall|server|agent|service .*|store serve|store snapshot status|check host|node image|envtest|test-cluster|simulate|types|kubectl-plugins|install|completion|version|help)$/;
 /** These would start another program or keep running, so only their choice runs. */
 const stubbed = ['kubectl', 'dashboard'];
 /** These end before their first request, or read only files. */

@@ -61,12 +61,16 @@ export function renderStatus(status: ClusterStatus, nowMs: number): string {
   );
   const simulated =
     status.runtime === 'simulated' ? '\nThe nodes are simulated: no real containers run on them.\n' : '';
+  const driver = status.driver
+    ? `\nThe nodes are containers of ${status.driver}. Use localhost in place of their ADDRESS.\n`
+    : '';
   const egress = status.egress === 'off' ? '\nEgress is off: pods, DNS and image pulls stay inside the cluster.\n' : '';
   const findings = status.findings.map(({ level, message }) => `${labels[level]}: ${message}\n`).join('');
   const tables = [
     members,
     etcdTable(status),
     status.nodesProblem === undefined && nodes,
+    localhostTable(status),
     claimTable(status, nowMs),
     replicatedTable(status),
     status.processes.length > 0 && processes,
@@ -74,7 +78,7 @@ export function renderStatus(status: ClusterStatus, nowMs: number): string {
       .map((line) => escapeControls(line))
       .join('\n'),
   ];
-  const heading = `Cluster ${status.name} at ${status.server}\n${simulated || egress}`;
+  const heading = `Cluster ${status.name} at ${status.server}\n${driver}${simulated || egress}`;
   return `${heading}\n${tables.filter(Boolean).join('\n\n')}\n\n${findings}Verdict: ${verdictText(status)}\n`;
 }
 
@@ -112,6 +116,16 @@ function objectLines({ objects, objectsProblem, nodes }: ClusterStatus): readonl
     ...some(missing.map((each) => `Not checked: ${each}`)),
   ];
   return lines.length > 0 ? [...lines, 'See all problems and their causes with: ./trireme why -A'] : [];
+}
+
+function localhostTable({ localhostPorts = [] }: ClusterStatus): string | false {
+  const rows = localhostPorts.map(({ service, servicePort, localPort, problem = '' }) => [
+    service,
+    String(servicePort),
+    localPort ? `localhost:${localPort}` : 'none',
+    problem,
+  ]);
+  return rows.length > 0 && formatTable(['SERVICE', 'PORT', 'ANSWERS-AT', 'NOTE'], rows);
 }
 
 /** For a cluster on an existing etcd, as its first answering server sees it. */

@@ -49,7 +49,7 @@ export async function requireKnownHost(address: string, find: (host: string) => 
 }
 
 function addressOf(cluster: Target): string {
-  if (!cluster.keeper) return serverOf(cluster).replace('https://', '');
+  if (!cluster.keeper || cluster.keeper.driver) return serverOf(cluster).replace('https://', '');
   const { controlPlaneHost, port } = requireSpec(cluster.name);
   return `${controlPlaneHost}:${port}`;
 }

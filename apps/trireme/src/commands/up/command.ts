@@ -13,7 +13,10 @@ export function registerUp(program: Command): void {
         .default(180_000, '3m')
         .argParser(timeout),
     );
-  withSettingsOf('up', withShortHelp(command, ['--name', '--members', '--nodes', '--runtime', '--port', '--timeout']))
+  withSettingsOf(
+    'up',
+    withShortHelp(command, ['--name', '--members', '--nodes', '--driver', '--registry', '--runtime', '--port']),
+  )
     .addHelpText('after', examples('up', 'up --members 1 --nodes 1', 'up --name other --runtime simulated'))
     .action(async (options: UpOptions) => {
       const { runUp } = await import('@trireme/dev-cluster/up');

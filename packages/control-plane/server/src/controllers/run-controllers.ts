@@ -24,6 +24,7 @@ import { certificateFiles, podCas, readMemberRecord, readSecrets, systemPki } fr
 import { type HttpTransport, randomSuffix, sleep, type Time } from '@trireme/ports';
 import type { CallExtender, ExtenderRequest } from '@trireme/scheduler/host';
 import { formatJson, parseExactJson } from '@trireme/schema';
+import { reachableUrl } from '../relayed-nodes.ts';
 import type { ControllersOptions } from '../server-options.ts';
 import { clusterSettingsIn } from '../settings/agree-on-settings.ts';
 import { extraPodCidrOf } from '../settings/extra-pod-ranges.ts';
@@ -134,7 +135,7 @@ export async function runControllers(options: ControllersOptions): Promise<void>
   serveMetrics(metricsSocket(options.dataDir, 'controllers'), metrics, logger);
   const tasks = createProcessTasks(world);
   const learnt = (found: readonly string[]): void => {
-    members = found;
+    members = found.map(reachableUrl);
   };
   tasks.start('follow the members', (signal) => followMembers({ transport, time, logger }, members, learnt, signal));
   logger.log('info', 'starting leader election', { identity });

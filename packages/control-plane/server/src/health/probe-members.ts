@@ -6,6 +6,7 @@ import { caBundle, peerCaBundle } from '@trireme/membership';
 import { urlAt } from '@trireme/membership/host';
 import { type Clock, type Kv, readBody, type StoreMemberInfo } from '@trireme/ports';
 import type { Identity } from '../identify.ts';
+import { reachableUrl } from '../relayed-nodes.ts';
 import type { DiskMember } from '../start-disk-member.ts';
 
 /** A scrape waits this long for the store and for other members. */
@@ -28,7 +29,7 @@ export async function probeMembers(
   return Promise.all(
     members.map(async ({ name, ip, port }) => {
       const url = httpsUrl({ host: ip, port });
-      return { name, url, clockOffsetMs: name === ownName ? 0 : await askTime(time, url, caPem) };
+      return { name, url, clockOffsetMs: name === ownName ? 0 : await askTime(time, reachableUrl(url), caPem) };
     }),
   );
 }

@@ -6,6 +6,7 @@ import type { ApiClient } from '@trireme/client';
 import type { HttpTransport } from '@trireme/ports';
 import { nodes } from '@trireme/schema/resources';
 import type { Node } from '@trireme/schema/types/core/v1';
+import { relayedKubeletPort } from '../relayed-nodes.ts';
 
 /**
  * Connects to kubelets at the addresses in their Node objects, with the apiserver's client certificate. A node reports its own
@@ -27,6 +28,8 @@ export function createNodeDialer(client: ApiClient, tls: () => ClientTls): NodeD
 }
 
 function urlOf(node: Node): string | undefined {
+  const relayed = relayedKubeletPort(node.metadata.name);
+  if (relayed) return httpsUrl({ host: '127.0.0.1', port: relayed });
   const address = node.status?.addresses?.find((each) => each.type === 'InternalIP')?.address;
   const port = node.status?.daemonEndpoints?.kubeletEndpoint?.Port;
   return address && port ? httpsUrl({ host: address, port }) : undefined;

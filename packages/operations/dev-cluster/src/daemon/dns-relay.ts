@@ -10,9 +10,9 @@ import { isInRanges } from '@trireme/adapter-system';
 import type { Logger } from '@trireme/ports';
 import { type ClusterSpec, clusterRanges } from '../cluster-spec.ts';
 
-/** The address of the DNS relay: the port after the pull proxy's. Undefined if the cluster has no real nodes, or egress is off. */
+/** The address of the DNS relay: the port after the pull proxy's. Undefined if the cluster has no direct nodes, or egress is off. */
 export function dnsRelayOf(spec: ClusterSpec): { readonly host: string; readonly port: number } | undefined {
-  if (!spec.pullProxyPort || spec.egress === 'off') return undefined;
+  if (!spec.pullProxyPort || spec.driver || spec.egress === 'off') return undefined;
   return { host: spec.controlPlaneHost, port: spec.pullProxyPort + 1 };
 }
 
@@ -22,13 +22,21 @@ export function dnsRelayOf(spec: ClusterSpec): { readonly host: string; readonly
  */
 export async function startDnsRelay(spec: ClusterSpec, logger: Logger): Promise<DnsServer | undefined> {
   const address = dnsRelayOf(spec);
-  if (!address) return undefined;
+  return address && (await relayDns(address, clusterRanges(spec), logger));
+}
+
+/** Answers clients in these ranges. Undefined if it cannot listen. */
+export async function relayDns(
+  address: { readonly host: string; readonly port: number },
+  ranges: readonly string[],
+  logger: Logger,
+): Promise<DnsServer | undefined> {
   const upstreams = async (): Promise<readonly Upstream[]> =>
     (await readResolvConf()).servers.map((host) => ({ host }));
   const server = createDnsServer({
     answer: createDnsRelay(createDnsForwarder({ upstreams, logger }), logger),
     listen: [address],
-    isClient: (client) => isInRanges(client, clusterRanges(spec)),
+    isClient: (client) => isInRanges(client, ranges),
     logger,
   });
   try {

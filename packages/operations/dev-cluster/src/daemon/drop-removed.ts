@@ -1,4 +1,3 @@
-import { removeNode } from '@trireme/adapter-containerd';
 import { removeDirectory, removePodLogs } from '@trireme/adapter-node-os';
 import { readProcessTable, type Supervisor } from '@trireme/adapter-supervisor';
 import { messageOf } from '@trireme/base';
@@ -6,9 +5,8 @@ import { type Logger, sleep, type Time } from '@trireme/ports';
 import type { ClusterSpec } from '../cluster-spec.ts';
 import { podLimitsMs } from '../down/down-options.ts';
 import { end } from '../down/end-processes.ts';
-import { stopPods } from '../down/stop-pods.ts';
+import { driverOf } from '../driver-of.ts';
 import { type Home, readSpec } from '../home.ts';
-import { pathsOfNode } from '../node-plan.ts';
 import { processTablesIn } from '../process-statuses.ts';
 
 const everyMs = 1000;
@@ -36,16 +34,17 @@ export async function dropRemoved(
     for (const part of kept.filter(({ process }) => !wanted.some((each) => each.process === process))) {
       try {
         await supervisor.drop(part.process);
-        if (spec.runtime === 'containerd') {
+        const driver = driverOf(home, spec);
+        if (driver) {
           const nodes = spec.nodes.filter(({ name }) => name === part.nodeName);
-          const result = await stopPods(time, home, { ...spec, nodes }, { limitMs: podLimitsMs.keepingData });
+          const result = await driver.stopPods(time, nodes, { limitMs: podLimitsMs.keepingData });
           if (result.pods > 0) logger.log('info', 'stopped the pods of a removed node', { ...result });
         }
         for (const table of processTablesIn(part.directory)) {
           for (const each of readProcessTable(table)?.processes ?? []) await end(time, each, graceMs);
         }
         if (part.nodeName !== undefined) {
-          if (spec.runtime === 'containerd') await removeNode(pathsOfNode(home, spec.name, part.nodeName));
+          await driver?.removeNode(part.nodeName);
           removePodLogs(part.directory);
         }
         await removeDirectory(part.directory);

@@ -2,7 +2,13 @@ import { join } from 'node:path';
 import { type ProcessSpec, type ProgramCommand, serverArgs } from '@trireme/adapter-supervisor';
 import { mountNamespaceVariable } from '@trireme/agent';
 import { hostPort } from '@trireme/base';
-import { dnsUpstreamVariable, egressVariable, machineLoopbackVariable, pullProxyVariable } from '@trireme/membership';
+import {
+  dnsUpstreamVariable,
+  egressVariable,
+  kubeletPortsVariable,
+  machineLoopbackVariable,
+  pullProxyVariable,
+} from '@trireme/membership';
 import { readNextStart } from '@trireme/membership/node';
 import { flagsFor } from '@trireme/settings';
 import {
@@ -12,6 +18,7 @@ import {
   givenSettings,
   type MemberSpec,
   type NodeSpec,
+  servingHost,
 } from '../cluster-spec.ts';
 import type { Home } from '../home.ts';
 import { dnsRelayOf } from './dns-relay.ts';
@@ -25,6 +32,8 @@ export interface ClusterCredentials {
   readonly pullProxyPassword: string;
 }
 
+export type LaunchAgent = (node: NodeSpec, credentials: ClusterCredentials) => Omit<ProcessSpec, 'name' | 'logFile'>;
+
 /**
  * The processes of a cluster on one machine: one `server` for each member and one `agent` for each node, with the same flags as
  * on separate machines.
@@ -34,15 +43,19 @@ export function processSpecs(
   home: Home,
   spec: ClusterSpec,
   credentials: ClusterCredentials,
+  launchAgent?: LaunchAgent,
 ): ProcessSpec[] {
   const founder = founderOf(home, spec);
   return [
     ...spec.members.map((member) =>
       serverSpec(self, home, spec, member, member === founder ? undefined : credentials.tokenFiles.server),
     ),
-    ...spec.nodes.flatMap((node, index) =>
-      node.removed ? [] : [agentSpec(self, home, spec, node, index + 1, credentials)],
-    ),
+    ...spec.nodes.flatMap((node, index) => {
+      if (node.removed) return [];
+      const name = `agent-${index + 1}`;
+      const launch = launchAgent?.(node, credentials) ?? launchHere(self, home, spec, node, name, credentials);
+      return [{ name, ...launch, logFile: join(home.logs, `${name}.log`) }];
+    }),
   ];
 }
 
@@ -63,7 +76,7 @@ function serverSpec(
   tokenFile: string | undefined,
 ): ProcessSpec {
   const advertised = spec.advertisedHost ?? spec.controlPlaneHost;
-  const hosts = [...new Set(['127.0.0.1', spec.controlPlaneHost, advertised])];
+  const hosts = [...new Set(['127.0.0.1', servingHost(spec), spec.advertisedHost ?? servingHost(spec)])];
   const name = `server-${member.ordinal}`;
   const flags = [
     ...flagsFor('server', {
@@ -94,32 +107,26 @@ function serverSpec(
     name,
     command,
     args: [...args, ...(pinned?.flags ?? flags)],
-    ...(pinned?.env && { env: pinned.env }),
+    env: { ...(spec.driver && { [kubeletPortsVariable]: home.kubeletPortsFile }), ...pinned?.env },
     logFile: join(home.logs, `${name}.log`),
   };
 }
 
-function agentSpec(
-  self: ProgramCommand,
-  home: Home,
+/** `paths` are as the agent sees them. */
+export function agentFlags(
   spec: ClusterSpec,
   node: NodeSpec,
-  ordinal: number,
-  { tokenFiles, pullProxyPassword }: ClusterCredentials,
-): ProcessSpec {
-  const name = `agent-${ordinal}`;
-  const flags = [
+  paths: { readonly dataDir: string; readonly tokenFile: string; readonly logDir?: string | undefined },
+): readonly string[] {
+  return [
     ...flagsFor('agent', {
-      dataDir: home.directory,
-      // Nodes on one machine have separate logs. A single node writes to /var/log, where log collectors look.
-      logDir: spec.nodes.length > 1 ? join(home.directory, 'nodes', node.name, 'pod-logs') : undefined,
+      ...paths,
       nodeName: node.name,
       nodeIp: node.address,
-      // These nodes share a bridge, so their pods need no room for a tunnel.
-      nodeRoutes: 'direct',
+      // These nodes share a bridge, so their pods need no room for a tunnel. Podman's bridge masquerades packets to pods, though.
+      nodeRoutes: spec.driver === 'podman' ? 'vxlan' : 'direct',
       kubeletPort: node.kubeletPort,
       join: [`${spec.controlPlaneHost}:${spec.port}`],
-      tokenFile: tokenFiles.agent,
       runtime: spec.runtime,
       podCidr: node.podCidr || undefined,
       ...givenSettings(spec),
@@ -127,21 +134,35 @@ function agentSpec(
     // The disk of a laptop is often nearly full without harm, and images that were loaded by hand cannot be pulled again.
     ...['--eviction-hard', 'memory.available<100Mi', '--image-gc-high-threshold', '100', '--no-config'],
   ];
+}
+
+export function agentEnvironment(spec: ClusterSpec, pullProxyPassword: string): Readonly<Record<string, string>> {
+  return { ...egressOf(spec), ...pullProxyOf(spec, pullProxyPassword) };
+}
+
+function launchHere(
+  self: ProgramCommand,
+  home: Home,
+  spec: ClusterSpec,
+  node: NodeSpec,
+  name: string,
+  { tokenFiles, pullProxyPassword }: ClusterCredentials,
+): ReturnType<LaunchAgent> {
+  // Nodes on one machine have separate logs. A single node writes to /var/log, where log collectors look.
+  const logDir = spec.nodes.length > 1 ? join(home.directory, 'nodes', node.name, 'pod-logs') : undefined;
+  const flags = agentFlags(spec, node, { dataDir: home.directory, logDir, tokenFile: tokenFiles.agent });
   const pinned = readPinnedProgram(home, name);
   const words = [...(pinned?.command ?? [self.node, ...self.args]), 'agent', ...(pinned?.flags ?? flags)];
   const inNamespace = ['nsenter', `--net=/var/run/netns/${node.namespace}`, ...withHostName(node.name), ...words];
   const [command = '', ...rest] = node.namespace ? inNamespace : words;
   return {
-    name,
     command,
     args: rest,
     env: {
       ...(node.namespace && { [mountNamespaceVariable]: 'wanted' }),
-      ...egressOf(spec),
-      ...pullProxyOf(spec, pullProxyPassword),
+      ...agentEnvironment(spec, pullProxyPassword),
       ...pinned?.env,
     },
-    logFile: join(home.logs, `${name}.log`),
   };
 }
 

@@ -1,9 +1,9 @@
 import { createHmac, hash, timingSafeEqual } from 'node:crypto';
 import { createServer, type Server } from 'node:http';
-import type { Duplex } from 'node:stream';
 import { hasCode, messageOf } from '@trireme/base';
 import type { ClusterSecrets } from '@trireme/membership';
 import type { Logger } from '@trireme/ports';
+import { splice } from '../link/sockets.ts';
 import type { RegistryDialer } from './registry-dialer.ts';
 
 const maxTunnels = 256;
@@ -67,7 +67,7 @@ export async function startPullProxy({ host, port, password, dial, logger }: Pul
         });
         if (!client.destroyed) client.write('HTTP/1.1 200 Connection Established\r\n\r\n');
         if (head.length > 0) upstream.write(head);
-        join(client, upstream);
+        splice(client, upstream);
       },
       (error: unknown) => {
         tunnels -= 1;
@@ -87,20 +87,6 @@ export async function startPullProxy({ host, port, password, dial, logger }: Pul
 function refusalOf(error: unknown): string {
   if (hasCode(error, 'egress-off')) return '403 images from outside are refused because egress of this cluster is off';
   return hasCode(error, 'refused-target') ? '403 Forbidden' : '502 Bad Gateway';
-}
-
-/** Copies bytes in both directions. When one side closes, its last bytes still reach the other. */
-function join(client: Duplex, upstream: Duplex): void {
-  const carry = (from: Duplex, to: Duplex): void => {
-    from.on('error', () => from.destroy());
-    from.once('close', () => {
-      if (!from.readableEnded) to.destroy();
-    });
-    from.pipe(to);
-  };
-  carry(client, upstream);
-  carry(upstream, client);
-  if (client.destroyed) upstream.destroy();
 }
 
 /** Hashes a text to a fixed length, as timingSafeEqual needs it. */

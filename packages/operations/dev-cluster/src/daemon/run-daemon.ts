@@ -1,7 +1,6 @@
 import { existsSync, fstatSync, mkdirSync, readFileSync } from 'node:fs';
 import type { Server } from 'node:http';
 import { certificateServes } from '@trireme/adapter-credentials';
-import { applyNetworkPlan } from '@trireme/adapter-host-network';
 import { removeDirectory } from '@trireme/adapter-node-os';
 import {
   createSupervisor,
@@ -17,18 +16,15 @@ import { CodedError, messageOf } from '@trireme/base';
 import { trustIdOf } from '@trireme/membership';
 import type { Logger, Time, World } from '@trireme/ports';
 import { sleep } from '@trireme/ports';
-import { createSyncLoop, type SyncLoop } from '@trireme/service-proxy/host';
 import { adminTransport } from '../admin-client.ts';
 import { withClusterLock } from '../cluster-lock.ts';
-import { type ClusterSpec, clusterRanges } from '../cluster-spec.ts';
+import { type ClusterSpec, clusterRanges, servingHost } from '../cluster-spec.ts';
 import { podLimitsMs } from '../down/down-options.ts';
 import { endProcesses } from '../down/end-processes.ts';
-import { removeNodes } from '../down/remove-nodes.ts';
-import { stopPods } from '../down/stop-pods.ts';
+import { driverOf } from '../driver-of.ts';
 import type { Home } from '../home.ts';
 import { homeOf, requireSpec } from '../home.ts';
 import { keeperLockDescriptor, lockKeeper } from '../keeper-lock.ts';
-import { networkPlanOf } from '../node-plan.ts';
 import { readClusterSecrets, refreshAccess } from '../refresh-access.ts';
 import { startDnsRelay } from './dns-relay.ts';
 import { dropRemoved } from './drop-removed.ts';
@@ -60,27 +56,12 @@ async function cleanUpRemovedCluster(time: Time, home: Home, spec: ClusterSpec):
   const change = { clusterName: spec.name, command: 'daemon', onWait: () => undefined };
   await withClusterLock(change, async () => {
     if (existsSync(home.specFile)) return;
-    if (spec.runtime === 'containerd') await stopPods(time, home, spec, { limitMs: podLimitsMs.deletingData });
+    const driver = driverOf(home, spec);
+    await driver?.stopPods(time, spec.nodes, { limitMs: podLimitsMs.deletingData });
     await endProcesses(time, home);
-    if (spec.runtime === 'containerd') await removeNodes(home, spec);
+    await driver?.remove(true);
     await removeDirectory(home.directory);
   });
-}
-
-const repeatMs = 30_000;
-
-/** Periodically restores the node network's rules, which a firewall removes when it reloads. Undefined without real nodes. */
-function keepNetwork(
-  world: { readonly time: Time; readonly logger: Logger },
-  home: Home,
-  spec: ClusterSpec,
-): SyncLoop | undefined {
-  if (spec.runtime !== 'containerd') return undefined;
-  const { upkeep } = networkPlanOf(home, spec);
-  const options = { minPauseMs: repeatMs, resyncMs: repeatMs, what: 'keep the network of the nodes open' };
-  const loop = createSyncLoop(world, options, () => applyNetworkPlan(upkeep));
-  loop.request();
-  return loop;
 }
 
 const everyMs = 5000;
@@ -115,7 +96,8 @@ export async function runDaemon({ name, successor, lockDescriptor }: DaemonOptio
   const spec = requireSpec(name);
   const home = homeOf(name);
   mkdirSync(home.run, { recursive: true });
-  const { time, logger } = createSystemWorld();
+  const world = createSystemWorld();
+  const { time, logger } = world;
   const secrets = readClusterSecrets(home, spec);
   if (!secrets)
     throw new CodedError(
@@ -144,15 +126,15 @@ export async function runDaemon({ name, successor, lockDescriptor }: DaemonOptio
     await sleep(time, restartDelayMs(life));
   }
   const password = pullProxyPassword(secrets);
-  const pullProxy = await openPullProxy({ time, logger }, spec, password);
+  const launchAgent = await driverOf(home, spec)?.keep({ ...world, tasks });
+  const pullProxy = await openPullProxy(world, spec, password);
   const dnsRelay = await startDnsRelay(spec, logger);
-  const network = keepNetwork({ time, logger }, home, spec);
   tasks.start("renew the administrator's access", (signal) => keepAccess({ time, logger }, home, spec, signal));
   // The command line is computed before each start: a member that lost its directory must join again instead of creating a second
   // cluster. Each start also gets a new token, signed with the CA of that time.
   const specsNow = () => {
     const tokenFiles = writeMachineTokens(home, readClusterSecrets(home, spec) ?? secrets, time.now());
-    return processSpecs(self, home, spec, { tokenFiles, pullProxyPassword: password });
+    return processSpecs(self, home, spec, { tokenFiles, pullProxyPassword: password }, launchAgent);
   };
   for (const each of specsNow())
     supervisor.keepAs(each.name, () => specsNow().find(({ name }) => name === each.name) ?? each);
@@ -161,7 +143,7 @@ export async function runDaemon({ name, successor, lockDescriptor }: DaemonOptio
   logger.log('info', 'keeping the cluster running', { processes: supervisor.states().length });
   const isRemoved = await Promise.race([ended.then(() => false), untilRemoved(time, lock).then(() => true)]);
   logger.log('info', 'ending the cluster', isRemoved ? { why: `${home.directory} was removed` } : {});
-  await Promise.all([tasks.stop(), network?.stop()]);
+  await tasks.stop();
   await supervisor.stop();
   pullProxy?.close();
   await dnsRelay?.stop();
@@ -185,5 +167,5 @@ async function openPullProxy(
     spec.egress === 'off' ? refuseRegistries : createRegistryDialer({ environment: process.env, refused });
   const named = () => readLoopbackRegistries(time, adminTransport(homeOf(spec.name), spec.port));
   const dial = withLoopbackRegistries(outside, named);
-  return startPullProxy({ host: spec.controlPlaneHost, port: spec.pullProxyPort, password, dial, logger });
+  return startPullProxy({ host: servingHost(spec), port: spec.pullProxyPort, password, dial, logger });
 }

@@ -42,7 +42,7 @@ export async function endAgents(time: Time, home: Home): Promise<void> {
 }
 
 /** Finds the processes by their command lines, because a table is lost with its directory. */
-async function endCommands(time: Time, home: Home, commands: readonly string[]): Promise<void> {
+export async function endCommands(time: Time, home: Home, commands: readonly string[]): Promise<void> {
   if (process.platform !== 'linux') return;
   const own = (argv: readonly string[]): boolean =>
     commands.some((command) => argv.indexOf(command) > 0) &&

@@ -9,13 +9,13 @@ import { sleep, type Time } from '@trireme/ports';
 import { defaultClusterName } from '@trireme/target';
 import { withClusterLock } from '../cluster-lock.ts';
 import type { ClusterSpec } from '../cluster-spec.ts';
+import { driverOf } from '../driver-of.ts';
 import { type Home, homeOf, requireSpec } from '../home.ts';
 import { listedKeepers, lockKeeper } from '../keeper-lock.ts';
 import { removeMerged } from '../merged-kubeconfigs.ts';
 import { processStatuses } from '../process-statuses.ts';
 import { type DownOptions, podLimitsMs } from './down-options.ts';
 import { endProcesses } from './end-processes.ts';
-import { removeNodes } from './remove-nodes.ts';
 import { suspendCluster } from './suspend-cluster.ts';
 
 /**
@@ -78,16 +78,19 @@ async function removeNodesAndData(
   spec: ClusterSpec,
   progress: Progress,
 ): Promise<void> {
-  const left: string[] =
-    spec.runtime === 'containerd'
-      ? await progress.stage('remove containers and networks', async () => [...(await removeNodes(home, spec))])
-      : [];
+  const driver = driverOf(home, spec);
+  const left: string[] = driver
+    ? await progress.stage('remove containers and networks', async () => [...(await driver.remove(options.purge))])
+    : [];
   const list = (): string => left.map((failure) => `\n  ${failure}`).join('');
   if (!options.purge) {
     if (left.length > 0)
       throw new CodedError('not-down', `stop the nodes of ${spec.name}: these steps failed:${list()}`);
+    const volumes = spec.engine ? ` and in volumes of ${spec.engine.program}` : '';
     const bringBack = spec.name === defaultClusterName ? './trireme up' : `./trireme up --name ${spec.name}`;
-    progress.line(`Cluster ${spec.name} is down. Its data is in ${home.directory}; ${bringBack} starts it again.`);
+    progress.line(
+      `Cluster ${spec.name} is down. Its data is in ${home.directory}${volumes}; ${bringBack} starts it again.`,
+    );
     return;
   }
   // Removes the data even if the network could not be removed. Otherwise the cluster could neither be removed nor started.

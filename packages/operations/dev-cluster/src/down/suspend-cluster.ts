@@ -1,4 +1,4 @@
-import { utf8 } from '@trireme/base';
+import { invariant, utf8 } from '@trireme/base';
 import type { Suspension } from '@trireme/kubelet/host';
 import { probe } from '@trireme/membership/node';
 import { type CancelSignal, type HttpTransport, readBody, silentLogger, sleep, type Time } from '@trireme/ports';
@@ -6,9 +6,9 @@ import type { Pod } from '@trireme/schema/types/core/v1';
 import { adminTransport } from '../admin-client.ts';
 import { type ClusterSpec, presentNodes } from '../cluster-spec.ts';
 import { startDnsRelay } from '../daemon/dns-relay.ts';
+import { driverOf } from '../driver-of.ts';
 import type { Home } from '../home.ts';
 import { endAgents } from './end-processes.ts';
-import { stopPods } from './stop-pods.ts';
 
 const apiTimeoutMs = 2000;
 const renewMs = 10_000;
@@ -18,32 +18,25 @@ const renewMs = 10_000;
  * waiting for pods.
  */
 export async function suspendCluster(time: Time, home: Home, spec: ClusterSpec, limitMs: number): Promise<Suspension> {
+  const driver = driverOf(home, spec);
+  invariant(driver, 'only real nodes have pods to stop');
   const controller = new AbortController();
   const { signal } = controller;
   const abort = (): void => controller.abort();
   process.once('SIGINT', abort);
   // The relay has ended with the keeper.
   const relay = await startDnsRelay(spec, silentLogger);
-  const api = openApi(home, spec);
+  const api = adminTransport(home, spec.port);
   try {
     await endAgents(time, home);
-    if (api) void renewLeases(time, api, spec, signal);
-    const readPod = async (namespace: string, name: string) =>
-      api && probe<Pod>(api, `/api/v1/namespaces/${namespace}/pods/${name}`, apiTimeoutMs);
-    return await stopPods(time, home, spec, { limitMs, signal, readPod });
+    void renewLeases(time, api, spec, signal);
+    const readPod = (namespace: string, name: string) =>
+      probe<Pod>(api, `/api/v1/namespaces/${namespace}/pods/${name}`, apiTimeoutMs);
+    return await driver.stopPods(time, spec.nodes, { limitMs, signal, readPod });
   } finally {
     abort();
     process.off('SIGINT', abort);
     await relay?.stop();
-  }
-}
-
-/** Undefined if the certificates are missing. */
-function openApi(home: Home, spec: ClusterSpec): HttpTransport | undefined {
-  try {
-    return adminTransport(home, spec.port);
-  } catch {
-    return undefined;
   }
 }
 

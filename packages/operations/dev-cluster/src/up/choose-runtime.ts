@@ -1,22 +1,44 @@
 import type { HostVerdict } from '@trireme/adapter-containerd';
 import type { Progress } from '@trireme/adapter-terminal';
-import { CodedError } from '@trireme/base';
+import { CodedError, messageOf } from '@trireme/base';
 import { installPackages } from '@trireme/machine/host-check';
 import type { ClusterSpec } from '../cluster-spec.ts';
+import { type FoundEngine, findEngine } from '../containers/find-engine.ts';
 import type { UpOptions } from './up-options.ts';
 
-/** Chooses real containers if this machine can run them, unless the user asks for simulated ones. */
-export function chooseRuntime(options: UpOptions, host: HostVerdict, progress: Progress): ClusterSpec['runtime'] {
-  const why = host.reasons.join(', ');
-  if (options.runtime === 'simulated' || (options.runtime === undefined && !host.capable)) {
-    const reason = options.runtime === 'simulated' ? '--runtime simulated' : why;
+export interface NodeChoice extends Pick<ClusterSpec, 'runtime' | 'driver'> {
+  readonly found?: FoundEngine;
+}
+
+/** Chooses direct nodes if this machine can run them, else nodes in the containers of an engine, else simulated ones. */
+export async function chooseRuntime(
+  { runtime, driver, nodes }: Pick<UpOptions, 'runtime' | 'driver' | 'nodes'>,
+  host: Pick<HostVerdict, 'capable' | 'reasons'>,
+  progress: Pick<Progress, 'line'>,
+  find = findEngine,
+): Promise<NodeChoice> {
+  const simulate = (reason: string): NodeChoice => {
     progress.line(`The nodes are simulated (${reason}): pods start, log and exit, but nothing really runs.`);
-    return 'simulated';
+    return { runtime: 'simulated' };
+  };
+  if (runtime === 'simulated') return simulate('--runtime simulated');
+  const program = driver === 'direct' ? undefined : driver;
+  if (!program && host.capable) return { runtime: 'containerd' };
+  const reasons = program ? [] : [host.reasons.join(', ')];
+  if (program || (driver !== 'direct' && nodes !== 0)) {
+    try {
+      const found = await find(program);
+      return { runtime: 'containerd', driver: found.engine.program, found };
+    } catch (error) {
+      reasons.push(messageOf(error));
+    }
   }
-  if (!host.capable) {
-    throw new CodedError('no-containers', `real containers cannot run here: ${why}. Use --runtime simulated`);
-  }
-  return 'containerd';
+  const why = reasons.join('; ');
+  if (!program && runtime === undefined) return simulate(why);
+  throw new CodedError(
+    'no-containers',
+    program ? `--driver ${program}: ${why}` : `real containers cannot run here: ${why}. Use --runtime simulated`,
+  );
 }
 
 /**

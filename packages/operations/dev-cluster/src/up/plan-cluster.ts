@@ -1,18 +1,22 @@
 import { existsSync } from 'node:fs';
+import { networkInterfaces } from 'node:os';
 import { chooseRanges, hostRouteDestinations } from '@trireme/adapter-host-network';
 import { checkRanges, dnsOrdinal, serviceAddress } from '@trireme/adapter-system';
 import { CodedError, ipFamilyOf, rangeOfFamily, splitRanges } from '@trireme/base';
 import { defaults, presetsOf } from '@trireme/settings';
-import { type ClusterSpec, clusterRanges } from '../cluster-spec.ts';
+import { type ClusterPorts, type ClusterSpec, clusterRanges } from '../cluster-spec.ts';
+import { addressOf } from '../containers/container-plan.ts';
+import type { Engine } from '../containers/engine.ts';
+import { engineRanges } from '../containers/engine-objects.ts';
 import { clusterNames, homeOf, readSpec } from '../home.ts';
 import { networkPlanOf, pathsOfNode } from '../node-plan.ts';
-import type { ClusterPorts } from './ports.ts';
+import type { NodeChoice } from './choose-runtime.ts';
 import type { UpOptions } from './up-options.ts';
 
 /** Chooses all settings of a new cluster, without changing the machine. */
 export async function planCluster(
   options: UpOptions,
-  runtime: ClusterSpec['runtime'],
+  { runtime, driver, found }: NodeChoice,
   ports: ClusterPorts,
 ): Promise<ClusterSpec> {
   const nodeNames = Array.from({ length: options.nodes ?? defaults.nodes }, (_, index) => `node-${index + 1}`);
@@ -20,6 +24,7 @@ export async function planCluster(
     formatVersion: 1,
     name: options.name,
     runtime,
+    ...(driver && { driver }),
     port: ports.port,
     members: ports.members,
     clusterDomain: 'cluster.local',
@@ -39,12 +44,15 @@ export async function planCluster(
   const families = splitRanges(options.podCidr ?? '').some((range) => ipFamilyOf(range) === 'IPv6')
     ? (['IPv4', 'IPv6'] as const)
     : undefined;
+  if (families && driver)
+    throw new CodedError('no-ipv6', `use ${options.podCidr}: nodes in ${driver} have no IPv6. Give IPv4 ranges only`);
   if (families && !existsSync('/proc/net/if_inet6'))
     throw new CodedError(
       'no-ipv6',
       `use ${options.podCidr}: the kernel of this machine has no IPv6. Give IPv4 ranges only`,
     );
-  const taken = [...(await hostRouteDestinations(families)), ...rangesOfOtherClusters()];
+  const used = await (found ? rangesAround(found.engine) : hostRouteDestinations(families));
+  const taken = [...used, ...rangesOfOtherClusters()];
   const ranges = chooseRanges(taken, options);
   checkRanges(ranges.podCidr, ranges.serviceCidr);
   const home = homeOf(options.name);
@@ -57,7 +65,7 @@ export async function planCluster(
     nodes: nodeNames.map((name) => ({
       name,
       address: '',
-      namespace: pathsOfNode(home, options.name, name).netns,
+      ...(!driver && { namespace: pathsOfNode(home, options.name, name).netns }),
       kubeletPort: 10250,
     })),
   };
@@ -65,7 +73,7 @@ export async function planCluster(
   const primary = ipFamilyOf(ranges.serviceCidr.split(',')[0] ?? '');
   return {
     ...unplaced,
-    controlPlaneHost: rangeOfFamily(plan.hostAddress, 'IPv4') ?? '',
+    controlPlaneHost: driver ? addressOf(ranges, 'servers') : (rangeOfFamily(plan.hostAddress, 'IPv4') ?? ''),
     ...(primary === 'IPv6' && { advertisedHost: rangeOfFamily(plan.hostAddress, 'IPv6') ?? '' }),
     nodes: unplaced.nodes.map((node, index) => ({
       ...node,
@@ -73,6 +81,13 @@ export async function planCluster(
       podCidr: plan.nodes[index]?.podCidr ?? '',
     })),
   };
+}
+
+/** The networks of the engine and of this machine. Without the program `ip`, as on macOS, only those of its interfaces are known. */
+async function rangesAround(engine: Engine): Promise<readonly string[]> {
+  const ofInterfaces = () =>
+    Object.values(networkInterfaces()).flatMap((all = []) => all.flatMap(({ cidr }) => cidr ?? []));
+  return [...(await engineRanges(engine)), ...(await hostRouteDestinations().catch(ofInterfaces))];
 }
 
 /** The addresses of the families that the ranges have, in their order. */

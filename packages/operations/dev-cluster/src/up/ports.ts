@@ -1,6 +1,6 @@
-import { createServer } from 'node:net';
+import { isPortFree } from '@trireme/adapter-system';
 import { CodedError } from '@trireme/base';
-import { type ClusterSpec, portsOf } from '../cluster-spec.ts';
+import { type ClusterPorts, type ClusterSpec, listeningPorts, portsOf } from '../cluster-spec.ts';
 import { clusterNames, homeOf, readSpec } from '../home.ts';
 import { hasKeeper } from '../keeper-lock.ts';
 import { processStatuses } from '../process-statuses.ts';
@@ -13,8 +13,6 @@ const portStep = 1000;
  */
 const portBlock = 40;
 const pullProxyOffset = 31;
-
-export type ClusterPorts = Pick<ClusterSpec, 'port' | 'members' | 'pullProxyPort'>;
 
 /** The ports of a new cluster: from the wanted port on, or the first free block that no other cluster on this machine uses. */
 export async function choosePorts(wanted: number | undefined, members: number): Promise<ClusterPorts> {
@@ -36,10 +34,23 @@ export async function keepPorts(spec: ClusterSpec): Promise<ClusterPorts> {
   return spec;
 }
 
-async function requireFree({ port, members, pullProxyPort }: ClusterPorts, whatToDo: string): Promise<void> {
-  const ofMembers = members.flatMap(({ apiPort, peerPort, etcdPort }) => [apiPort, peerPort, etcdPort]);
-  for (const each of [port, ...ofMembers, pullProxyPort]) {
-    if (each === undefined || (await isFree(each))) continue;
+/** macOS has a server of its own at 5000. */
+const firstRegistryPort = 5001;
+
+/** The wanted port, or the first free one that no other cluster has for its registry. */
+export async function chooseRegistryPort(wanted: number | undefined): Promise<number> {
+  const known = clusterNames().map((name) => readSpec(name)?.registryPort);
+  const usual = Array.from({ length: 100 }, (_, at) => firstRegistryPort + at).filter((port) => !known.includes(port));
+  for (const port of wanted ? [wanted] : usual) if (await isPortFree(port)) return port;
+  throw new CodedError(
+    'port-taken',
+    `port ${wanted ?? firstRegistryPort} is in use on this machine. Choose another --registry-port`,
+  );
+}
+
+async function requireFree(ports: ClusterPorts, whatToDo: string): Promise<void> {
+  for (const each of listeningPorts(ports)) {
+    if (await isPortFree(each)) continue;
     throw new CodedError('port-taken', `port ${each} is in use on this machine. ${whatToDo}`);
   }
 }
@@ -55,14 +66,6 @@ async function firstFreePort(): Promise<number> {
 }
 
 async function isBlockFree(port: number): Promise<boolean> {
-  for (let i = 0; i < portBlock; i++) if (!(await isFree(port + i))) return false;
+  for (let i = 0; i < portBlock; i++) if (!(await isPortFree(port + i))) return false;
   return true;
-}
-
-function isFree(port: number): Promise<boolean> {
-  return new Promise((resolve) => {
-    const probe = createServer();
-    probe.once('error', () => resolve(false));
-    probe.listen(port, '127.0.0.1', () => probe.close(() => resolve(true)));
-  });
 }

@@ -2,24 +2,25 @@ import { existsSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { checkConfigAdditions } from '@trireme/adapter-containerd';
-import { applyNetworkPlan } from '@trireme/adapter-host-network';
 import { programRoot, thisProgram } from '@trireme/adapter-supervisor';
 import { createProgress, type Progress } from '@trireme/adapter-terminal';
 import { CodedError } from '@trireme/base';
 import { checkContainerHost } from '@trireme/machine/host-check';
 import { checkBackupOptions, deliveryLimits, readAdmissionControl, readSchedulerSetup } from '@trireme/server';
-import { defaults, pickOptions, sectionOptions } from '@trireme/settings';
+import { defaults, pickOptions, sectionOptions, settingsOf } from '@trireme/settings';
 import { defaultClusterName, diskWarning, freeDiskBytes } from '@trireme/target';
 import { withClusterLock, withPlacementLock } from '../cluster-lock.ts';
 import { type ClusterSpec, changeableByUp, type GivenSettings, nestedSections, presentNodes } from '../cluster-spec.ts';
+import { publishRegistry, startRegistry } from '../containers/local-registry.ts';
 import { unpinPrograms } from '../daemon/pinned-programs.ts';
+import { driverOf } from '../driver-of.ts';
 import { homeOf, readSpec } from '../home.ts';
 import { hasKeeper } from '../keeper-lock.ts';
-import { networkPlanOf } from '../node-plan.ts';
 import { requireStopped } from '../stopped-cluster.ts';
 import { chooseRuntime, installMissing } from './choose-runtime.ts';
 import { planCluster } from './plan-cluster.ts';
-import { choosePorts, keepPorts } from './ports.ts';
+import { choosePorts, chooseRegistryPort, keepPorts } from './ports.ts';
+import { prepareEngine } from './prepare-engine.ts';
 import { prepareHome } from './prepare-home.ts';
 import { type Keeper, startKeeper } from './start-keeper.ts';
 import type { UpOptions } from './up-options.ts';
@@ -47,11 +48,14 @@ export async function runUp(options: UpOptions): Promise<void> {
     return { spec: settled, keeper: await start(settled, progress) };
   });
   await waitUntilReady(spec, progress, { keeper, timeoutMs: options.timeout });
+  if (spec.registryPort) await publishRegistry(spec);
   const seconds = ((performance.now() - startedMs) / 1000).toFixed(1);
   progress.line(`\nCluster ${spec.name} is Ready after ${seconds} s, at https://127.0.0.1:${spec.port}. Try:`);
   progress.line(`  ./trireme kubectl${named} get nodes`);
   const example = join(programRoot(), 'examples/hello.yaml');
   if (existsSync(example)) progress.line(`  ./trireme kubectl${named} apply -f ${relative(process.cwd(), example)}`);
+  if (spec.driver)
+    progress.line(`Ingresses, LoadBalancers and node ports answer on localhost: ./trireme status${named} lists them.`);
   const warning = spec.runtime === 'containerd' && diskWarning(freeDiskBytes(homeOf(spec.name).directory));
   if (warning) progress.line(`\n${warning}`);
 }
@@ -64,27 +68,29 @@ async function settle(options: UpOptions, progress: Progress): Promise<ClusterSp
   // Checked before anything is installed or written, because the user has to free the port.
   await (known ? keepPorts(known) : choose());
   const host = await checkContainerHost();
-  const runtime = known?.runtime ?? chooseRuntime(options, host, progress);
+  const choice = known ?? (await chooseRuntime(options, host, progress));
+  const isDirect = choice.runtime === 'containerd' && !choice.driver;
   progress.line(`${known ? 'Starting' : 'Creating'} cluster ${options.name}`);
-  if (runtime === 'containerd') await installMissing(options, host, progress, known !== undefined);
+  if (isDirect) await installMissing(options, host, progress, known !== undefined);
+  const engine = await prepareEngine(options, known, choice, progress);
   const prepare = async (spec: ClusterSpec): Promise<ClusterSpec> => {
-    const complete = withSettings(spec, options);
-    if (runtime === 'containerd' && complete.containerdConfigDir)
-      await checkConfigAdditions(complete.containerdConfigDir);
+    const { registry = spec.registry, registryPort = spec.registryPort } = options;
+    const isNewPort = registry && (!registryPort || registryPort !== spec.registryPort);
+    const chosen = isNewPort && { registryPort: await chooseRegistryPort(registryPort) };
+    const complete = { ...withSettings(spec, { ...options, ...chosen }), ...(engine && { engine }) };
+    if (isDirect && complete.containerdConfigDir) await checkConfigAdditions(complete.containerdConfigDir);
     await prepareHome(complete);
     return complete;
   };
   return progress.stage('certificates and tokens', () =>
-    known
-      ? prepare(known)
-      : withPlacementLock(async () => prepare(await planCluster(options, runtime, await choose()))),
+    known ? prepare(known) : withPlacementLock(async () => prepare(await planCluster(options, choice, await choose()))),
   );
 }
 
 async function start(spec: ClusterSpec, progress: Progress): Promise<Keeper> {
   const home = homeOf(spec.name);
-  if (spec.runtime === 'containerd')
-    await progress.stage('network of the nodes', () => applyNetworkPlan(networkPlanOf(home, spec).steps));
+  await driverOf(home, spec)?.start(progress);
+  if (spec.registry) await startRegistry(spec, progress);
   return progress.stage('start processes', async (note) => {
     if (!(await hasKeeper(home))) unpinPrograms(home);
     const keeper = await startKeeper(thisProgram(), home, spec.name);
@@ -98,6 +104,7 @@ function refuseChanges(spec: ClusterSpec, options: UpOptions): void {
     ['--members', options.members, spec.members.length],
     ['--nodes', options.nodes, presentNodes(spec).length],
     ['--runtime', options.runtime, spec.runtime],
+    ['--driver', spec.runtime === 'simulated' && options.runtime ? undefined : options.driver, spec.driver ?? 'direct'],
     ['--port', options.port, spec.port],
     ['--pod-cidr', options.podCidr, spec.podCidr],
     ['--service-cidr', options.serviceCidr, spec.serviceCidr],
@@ -120,12 +127,14 @@ function withSettings(spec: ClusterSpec, options: UpOptions): ClusterSpec {
   const present = { historyRetentionMs: 0, egress: 'on', ...spec } as const;
   const { pointInTimeRetention: historyRetentionMs = present.historyRetentionMs, ...given } = options;
   const flat = changeableByUp.filter(({ section }) => !nestedSections.some((nested) => nested === section));
+  const ofMachine = settingsOf('up').filter(({ section, scope }) => section === 'up' && scope === 'machine');
   const nested = nestedSections
     .map((section) => [section, { ...spec[section], ...sectionOptions(section, given) }] as const)
     .filter(([, values]) => Object.keys(values).length > 0);
   const wanted: ClusterSpec = {
     ...present,
     ...pickOptions<GivenSettings>(given, flat),
+    ...pickOptions<Pick<ClusterSpec, 'mount' | 'registry' | 'registryPort'>>(given, ofMachine),
     ...Object.fromEntries(nested),
     historyRetentionMs,
   };

@@ -64,7 +64,7 @@ export async function waitUntilReady(spec: ClusterSpec, progress: Progress, wait
       const nodes = new Map((list?.items ?? []).map((node) => [node.metadata.name, node]));
       return spec.nodes.filter(
         ({ name, removed }, index) =>
-          !removed && isReady(nodes.get(name), startTimeOf(home, `agent-${index + 1}`), hasPlugin),
+          !removed && isReady(nodes.get(name), startTimeOf(home, spec, `agent-${index + 1}`), hasPlugin),
       ).length;
     });
     if (hasPlugin) progress.line('  - nodes are Ready when your network plugin runs');
@@ -79,10 +79,10 @@ function crashingProcesses(home: Home, part: 'server' | 'agent'): readonly Proce
   return processes.filter(({ name, quickDeaths }) => name.startsWith(part) && quickDeaths > 2);
 }
 
-/** The wall time of the process's start; undefined while it does not run. */
-function startTimeOf(home: Home, name: string): number | undefined {
-  return readProcessTable(home.daemonTable)?.processes.find((each) => each.name === name && isRunning(each))
-    ?.startedAtMs;
+/** The start of an agent by the clock of its node; undefined while it does not run. */
+function startTimeOf(home: Home, { engine }: ClusterSpec, name: string): number | undefined {
+  const found = readProcessTable(home.daemonTable)?.processes.find((each) => each.name === name && isRunning(each));
+  return found?.startedAtMs && found.startedAtMs - (engine?.clockLagMs ?? 0);
 }
 
 /** Ignores a Ready condition from before the agent's start, because the node may have been stopped since. */

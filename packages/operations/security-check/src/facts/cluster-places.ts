@@ -49,7 +49,7 @@ export async function placesOf(target: Target): Promise<ClusterPlaces> {
       peerAddress: peerUrl === undefined ? undefined : addressOf(peerUrl),
       etcdAddress: etcdUrl ? addressOf(etcdUrl) : peerUrl ? etcdAddressOf(directory) : 'unknown',
     })),
-    nodeDirectories: target.nodes.map(({ directory }) => directory),
+    nodeDirectories: target.keeper?.driver ? [] : target.nodes.map(({ directory }) => directory),
   };
 }
 

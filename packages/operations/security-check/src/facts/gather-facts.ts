@@ -41,7 +41,15 @@ export async function gatherFacts(world: World, target: Target): Promise<Securit
   const cas = first.directory ? trustedCasOf(first.directory) : { api: target.login?.tls.ca ?? '', kubelet: undefined };
   const nowMs = world.time.now();
   const foreign = await foreignCertificate(nowMs);
-  const probes = { api: first.api, nowMs, ca: cas.kubelet, foreign, withoutRights: schedulerCertificate(first) };
+  const relays = target.keeper?.kubeletPorts();
+  const probes = {
+    api: first.api,
+    nowMs,
+    relays,
+    ca: cas.kubelet,
+    foreign,
+    withoutRights: schedulerCertificate(first),
+  };
   const directoryOf = (name: string): string | undefined =>
     places.nodeDirectories.find((path) => basename(path) === name);
   const [members, nodeFacts, rights, objects, storedSecrets] = await Promise.all([

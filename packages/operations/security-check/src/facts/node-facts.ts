@@ -13,6 +13,8 @@ import type { KubeletSettings, LocalNodeFacts, NodeFacts } from './security-fact
 export interface NodeProbes {
   readonly api: HttpTransport;
   readonly nowMs: number;
+  /** See `Keeper.kubeletPorts`. */
+  readonly relays: ReadonlyMap<string, number> | undefined;
   /** The CAs that members trust for kubelets. Undefined on a machine without a member. */
   readonly ca: readonly string[] | undefined;
   /** A certificate of a CA that the cluster does not know. */
@@ -30,7 +32,9 @@ export async function readNode(
   const { name } = metadata;
   const host = status?.addresses?.find(({ type }) => type === 'InternalIP')?.address;
   const kubeletPort = status?.daemonEndpoints?.kubeletEndpoint?.Port;
-  const address = host && kubeletPort ? { host, port: kubeletPort } : undefined;
+  const own = host && kubeletPort ? { host, port: kubeletPort } : undefined;
+  const relayed = probes.relays?.get(name);
+  const address = relayed ? { host: '127.0.0.1', port: relayed } : own;
   const [shown, port, isVerified, foreignClient, withoutRights] = await Promise.all([
     probe<{ readonly kubeletconfig: KubeletSettings }>(probes.api, `/api/v1/nodes/${name}/proxy/configz`, timeoutMs),
     address && readPort(address, '/pods', probes.nowMs),

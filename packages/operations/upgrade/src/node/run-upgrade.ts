@@ -43,6 +43,10 @@ interface NewProgram {
 
 /** Starts a driver beside the cluster, and follows it. The driver goes on if this process ends. */
 export async function runUpgrade(target: Target, options: UpgradeOptions, say: Say): Promise<Outcome> {
+  if (target.keeper?.driver && !options.finalize)
+    return unchanged(
+      `nodes in containers get their program from their image. Run with the other version: ./trireme down --name ${target.name} && ./trireme up --name ${target.name}`,
+    );
   const time = createSystemTime();
   const place = driverPlace(target);
   const observed = place?.role === 'node' ? observeFromNode(place.directory) : observeCluster(target, options.skipNode);
