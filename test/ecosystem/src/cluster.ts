@@ -60,7 +60,7 @@ export async function startCluster(trial: Trial, options: ClusterOptions = {}): 
   const { nodes = 1, flags = [] } = options;
   needRealNodes();
   const program = bundledProgram();
-  const env = { ...options.env, TRIREME_HOME: home, TRIREME_EGRESS: 'off' };
+  const env = { ...options.env, TRIREME_HOME: home, TRIREME_EGRESS: 'off', TRIREME_DRIVER: 'direct' };
   const trireme: Command = (args, more) =>
     outputOf(process.execPath, [program, ...words(args), '--name', name], { ...more, env: { ...env, ...more?.env } });
   const down = (): Promise<string> => trireme('down --purge --grace-period=0');

@@ -111,6 +111,7 @@ export function createMachine({ name, directory, systemd, plug, ...place }: Mach
     // Each machine also has its own home directory, or they would find each other's clusters.
     TRIREME_HOME: '/var/lib/home',
     TRIREME_EGRESS: 'off',
+    TRIREME_DRIVER: 'direct',
     // The tests may run under sudo, but the machines' user is root.
     SUDO_USER: '',
     // The developer's HTTPS_PROXY cannot reach the machines.

@@ -24,7 +24,7 @@ export async function benchPods({ rounds }: PodsBenchOptions, say: (line: string
   const trireme = (...args: string[]) =>
     promisify(execFile)('./trireme', [...args, '--name', clusterName], {
       cwd: root,
-      env: { ...process.env, TRIREME_EGRESS: 'off' },
+      env: { ...process.env, TRIREME_EGRESS: 'off', TRIREME_DRIVER: 'direct' },
     });
   say('raising a cluster');
   await trireme('up', '--nodes', '1');

@@ -37,7 +37,7 @@ export async function benchRest(
     copyFileSync(process.execPath, node);
     process.env.TRIREME_HOME = join(workshop.directory, 'home');
     const root = dirname(dirname(process.env.TRIREME_PROGRAM ?? bundledProgram()));
-    const env = { TRIREME_EGRESS: 'off', TRIREME_ROOT: root, NODE_EXTRA_CA_CERTS: '' };
+    const env = { TRIREME_EGRESS: 'off', TRIREME_DRIVER: 'direct', TRIREME_ROOT: root, NODE_EXTRA_CA_CERTS: '' };
     const command = [launcher, node, join(root, 'dist/trireme.mjs')];
     const trireme = (...args: string[]) =>
       promisify(execFile)('sh', [...command, ...args, '--name', clusterName], { env: { ...process.env, ...env } });

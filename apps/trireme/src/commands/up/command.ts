@@ -20,6 +20,6 @@ export function registerUp(program: Command): void {
     .addHelpText('after', examples('up', 'up --members 1 --nodes 1', 'up --name other --runtime simulated'))
     .action(async (options: UpOptions) => {
       const { runUp } = await import('@trireme/dev-cluster/up');
-      await runUp(options);
+      await runUp({ ...options, isDefaultDriver: command.getOptionValueSource('driver') === 'env' });
     });
 }

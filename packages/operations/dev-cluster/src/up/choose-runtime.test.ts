@@ -1,7 +1,9 @@
 import { messageOf } from '@trireme/base';
 import { expect, it } from 'vitest';
+import type { ClusterSpec } from '../cluster-spec.ts';
 import type { findEngine } from '../containers/find-engine.ts';
 import { chooseRuntime } from './choose-runtime.ts';
+import { refuseChanges } from './run-up.ts';
 
 it.each([
   [{}, 'root docker', 'containerd'],
@@ -21,4 +23,10 @@ it.each([
   const host = { capable: has.includes('root'), reasons: ['no root'] };
   const choice = chooseRuntime(options, host, { line: () => undefined }, find);
   expect(await choice.then(({ driver, runtime }) => driver ?? runtime, messageOf)).toBe(expected);
+});
+
+it('starts an existing cluster with its own nodes, whatever the default driver is', () => {
+  const spec = { name: 'old', runtime: 'simulated', members: [], nodes: [] } as unknown as ClusterSpec;
+  expect(() => refuseChanges(spec, { driver: 'docker', isDefaultDriver: true })).not.toThrow();
+  expect(() => refuseChanges(spec, { driver: 'docker' })).toThrow('--driver docker (it has simulated nodes)');
 });

@@ -99,12 +99,14 @@ async function start(spec: ClusterSpec, progress: Progress): Promise<Keeper> {
   });
 }
 
-function refuseChanges(spec: ClusterSpec, options: UpOptions): void {
+export function refuseChanges(spec: ClusterSpec, options: Partial<UpOptions>): void {
+  const driver = options.isDefaultDriver || options.runtime === 'simulated' ? undefined : options.driver;
+  const withoutEngine = spec.runtime === 'simulated' && driver !== 'direct' ? 'simulated nodes' : 'direct';
   const changes: readonly [string, unknown, unknown][] = [
     ['--members', options.members, spec.members.length],
     ['--nodes', options.nodes, presentNodes(spec).length],
     ['--runtime', options.runtime, spec.runtime],
-    ['--driver', spec.runtime === 'simulated' && options.runtime ? undefined : options.driver, spec.driver ?? 'direct'],
+    ['--driver', driver, spec.driver ?? withoutEngine],
     ['--port', options.port, spec.port],
     ['--pod-cidr', options.podCidr, spec.podCidr],
     ['--service-cidr', options.serviceCidr, spec.serviceCidr],
