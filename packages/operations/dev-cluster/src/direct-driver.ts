@@ -4,7 +4,7 @@ import { parseAddress } from '@trireme/adapter-system';
 import { untilAborted } from '@trireme/async';
 import { messageOf } from '@trireme/base';
 import { createSyncLoop } from '@trireme/service-proxy/host';
-import { type ClusterSpec, presentNodes } from './cluster-spec.ts';
+import { type ClusterSpec, clusterRanges, presentNodes } from './cluster-spec.ts';
 import { removeFromEngine } from './containers/engine-objects.ts';
 import { stopPods } from './down/stop-pods.ts';
 import type { Home } from './home.ts';
@@ -33,7 +33,8 @@ export function createDirectDriver(home: Home, spec: ClusterSpec): NodeDriver {
       deps.tasks.start(what, (signal) => untilAborted(signal).then(() => loop.stop()));
       if (registry) {
         const { host, port } = parseAddress(registry.address);
-        await forward(host, port, () => dial('127.0.0.1', registry.port));
+        // The registry asks for no password, and Linux accepts packets for this address from other machines too.
+        await forward(host, port, () => dial('127.0.0.1', registry.port), clusterRanges(spec));
       }
       return undefined;
     },

@@ -80,6 +80,8 @@ export function nodeContainer(spec: ClusterSpec, { name, address }: NodeSpec): C
   const { program, nodeImage = '', hasModules } = engineOf(spec);
   return container(spec, 'node', name, [
     ...[...nodeRights(engineOf(spec)), '--hostname', name, '--ip', address],
+    // Egress off removes the gateway and the resolver, and only a new container has them again.
+    ...['--label', `dev.trireme.egress=${spec.egress ?? 'on'}`],
     // containerd cannot put overlays on the overlay of a container. Podman's defaults would break programs in pods.
     ...['--volume', `${nameInEngine(spec, name)}:/var${program === 'podman' ? ':suid,exec,dev' : ''}`],
     ...['--tmpfs', '/run:exec,suid,dev,mode=755', ...(hasModules ? modulesArgs : [])],

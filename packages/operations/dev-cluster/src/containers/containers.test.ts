@@ -1,6 +1,7 @@
 import type { Service } from '@trireme/schema/types/core/v1';
 import { expect, it } from 'vitest';
-import { bindArgs } from './container-plan.ts';
+import type { ClusterSpec } from '../cluster-spec.ts';
+import { bindArgs, nodeContainer } from './container-plan.ts';
 import { type EngineInfo, isLocalAddress, judgeEngine } from './find-engine.ts';
 import { planLocalhost } from './plan-localhost.ts';
 import { hidesNodeFiles, probeObstacles } from './probe-engine.ts';
@@ -80,4 +81,10 @@ it('keeps the address of a load balancer while that has it', () => {
   const before = [{ service: 'a/web', servicePort: 80, port: 80, host: '10.0.0.3' }];
   const hostOf = (ips: string[]) => planLocalhost([service('web', 2001, ips, { port: 80 })], [], before)[0]?.host;
   expect([hostOf(['10.0.0.2', '10.0.0.3']), hostOf(['10.0.0.2'])]).toEqual(['10.0.0.3', '10.0.0.2']);
+});
+
+it('plans another container for a node when egress changes', () => {
+  const spec = { name: 'a', driver: 'docker', engine: { program: 'docker', id: '1' } } as ClusterSpec;
+  const node = { name: 'node-1', address: '10.0.0.2', kubeletPort: 10_250 };
+  expect(nodeContainer({ ...spec, egress: 'on' }, node)).not.toEqual(nodeContainer({ ...spec, egress: 'off' }, node));
 });

@@ -1,9 +1,12 @@
 import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
+import { type AddressInfo, createConnection } from 'node:net';
 import { type Duplex, PassThrough, Transform } from 'node:stream';
 import { buffer, text } from 'node:stream/consumers';
 import { expect, it } from 'vitest';
 import { createLink, windowBytes } from './link.ts';
+import { relayResolvConf } from './run-node-link.ts';
+import { forward } from './sockets.ts';
 
 /** Two sides that echo, on pipes that cut each frame inside its head. */
 function connect() {
@@ -56,4 +59,19 @@ it.each(['', 'OCI runtime exec failed'])('fails all connections when its pipe en
   back.end(last);
   await Promise.all([failed, keeper.closed]);
   await expect(keeper.open('echo')).rejects.toThrow('has closed');
+});
+
+it.each([
+  ['127.0.0.0/8', 'hi'],
+  ['10.0.0.0/8', ''],
+])('a port for clients in %s answers the loopback with "%s"', async (range, expected) => {
+  const server = await forward('127.0.0.1', 0, async () => new PassThrough(), [range]);
+  const client = createConnection((server.address() as AddressInfo).port, '127.0.0.1');
+  const answer = await text(client.end('hi')).catch(() => '');
+  server.close();
+  expect(answer).toBe(expected);
+});
+
+it("gives pods the search domains of the engine's machine", () => {
+  expect(relayResolvConf('10.0.0.254', ['a.test', 'b.test'])).toBe('nameserver 10.0.0.254\nsearch a.test b.test\n');
 });

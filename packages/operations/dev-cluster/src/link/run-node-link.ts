@@ -3,6 +3,7 @@ import { once } from 'node:events';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { json } from 'node:stream/consumers';
 import { finished } from 'node:stream/promises';
+import { readResolvConf } from '@trireme/adapter-node-os';
 import { thisProgram } from '@trireme/adapter-supervisor';
 import { createSystemWorld, mustRun, parseAddress } from '@trireme/adapter-system';
 import { sleep, type World } from '@trireme/ports';
@@ -98,5 +99,10 @@ async function standInForKeeper({ time, logger }: World, link: Link, { spec, ran
   if (spec.egress === 'off' || !(await relayDns({ host, port: 53 }, ranges, logger))) return;
   // Docker's resolver is on the node's loopback, which pods cannot reach. The agent then reads this file.
   mkdirSync('/run/systemd/resolve', { recursive: true });
-  writeFileSync('/run/systemd/resolve/resolv.conf', `nameserver ${host}\n`);
+  writeFileSync('/run/systemd/resolve/resolv.conf', relayResolvConf(host, (await readResolvConf()).searches));
+}
+
+/** The agent takes the search domains of pods from the same file as their server. */
+export function relayResolvConf(host: string, searches: readonly string[]): string {
+  return `nameserver ${host}\nsearch ${searches.join(' ')}\n`;
 }

@@ -1,6 +1,7 @@
 import { once } from 'node:events';
 import { connect, createServer, type Server, type Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
+import { isInRanges } from '@trireme/adapter-system';
 
 const connectTimeoutMs = 10_000;
 const socketOptions = { allowHalfOpen: true, noDelay: true };
@@ -35,10 +36,16 @@ export function isAnswering(port: number): Promise<boolean> {
   );
 }
 
-/** Listens, and joins each client with a connection of `open`. A client is reset if that fails. */
-export async function forward(host: string, port: number, open: () => Promise<Duplex>): Promise<Server> {
+/** Listens, and joins each client with a connection of `open`. A client is reset if that fails, or if it is outside `clientRanges`. */
+export async function forward(
+  host: string,
+  port: number,
+  open: () => Promise<Duplex>,
+  clientRanges?: readonly string[],
+): Promise<Server> {
   const server = createServer(socketOptions, (client) => {
     client.on('error', () => client.destroy());
+    if (clientRanges && !isInRanges(client.remoteAddress ?? '', clientRanges)) return void client.resetAndDestroy();
     open().then(
       (other) => splice(client, other),
       () => client.destroyed || client.resetAndDestroy(),
