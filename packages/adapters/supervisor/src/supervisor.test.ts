@@ -2,7 +2,7 @@ import { mkdtempSync, readFileSync, rmSync, statSync, symlinkSync } from 'node:f
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createSystemTime } from '@trireme/adapter-system';
-import { silentLogger } from '@trireme/ports';
+import { silentLogger, sleep } from '@trireme/ports';
 import { createVirtualTime } from '@trireme/testkit';
 import { afterEach, expect, it, onTestFinished } from 'vitest';
 import { isAlive, startMarkOf } from './process-identity.ts';
@@ -124,4 +124,17 @@ it('restarts a process while the disk is full, and writes its table when there i
   expect(readProcessTable(tableFile)?.processes[0]?.restarts).toBe(0);
   rmSync(unfinished);
   await expect.poll(() => readProcessTable(tableFile)?.processes[0]).toEqual(state());
+});
+
+it('does not take the end of a dropped process for that of its successor', async () => {
+  const before = raise();
+  before.supervisor.keep(before.spec);
+  before.supervisor.release();
+  const { supervisor, spec, state } = raise(before.directory);
+  supervisor.keep(spec);
+  await supervisor.drop(spec.name);
+  supervisor.keep({ ...spec, args: ['60'] });
+  // An adopted process is checked every 250 ms.
+  await sleep(createSystemTime(), 300);
+  expect(state()).toMatchObject({ state: 'running', restarts: 0 });
 });

@@ -96,10 +96,11 @@ class ProcessSupervisor implements Supervisor {
     if (!known || !isRunning(known)) return void this.#start(spec, fresh);
     logger.log('info', 'adopted running process', { process: name, pid: known.pid });
     this.#record(name, known);
+    const onEnd = this.#endListener(spec);
     this.#tasks.start(`watch ${name}`, async (signal) => {
       const sinceMs = time.monotonic();
       while (!signal.aborted && isAlive(known.pid, known.startMark)) await sleep(time, adoptedPollMs, signal);
-      if (!signal.aborted) this.#onDeath(spec, 'gone', time.monotonic() - sinceMs);
+      if (!signal.aborted) onEnd('gone', time.monotonic() - sinceMs);
     });
     if (spec.revision === undefined || spec.revision === known.revision) return;
     logger.log('info', 'restarting process, because its program or options have changed', { process: name });
@@ -161,11 +162,19 @@ class ProcessSupervisor implements Supervisor {
   #start(spec: ProcessSpec, state: ProcessState): void {
     if (this.#tasks.signal.aborted) return;
     const { time } = this.#deps;
-    const pid = spawnDetached(spec, time, (lastEnd, livedMs) => this.#onDeath(spec, lastEnd, livedMs));
+    const pid = spawnDetached(spec, time, this.#endListener(spec));
     const startMark = pid && startMarkOf(pid);
     if (!pid || !startMark) return;
     const running = { name: spec.name, pid, startMark, startedAtMs: time.now(), logFile: spec.logFile } as const;
     this.#record(spec.name, { ...state, ...running, revision: spec.revision, state: 'running' });
+  }
+
+  /** The end of a dropped process may be noticed when another process has its name. */
+  #endListener(spec: ProcessSpec): (lastEnd: string, livedMs: number) => void {
+    const entry = this.#kept.get(spec.name);
+    return (lastEnd, livedMs) => {
+      if (this.#kept.get(spec.name) === entry) this.#onDeath(spec, lastEnd, livedMs);
+    };
   }
 
   #onDeath({ name, logFile }: ProcessSpec, lastEnd: string, livedMs: number): void {
