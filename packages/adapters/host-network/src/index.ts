@@ -19,7 +19,7 @@ export { chooseRanges, hostRouteDestinations } from './bridge/choose-ranges.ts';
 export { enableForwarding, restoreForwarding } from './bridge/forwarding.ts';
 export { type NodeNetworkPlan, nodeNetworkPlan } from './bridge/plan.ts';
 export { createConntrack } from './conntrack.ts';
-export { acceptTraffic, forgetTraffic } from './firewall/accept-traffic.ts';
+export { acceptTraffic, forgetTraffic, readForwardRules } from './firewall/accept-traffic.ts';
 export { closedPorts, type Firewall, type FirewallPort, openingCommand, portText } from './firewall/firewall.ts';
 export { closePorts, openPorts, readFirewall } from './firewall/open-ports.ts';
 export { readMachineLink, readPodMtu } from './machine-link.ts';

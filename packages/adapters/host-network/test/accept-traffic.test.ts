@@ -8,9 +8,10 @@ if (!able) console.warn('SKIPPED: no network namespace with iptables and nft can
 
 interface Shown {
   readonly iptables: string;
+  readonly legacy: string;
   readonly nft: string;
 }
-let shown: Readonly<Record<'untouched' | 'before' | 'during' | 'repeated' | 'after', Shown>>;
+let shown: Readonly<Record<'untouched' | 'before' | 'during' | 'repeated' | 'after', Shown> & { orders: string[] }>;
 
 beforeAll(async () => {
   const [command, ...args] = probe;
@@ -29,6 +30,15 @@ real('forwarded packets of the cluster pass iptables, which still works', () => 
   const chain = /^-A FORWARD -j (TRIREME-\w+)$/m.exec(shown.during.iptables)?.[1];
   expect(rules).toContain(`-A ${chain} -s 10.244.0.0/16 -j ACCEPT`);
   expect(rules).toContain(`-A ${chain} -d 10.43.1.0/24 -j ACCEPT`);
+});
+
+real('they also pass the legacy backend', ({ skip }) => {
+  skip(shown.before.legacy === '');
+  expect(shown.during.legacy).toContain('-A FORWARD -j TRIREME-');
+});
+
+real('Docker and Calico decide first, also if the rule of the cluster was there before', () => {
+  expect(shown.orders).toEqual(['DOCKER TRIREME REJECT', 'DOCKER cali TRIREME REJECT']);
 });
 
 real('packets for the machine pass only from the link of the cluster', () => {

@@ -1,7 +1,9 @@
+import { readFile } from 'node:fs/promises';
 import { type CommandResult, runCommand } from '@trireme/adapter-system';
 import { CodedError, type IpFamily } from '@trireme/base';
 import {
   type ClusterTraffic,
+  familyKeywords,
   familyOf,
   firewalldChains,
   foreignChains,
@@ -21,18 +23,13 @@ import { addFirewalldPolicies, removeFirewalldPolicies } from './firewalld-polic
  */
 export async function acceptTraffic(traffic: ClusterTraffic): Promise<void> {
   const family = familyOf(traffic);
-  const iptables = iptablesPrograms[family];
-  const action = 'let pods through iptables';
-  for (const hook of hooks) {
-    const [builtIn, chain] = [hook.toUpperCase(), iptablesChain(traffic, hook)];
-    const present = await runCommand(iptables, ['-w', '-S', builtIn]);
-    if (present.code !== 0 || present.stdout.trim() === `-P ${builtIn} ACCEPT`) continue;
-    must(
-      action,
-      await runCommand(`${iptables}-restore`, ['-w', '--noflush'], { stdin: iptablesScript(traffic, hook) }),
-    );
-    if (!present.stdout.split('\n').includes(`-A ${builtIn} -j ${chain}`))
-      must(action, await runCommand(iptables, ['-w', '-I', builtIn, '-j', chain]));
+  for await (const iptables of iptablesBackends(family)) {
+    for (const hook of hooks) {
+      const present = await runCommand(iptables, ['-w', '-S', hook.toUpperCase()]);
+      const stdin = present.code === 0 ? iptablesScript(traffic, hook, present.stdout) : '';
+      if (stdin === '') continue;
+      must('let pods through iptables', await runCommand(`${iptables}-restore`, ['-w', '--noflush'], { stdin }));
+    }
   }
   const chains = await listChains();
   await changeNft('let pods through nftables', foreignChains(chains, family), (listing) =>
@@ -44,20 +41,40 @@ export async function acceptTraffic(traffic: ClusterTraffic): Promise<void> {
 
 /** Removes the rules that `acceptTraffic` added under this name. */
 export async function forgetTraffic(traffic: Pick<ClusterTraffic, 'name'>, family: IpFamily = 'IPv4'): Promise<void> {
-  const iptables = iptablesPrograms[family];
-  for (const hook of hooks) {
-    const [builtIn, chain] = [hook.toUpperCase(), iptablesChain(traffic, hook)];
-    if ((await runCommand(iptables, ['-w', '-S', chain])).code !== 0) continue;
-    const { stdout } = await runCommand(iptables, ['-w', '-S', builtIn]);
-    // Two processes that add the rule at the same time can add it twice.
-    const jumps = stdout.split('\n').filter((rule) => rule === `-A ${builtIn} -j ${chain}`);
-    for (const args of [...jumps.map(() => ['-D', builtIn, '-j', chain]), ['-F', chain], ['-X', chain]])
-      must('take the rules for pods out of iptables', await runCommand(iptables, ['-w', ...args]));
+  for await (const iptables of iptablesBackends(family)) {
+    for (const hook of hooks) {
+      const [builtIn, chain] = [hook.toUpperCase(), iptablesChain(traffic, hook)];
+      if ((await runCommand(iptables, ['-w', '-S', chain])).code !== 0) continue;
+      const { stdout } = await runCommand(iptables, ['-w', '-S', builtIn]);
+      // Two processes that add the rule at the same time can add it twice.
+      const jumps = stdout.split('\n').filter((rule) => rule === `-A ${builtIn} -j ${chain}`);
+      for (const args of [...jumps.map(() => ['-D', builtIn, '-j', chain]), ['-F', chain], ['-X', chain]])
+        must('take the rules for pods out of iptables', await runCommand(iptables, ['-w', ...args]));
+    }
   }
   await changeNft('take the rules for pods out of nftables', foreignChains(await listChains(), family), (listing) =>
     nftDeletions(listing, traffic, family),
   );
   await removeFirewalldPolicies(traffic.name, family);
+}
+
+/**
+ * The programs that reach all rules of iptables. The kernel applies those of both backends, and a program with an iptables of its own,
+ * such as Docker from a snap, may use another one than the machine. Asking the legacy backend would load it.
+ */
+async function* iptablesBackends(family: IpFamily): AsyncGenerator<string> {
+  const program = iptablesPrograms[family];
+  yield program;
+  const legacyTables = await readFile(`/proc/net/${familyKeywords[family]}_tables_names`, 'utf8').catch(() => '');
+  if (legacyTables.includes('filter')) yield* [`${program}-legacy`, `${program}-nft`];
+}
+
+/** The rules and policies of FORWARD for IPv4 in all backends, as `iptables -S` prints them. */
+export async function readForwardRules(): Promise<string> {
+  let rules = '';
+  for await (const iptables of iptablesBackends('IPv4'))
+    rules += (await runCommand(iptables, ['-w', '-S', 'FORWARD'])).stdout;
+  return rules;
 }
 
 /** Listing the whole ruleset is slow: a service proxy has many thousands of rules. */

@@ -35,9 +35,13 @@ export function iptablesChain({ name }: Pick<ClusterTraffic, 'name'>, hook: Hook
   return `TRIREME-${hook === 'input' ? 'IN-' : ''}${shortTag(name)}`;
 }
 
-/** Input of `iptables-restore --noflush` that creates the chain, or replaces its rules. */
-export function iptablesScript(traffic: ClusterTraffic, hook: Hook): string {
-  const chain = iptablesChain(traffic, hook);
+/**
+ * Input of `iptables-restore --noflush` that creates the chain or replaces its rules, and leads packets to it; '' if the built-in chain
+ * stops nothing. `listing` is the output of `iptables -S` for the built-in chain.
+ */
+export function iptablesScript(traffic: ClusterTraffic, hook: Hook, listing: string): string {
+  const [builtIn, chain] = [hook.toUpperCase(), iptablesChain(traffic, hook)];
+  if (listing.trim() === `-P ${builtIn} ACCEPT`) return '';
   const input = traffic.ranges.map((range) => `${traffic.link ? `-i ${traffic.link} ` : ''}-s ${range}`);
   const forward = [
     ...traffic.ranges.flatMap((range) => [`-s ${range}`, `-d ${range}`]),
@@ -45,10 +49,21 @@ export function iptablesScript(traffic: ClusterTraffic, hook: Hook): string {
     `-m mark --mark ${masqueradeMark}/${masqueradeMark}`,
     '-m conntrack --ctstate RELATED,ESTABLISHED',
   ];
-  const rules = { input, forward }[hook];
-  return ['*filter', `:${chain} - [0:0]`, ...rules.map((rule) => `-A ${chain} ${rule} -j ACCEPT`), 'COMMIT', ''].join(
-    '\n',
-  );
+  const rules = { input, forward }[hook].map((rule) => `-A ${chain} ${rule} -j ACCEPT`);
+  return ['*filter', `:${chain} - [0:0]`, ...rules, ...placeJump(builtIn, chain, listing), 'COMMIT', ''].join('\n');
+}
+
+/** Rules by which other container networks enforce their isolation and their network policies. */
+const isolatingRule = / -j (DOCKER|cali-|KUBE-ROUTER-|WEAVE-NPC|NETAVARK_)/;
+
+/** Commands that put the jump to `chain` before the rules of a firewall, but after those that isolate: it would switch them off. */
+function placeJump(builtIn: string, chain: string, listing: string): readonly string[] {
+  const jump = `-A ${builtIn} -j ${chain}`;
+  const rules = listing.split('\n').filter((line) => line.startsWith('-A '));
+  const earlier = rules.filter((rule) => rule !== jump).findLastIndex((rule) => isolatingRule.test(rule)) + 1;
+  if (rules.indexOf(jump) >= earlier) return [];
+  const deletions = rules.filter((rule) => rule === jump).map(() => `-D ${builtIn} -j ${chain}`);
+  return [...deletions, `-I ${builtIn} ${earlier + 1} -j ${chain}`];
 }
 
 /** The used part of the output of `nft --json list`. */
@@ -59,13 +74,16 @@ interface Listing {
   }[];
 }
 
+/** firewalld gets policies instead. The others isolate containers, and a rule that accepts would switch that off. */
+const untouchedTables = ['firewalld', 'calico', 'docker-bridges', 'netavark'];
+
 /**
- * The forward and input chains of other programs but firewalld, as arguments of nft: ['inet', 'filter', 'forward']. `listing` is the output of
+ * The forward and input chains of the machine's firewalls, as arguments of nft: ['inet', 'filter', 'forward']. `listing` is the output of
  * `nft --json list chains`.
  */
 export function foreignChains(listing: string, family: IpFamily): readonly (readonly string[])[] {
   return (JSON.parse(listing) as Listing).nftables.flatMap(({ chain }) => {
-    if (!chain || !hooks.some((hook) => hook === chain.hook) || chain.table === 'firewalld') return [];
+    if (!chain || !hooks.some((hook) => hook === chain.hook) || untouchedTables.includes(chain.table)) return [];
     if (![familyKeywords[family], 'inet'].includes(chain.family) || isOwnOrIptables(chain)) return [];
     return [[chain.family, chain.table, chain.name]];
   });
