@@ -19,10 +19,12 @@ export interface ServiceUnit {
 /**
  * systemd stops units in the reverse order of their start. The agent ends its pods while it can still report to the local server and
  * their volumes are still mounted. This is only an order: the agent also runs while these units are missing or have failed.
+ * Docker sets the policy of FORWARD to DROP only if forwarding is still off, so it starts first, also if it is not the node's runtime.
  */
 const startsAfter = {
   server: 'network-online.target',
-  agent: 'network-online.target remote-fs.target iscsid.service containerd.service crio.service trireme-server.service',
+  agent:
+    'network-online.target remote-fs.target iscsid.service containerd.service crio.service docker.service cri-docker.service trireme-server.service',
 } as const;
 
 const descriptions = {

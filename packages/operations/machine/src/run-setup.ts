@@ -24,7 +24,7 @@ import {
 import { endProcess, programRoot } from '@trireme/adapter-supervisor';
 import { createSystemTime, httpsUrl, writeFileDurably } from '@trireme/adapter-system';
 import { createProgress, type Progress, withCommandName } from '@trireme/adapter-terminal';
-import { type AgentOptions, expiryProblem, nodeNameOf, readNodeIdentity } from '@trireme/agent';
+import { type AgentOptions, clusterCidrOf, expiryProblem, nodeNameOf, readNodeIdentity } from '@trireme/agent';
 import { CodedError, hasCode, hourMs, invariant } from '@trireme/base';
 import { requestJson } from '@trireme/client';
 import { type CreateTokenRequest, tokensPath } from '@trireme/membership';
@@ -34,6 +34,8 @@ import { advertisedAddress, type ServerOptions } from '@trireme/server';
 import { defaults } from '@trireme/settings';
 import { refuseMissingData } from './data-problems.ts';
 import { freeOwnName } from './free-own-name.ts';
+import { formatFindings } from './host-check/finding.ts';
+import { findOverlaps } from './host-check/judge-machine.ts';
 import { ownRelease, refuseOtherRelease } from './keep-release.ts';
 import { type MachinePlan, planMachine } from './plan-machine.ts';
 import { prepareCertificates, prepareHost } from './prepare-host.ts';
@@ -144,6 +146,11 @@ async function setUpAgent(setup: Setup, server: ServerOptions | undefined): Prom
     await waitForService('agent', setup.timeoutMs, () => nodeProblem(directory, startedMs, hasPlugin), note);
   });
   if (hasPlugin) progress.line('  The node is Ready when your network plugin runs.');
+  // A machine that joins knows the ranges of its cluster only now.
+  const hasJoined = agent.runtime === 'containerd' && server?.join.length !== 0;
+  const identity = hasJoined ? readNodeIdentity(directory) : undefined;
+  const overlaps = identity ? await findOverlaps({ ...identity.network, podCidr: clusterCidrOf(identity) }) : [];
+  if (overlaps.length > 0) progress.line(formatFindings(overlaps));
 }
 
 /** Starts the service in place of a process that was started by hand. Token and variables of an earlier start stay. */

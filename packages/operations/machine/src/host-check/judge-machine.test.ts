@@ -35,7 +35,7 @@ const good: Measurements = {
   hasRsync: true,
   swap: ['/swapfile'],
   otherContainerd: true,
-  forwardPolicy: 'DROP',
+  forwardRules: '-P FORWARD DROP\n-A FORWARD -o docker0 -j DOCKER\n',
   clockSynchronized: true,
   disk: { directory: '/var/lib', freeBytes: 20 * gib, totalBytes: 40 * gib },
   routes: [{ range: '192.168.1.0/24', device: 'eth0' }],
@@ -59,6 +59,14 @@ const free = (freeBytes: number, totalBytes: number) => ({ disk: { directory: '/
 
 test.each<[string, Partial<Measurements>, ...RegExp[]]>([
   ['a machine with swap and Docker', {}],
+  [
+    'Docker 27 that found forwarding on',
+    { forwardRules: good.forwardRules.replace('DROP', 'ACCEPT') },
+    /^docker warning/,
+  ],
+  ['Docker 28 that found forwarding on', { forwardRules: '-P FORWARD ACCEPT\n-A FORWARD -j DOCKER-FORWARD\n' }],
+  ['a web server', { listeners: [{ port: 443, protocol: 'tcp' }] }, /^ports warning 443.*--load-balancer/],
+  ['a web server on loopback', { listeners: [{ port: 80, protocol: 'tcp', isLocal: true }] }],
   ['a Mac', on({ linux: false }), /^kernel obstacle this is not Linux/],
   ['a user', on({ root: false }), /^root obstacle .* sudo/, /^kernel unknown/],
   ['no memory controller', on({ cgroupControllers: ['cpu'] }), /^cgroups obstacle .*cgroup_enable=memory/],

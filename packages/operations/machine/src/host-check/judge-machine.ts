@@ -6,7 +6,7 @@ import { wireGuard } from '@trireme/service-proxy';
 import type { CheckName, Finding } from './finding.ts';
 import { type HostNeeds, portsOfCopies } from './host-needs.ts';
 import type { KernelFeature, Listener, Measurements } from './measure-machine.ts';
-import { measureMachine } from './measure-machine.ts';
+import { measureMachine, readRoutes } from './measure-machine.ts';
 
 type Result = Omit<Finding, 'check'>;
 type Judge = (facts: Measurements, needs: HostNeeds) => Result | readonly Result[];
@@ -23,6 +23,7 @@ const judges: readonly (readonly [CheckName, 'node' | 'all', Judge])[] = [
   ['kernel', 'node', judgeWireGuard],
   ['packages', 'node', judgePackages],
   ['ports', 'all', judgePorts],
+  ['ports', 'node', judgeWebPorts],
   ['firewall', 'all', judgeFirewall],
   ['firewall', 'node', judgePortsOfCopies],
   ['replicas', 'node', judgeDrbd],
@@ -135,6 +136,18 @@ function judgePorts({ listeners }: Measurements, { ports }: HostNeeds): Result |
   return taken.length > 0 ? taken : ok(`no other program listens at ${exclusive.map(portText).join(', ')}`);
 }
 
+/** Rules for Services take the packets before a listener gets them, so no program sees an error. */
+function judgeWebPorts({ listeners = [] }: Measurements): readonly Result[] {
+  return [80, 443].flatMap((port) => {
+    const holder = listeners.find((each) => each.port === port && each.protocol === 'tcp' && !each.isLocal);
+    if (!holder) return [];
+    return warning(
+      `${port}/tcp is in use by ${holder.process?.name ?? 'another program'}; by default, the first Ingress takes this port of the machine's address`,
+      'Move that program to another port, or give the servers --load-balancer with a range of free addresses',
+    );
+  });
+}
+
 function kindOf({ process }: Listener): 'own' | 'up' | 'other' {
   const line = process?.commandLine ?? '';
   if (line.includes(`wireguard-go ${wireGuard.device}`)) return 'own';
@@ -185,11 +198,18 @@ function judgeSwap({ swap, host, kernelRelease }: Measurements): Result {
   return warning(`${swap.join(', ')}: ${risks.join('; ')}`, 'Run swapoff -a, and remove swap from /etc/fstab');
 }
 
-function judgeDocker({ otherContainerd, forwardPolicy }: Measurements): Result {
+function judgeDocker({ otherContainerd, forwardRules }: Measurements): Result {
+  const isClosed = forwardRules.includes('-P FORWARD DROP');
+  // From version 28 on, Docker has the chain DOCKER-FORWARD, and does not rely on the policy.
+  if (!isClosed && forwardRules.includes('-j DOCKER\n') && !forwardRules.includes('-j DOCKER-FORWARD'))
+    return warning(
+      "the policy of FORWARD is ACCEPT, so machines in this network can reach all ports of Docker's containers",
+      'Unless this machine is a router, run: iptables -P FORWARD DROP',
+    );
   const containerd = otherContainerd
     ? 'another containerd is at /run/containerd; the node runs its own beside it'
     : 'no containerd is at /run/containerd';
-  const drops = forwardPolicy === 'DROP' ? '. The policy of FORWARD is DROP; the node adds rules for its pods' : '';
+  const drops = isClosed ? '. The policy of FORWARD is DROP; the node adds rules for its pods' : '';
   return ok(`${containerd}${drops}`);
 }
 
@@ -226,7 +246,9 @@ function judgeDisk({ disk }: Measurements, { node }: HostNeeds): Result {
   return disk.freeBytes < lowBytes ? warning(`only ${free}`, remedy) : ok(free);
 }
 
-function judgeRanges({ routes }: Measurements, needs: HostNeeds): Result | readonly Result[] {
+type Ranges = Pick<HostNeeds, 'podCidr' | 'extraPodCidr' | 'serviceCidr'>;
+
+function judgeRanges({ routes }: Pick<Measurements, 'routes'>, needs: Ranges): Result | readonly Result[] {
   const flags = {
     '--pod-cidr': needs.podCidr,
     '--extra-pod-cidr': needs.extraPodCidr,
@@ -253,4 +275,12 @@ function judgeRanges({ routes }: Measurements, needs: HostNeeds): Result | reado
 /** Measures this machine and judges it. Changes no setting, but the kernel may load the modules that it is asked for. */
 export async function checkHost(needs: HostNeeds): Promise<readonly Finding[]> {
   return judgeMachine(await measureMachine(needs), needs);
+}
+
+/** The routes of this machine that overlap the ranges of a cluster. */
+export async function findOverlaps(ranges: Ranges): Promise<readonly Finding[]> {
+  const remedy = 'Give that network other addresses';
+  return [judgeRanges({ routes: await readRoutes() }, ranges)]
+    .flat()
+    .flatMap((result) => (result.remedy ? { ...result, check: 'ranges', status: 'warning', remedy } : []));
 }

@@ -2,8 +2,9 @@ import { existsSync } from 'node:fs';
 import { readFile, statfs } from 'node:fs/promises';
 import { release } from 'node:os';
 import { dirname, resolve } from 'node:path';
-import { detectHost, type HostFacts } from '@trireme/adapter-containerd';
-import { type Firewall, type FirewallPort, readFirewall } from '@trireme/adapter-host-network';
+import { detectHost, type HostFacts, standardPaths } from '@trireme/adapter-containerd';
+import { type Firewall, type FirewallPort, readFirewall, readForwardRules } from '@trireme/adapter-host-network';
+import { isMountPoint } from '@trireme/adapter-node-os';
 import { runCommand } from '@trireme/adapter-system';
 import { messageOf } from '@trireme/base';
 import { podBridge } from '@trireme/ports';
@@ -13,6 +14,8 @@ import type { HostNeeds } from './host-needs.ts';
 export type KernelFeature = 'bridge' | 'veth' | 'vxlan' | 'wireguard' | 'nf_tables' | 'br_netfilter';
 
 export interface Listener extends FirewallPort {
+  /** It takes connections only from this machine. */
+  readonly isLocal?: boolean;
   /** Absent if this user may not see the process. */
   readonly process?: { readonly name: string; readonly pid: number; readonly commandLine: string };
 }
@@ -35,7 +38,8 @@ export interface Measurements {
   readonly swap: readonly string[] | undefined;
   /** The socket of the machine's own containerd exists. */
   readonly otherContainerd: boolean;
-  readonly forwardPolicy: string | undefined;
+  /** As `iptables -S FORWARD` prints them. */
+  readonly forwardRules: string;
   readonly clockSynchronized: boolean | undefined;
   readonly disk: { readonly directory: string; readonly freeBytes: number; readonly totalBytes: number } | undefined;
   /** Without the default route, and without the routes of a node that already runs here. */
@@ -44,7 +48,7 @@ export interface Measurements {
 
 export async function measureMachine({ node, dataDir, wireguard = false }: HostNeeds): Promise<Measurements> {
   const host = await detectHost();
-  const [kernel, listeners, firewall, swaps, forward, clock, disk, routes] = await Promise.all([
+  const [kernel, listeners, firewall, swaps, forwardRules, clock, disk, routes] = await Promise.all([
     tryKernel(host, wireguard),
     readListeners(),
     readFirewall().then(
@@ -52,7 +56,7 @@ export async function measureMachine({ node, dataDir, wireguard = false }: HostN
       (error) => ({ name: 'unknown' as const, why: messageOf(error) }),
     ),
     readFile('/proc/swaps', 'utf8').catch(() => undefined),
-    outputOf('iptables', '-w', '-S', 'FORWARD'),
+    readForwardRules(),
     outputOf('timedatectl', 'show', '--property=NTPSynchronized', '--value'),
     readDisk(resolve(dataDir)),
     readRoutes(),
@@ -68,7 +72,7 @@ export async function measureMachine({ node, dataDir, wireguard = false }: HostN
     firewall,
     swap: swaps?.match(/^\/\S+/gm) ?? (swaps === undefined ? undefined : []),
     otherContainerd: existsSync('/run/containerd/containerd.sock'),
-    forwardPolicy: /^-P FORWARD (\w+)/m.exec(forward ?? '')?.[1],
+    forwardRules,
     clockSynchronized: clock === undefined ? undefined : clock.trim() === 'yes',
     disk,
     routes,
@@ -111,11 +115,12 @@ async function readListeners(): Promise<readonly Listener[] | undefined> {
   const listing = await outputOf('ss', '--no-header', '--listening', '--numeric', '--tcp', '--udp', '--processes');
   if (listing === undefined) return undefined;
   const sockets = [
-    ...listing.matchAll(/^(tcp|udp) +\S+ +\d+ +\d+ +\S+:(\d+) +\S+ *(?:users:\(\("(.*?)",pid=(\d+))?/gm),
+    ...listing.matchAll(/^(tcp|udp) +\S+ +\d+ +\d+ +(\S+):(\d+) +\S+ *(?:users:\(\("(.*?)",pid=(\d+))?/gm),
   ];
   return Promise.all(
-    sockets.map(async ([, protocol, port, name, pid]): Promise<Listener> => {
-      const socket = { port: Number(port), protocol: protocol === 'udp' ? 'udp' : 'tcp' } as const;
+    sockets.map(async ([, protocol, host = '', port, name, pid]): Promise<Listener> => {
+      const isLocal = /^(127\.|\[::1\])/.test(host);
+      const socket = { port: Number(port), isLocal, protocol: protocol === 'udp' ? 'udp' : 'tcp' } as const;
       if (name === undefined) return socket;
       const words = await readFile(`/proc/${pid}/cmdline`, 'utf8').catch(() => '');
       return { ...socket, process: { name, pid: Number(pid), commandLine: words.replaceAll('\0', ' ') } };
@@ -135,15 +140,21 @@ async function readDisk(directory: string): Promise<Measurements['disk']> {
 
 /** The protocol number of the routes that the service proxy makes. */
 const proxyProtocol = '84';
+/** Those of Calico and of its BGP daemon. */
+const pluginProtocols = ['80', '12'];
+const pluginLink = /^(cali|vxlan(-v6)?\.calico|tunl0|flannel|cilium_)/;
 
-async function readRoutes(): Promise<Measurements['routes']> {
+export async function readRoutes(): Promise<Measurements['routes']> {
   const listings = await Promise.all(
     ['-4', '-6'].map((family) => outputOf('ip', '-json', '-N', family, 'route', 'show', 'table', 'all')),
   );
   if (listings[0] === undefined) return undefined;
+  // Without a node, the routes of a network plugin are those of another cluster.
+  const hasNode = await isMountPoint(standardPaths.state);
   return listings
     .flatMap((text) => JSON.parse(text?.trim() || '[]') as { dst: string; dev?: string; protocol?: string }[])
-    .filter(({ dst, dev = '', protocol }) => {
+    .filter(({ dst, dev = '', protocol = '' }) => {
+      if (hasNode && (pluginProtocols.includes(protocol) || pluginLink.test(dev))) return false;
       const isOwn = protocol === proxyProtocol || dev === podBridge || dev.startsWith('trireme-');
       // VPNs replace the default route by two halves.
       return !isOwn && dst !== 'default' && !/\/[01]$/.test(dst);
