@@ -54,7 +54,7 @@ export async function detectHost(options: { readonly probeDirectory?: string | u
   const linux = process.platform === 'linux';
   const root = process.getuid?.() === 0;
   const [containerd, runc, cniBin, busybox, nft, conntrack, ip, nsenter, release, cgroups] = await Promise.all([
-    versionOf('containerd', ['--version']),
+    readContainerdVersion(),
     versionOf('runc', ['--version']),
     firstDirectory(cniDirectories, 'bridge'),
     findBusybox(),
@@ -137,6 +137,11 @@ async function missingRights(cgroupMounts: readonly string[]): Promise<readonly 
 
 async function answers(command: string, args: readonly string[]): Promise<boolean> {
   return (await runCommand(command, args, { timeoutMs: answerLimitMs })).code === 0;
+}
+
+/** The version of the containerd on PATH. */
+export function readContainerdVersion(): Promise<string | undefined> {
+  return versionOf('containerd', ['--version']);
 }
 
 async function versionOf(command: string, args: readonly string[]): Promise<string | undefined> {

@@ -12,7 +12,7 @@
 export { removeTornCniResults } from './cni-results.ts';
 export { type ConfigAddition, readConfigAdditions } from './config-additions.ts';
 export { closedPullEnvironment, defaultSandboxImage } from './containerd-config.ts';
-export { detectHost, type HostFacts, unpackedBusyboxPath } from './detect-host.ts';
+export { detectHost, type HostFacts, readContainerdVersion, unpackedBusyboxPath } from './detect-host.ts';
 export { syncImages, withDurablePulls } from './durable-images.ts';
 export { createHostPortRepair } from './host-ports.ts';
 export { busyboxNames, ensureBusyboxArchive, localBusyboxImage, localImages } from './image/busybox-images.ts';

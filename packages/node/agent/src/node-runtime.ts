@@ -16,6 +16,7 @@ import {
   prepareForAnyRuntime,
   prepareNode,
   readConfigAdditions,
+  readContainerdVersion,
   releaseOfficialNames,
   selinuxWarning,
   syncImages,
@@ -50,6 +51,7 @@ import type { AgentOptions } from './agent-options.ts';
 import { withDashboardImage } from './dashboard-image.ts';
 import { connectToRuntime } from './existing-runtime.ts';
 import { createProcessWatchdog } from './process-watchdog.ts';
+import { withContainerdUpgrades } from './with-containerd-upgrades.ts';
 import { withStartCheck } from './with-start-check.ts';
 
 /** The parts of a node that its kubelet drives. */
@@ -168,6 +170,24 @@ async function startOwnContainerd(
   setup: NodeSetup,
   pullEnvironment: Readonly<Record<string, string>>,
 ): Promise<StartedRuntime> {
+  const { logger } = world;
+  const { paths, host } = setup;
+  await keepContainerd(world, supervisor, setup, pullEnvironment);
+  await releaseOfficialNames(paths);
+  const restart = (containerdVersion: string): Promise<void> =>
+    keepContainerd(world, supervisor, { ...setup, host: { ...host, containerdVersion } }, pullEnvironment);
+  const runtime = createCriRuntime({ socketPath: paths.socket, logger });
+  const deps = { logger, installedVersion: readContainerdVersion, restart };
+  return { runtime: withContainerdUpgrades(deps, runtime, host.containerdVersion), imageStore: paths };
+}
+
+/** Starts containerd, or restarts one with another version or configuration, and waits until it answers. */
+async function keepContainerd(
+  world: World,
+  supervisor: Supervisor,
+  setup: NodeSetup,
+  pullEnvironment: Readonly<Record<string, string>>,
+): Promise<void> {
   const { paths, host } = setup;
   await prepareNode(setup);
   if (host.handlers?.length)
@@ -177,7 +197,9 @@ async function startOwnContainerd(
   const unlabelled = selinuxWarning(host);
   if (unlabelled) world.logger.log('warn', unlabelled.problem, { remedy: unlabelled.remedy });
   // containerd reads its configuration only at its start. Containers continue while it restarts.
-  const revision = hash('sha256', await readFile(paths.containerdConfig)).slice(0, 16);
+  const revision = hash('sha256', `${host.containerdVersion}\n${await readFile(paths.containerdConfig, 'utf8')}`).slice(0, 16);
+  const isOutdated = supervisor.states().some((each) => each.name === 'containerd' && each.revision !== revision);
+  if (isOutdated) await supervisor.drop('containerd');
   supervisor.keep({
     name: 'containerd',
     command: 'containerd',
@@ -188,8 +210,6 @@ async function startOwnContainerd(
     logFile: paths.containerdLog,
   });
   await waitForContainerd(paths, await pidOfContainerd(world.time, supervisor, paths, revision));
-  await releaseOfficialNames(paths);
-  return { runtime: createCriRuntime({ socketPath: paths.socket, logger: world.logger }), imageStore: paths };
 }
 
 /** Waits up to 15 s, because a containerd of another revision gets 10 s to end. */
