@@ -1,8 +1,13 @@
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
 import { status } from '@grpc/grpc-js';
+import type { HttpRequest } from '@trireme/ports';
 import { containerConfig, sandboxConfig } from '@trireme/testkit';
 import { afterEach, expect, test } from 'vitest';
 import { type Answer, createFakeCriServer, type FakeCriServer } from '../test/fake-cri-server.ts';
 import { type CriRuntime, createCriRuntime } from './cri-runtime.ts';
+import { isUnimplemented } from './errors.ts';
 
 const cleanups: (() => unknown)[] = [];
 afterEach(async () => {
@@ -255,4 +260,21 @@ test('sends the bytes of a variable, and replaces them for a runtime that takes 
   const config = { ...containerConfig('app'), envs: [{ key: 'KEY', value: '\ufeffa\udce9' }] };
   expect(await runtime.createContainer('sb', config, sandboxConfig('web'))).toBe('c');
   expect(sent).toEqual(['efbbbf61e9', 'efbbbf61efbfbd']);
+});
+
+test('understands the times, errors and URLs of cri-dockerd', async () => {
+  await using streaming = createServer((request, response) => response.writeHead(404).end(request.url));
+  await once(streaming.listen(0, '127.0.0.1'), 'listening');
+  const { runtime } = await setup({
+    ListContainers: () => ({}),
+    ContainerStatus: () => ({ status: { id: 'c', finishedAt: -6_795_364_578 * second } }),
+    PodSandboxStatus: fail(status.UNKNOWN, 'Error response from daemon: No such container: sb'),
+    PortForward: () => ({ url: `//127.0.0.1:${(streaming.address() as AddressInfo).port}/cri/portforward/x` }),
+  });
+  expect(await runtime.containerStatus('c')).toMatchObject({ finishedAtMs: 0 });
+  await expect(runtime.podSandboxStatus('sb')).rejects.toMatchObject({ code: 'not-found' });
+  const upgrade = { method: 'POST', path: '/', headers: {} } as HttpRequest;
+  const answer = await runtime.stream?.({ kind: 'port-forward', sandboxId: 'sb', ports: [80] }, upgrade);
+  expect(answer).toMatchObject({ status: 404 });
+  expect(await runtime.version().catch(isUnimplemented)).toBe(true);
 });

@@ -2,7 +2,8 @@ import { grpcCodes, grpcDetails, hasGrpcCode } from '@trireme/adapter-grpc';
 import { RuntimeError, type RuntimeErrorCode } from '@trireme/ports';
 
 function codeOf(error: unknown): RuntimeErrorCode {
-  if (hasGrpcCode(error, grpcCodes.notFound)) return 'not-found';
+  // cri-dockerd passes this error of Docker on without a code.
+  if (hasGrpcCode(error, grpcCodes.notFound) || /No such container: /.test(grpcDetails(error))) return 'not-found';
   if (hasGrpcCode(error, grpcCodes.deadlineExceeded) || hasGrpcCode(error, grpcCodes.cancelled)) return 'timeout';
   if (hasGrpcCode(error, grpcCodes.unavailable)) return 'unavailable';
   return 'failed';
@@ -29,4 +30,9 @@ export function toRuntimeError(error: unknown, kind: 'call' | 'pull' = 'call'): 
   const text = grpcDetails(error);
   const code = kind === 'pull' ? imageCodeOf(error, text) : codeOf(error);
   return new RuntimeError(code, text, { cause: error });
+}
+
+/** The server behind the socket answers, but does not know the call. */
+export function isUnimplemented(error: unknown): boolean {
+  return error instanceof RuntimeError && hasGrpcCode(error.cause, grpcCodes.unimplemented);
 }

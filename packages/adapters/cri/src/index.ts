@@ -9,3 +9,4 @@
  * runtime.close();
  */
 export { type CriRuntime, createCriRuntime } from './cri-runtime.ts';
+export { isUnimplemented } from './errors.ts';

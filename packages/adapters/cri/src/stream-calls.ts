@@ -38,8 +38,9 @@ export function streamCalls(calls: CriCalls, channel: GrpcChannel): Part {
 }
 
 async function streamUrl(calls: CriCalls, request: StreamRequest): Promise<string> {
+  // cri-dockerd leaves out the scheme.
   const ask = async (method: string, message: object): Promise<string> =>
-    (await calls.runtime<{ readonly url: string }>(method, message)).url;
+    (await calls.runtime<{ readonly url: string }>(method, message)).url.replace(/^\/\//, 'http://');
   if (request.kind === 'port-forward') {
     return ask('PortForward', { podSandboxId: request.sandboxId, port: request.ports });
   }

@@ -22,8 +22,8 @@ import type {
 
 // Converts CRI messages to values of the port.
 
-/** CRI uses nanoseconds. As doubles they are exact to less than a microsecond. */
-const milliseconds = (nanoseconds: number): number => Math.floor(nanoseconds / 1e6);
+/** CRI uses nanoseconds. As doubles they are exact to less than a microsecond. For "never", cri-dockerd has a negative number. */
+const milliseconds = (nanoseconds: number): number => Math.max(0, Math.floor(nanoseconds / 1e6));
 
 const states: Readonly<Record<string, ContainerState>> = {
   CONTAINER_CREATED: 'created',

@@ -29,3 +29,16 @@ test.each([
 ])('a runtime that %s', async (_, upAtMs, driver, result) => {
   expect(await connect(upAtMs, driver)).toMatch(result);
 });
+
+test.each([
+  ['docker', true],
+  ['cri-o', undefined],
+])('the images of %s are pinned: %s', async (name, pinned) => {
+  const given = {
+    version: async () => ({ name }),
+    cgroupDriver: async () => undefined,
+    listImages: async () => [{ id: 'app' }],
+  } as unknown as CriRuntime;
+  const { runtime } = await connectToRuntime({ time: createVirtualTime(), logger: silentLogger }, '/cri.sock', given);
+  expect(await runtime.listImages()).toEqual([{ id: 'app', pinned }]);
+});

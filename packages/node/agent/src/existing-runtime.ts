@@ -1,4 +1,4 @@
-import { type CriRuntime, createCriRuntime } from '@trireme/adapter-cri';
+import { type CriRuntime, createCriRuntime, isUnimplemented } from '@trireme/adapter-cri';
 import { CodedError, getOwn, messageOf } from '@trireme/base';
 import { sleep, type World } from '@trireme/ports';
 
@@ -28,10 +28,11 @@ export async function connectToRuntime(
       try {
         return await runtime.version();
       } catch (error) {
-        if (time.monotonic() < deadlineMs) continue;
-        return refuse(
-          `${messageOf(error)}. Start it, and check that it serves CRI v1: Docker's containerd has cri in disabled_plugins`,
-        );
+        if (isUnimplemented(error))
+          refuse(
+            "it does not serve CRI v1. Docker's containerd has cri in disabled_plugins; without --container-runtime-endpoint, the node runs its own beside it",
+          );
+        if (time.monotonic() >= deadlineMs) refuse(`${messageOf(error)}. Start it`);
       }
     }
   };
@@ -41,7 +42,11 @@ export async function connectToRuntime(
       `it has the cgroup driver systemd, and the node needs cgroupfs. ${getOwn(cgroupfsAdvice, name) ?? ''}`.trimEnd(),
     );
   logger.log('info', 'using an existing container runtime; its own settings apply to pulls', { name, version });
-  return { runtime, name };
+  if (name !== 'docker') return { runtime, name };
+  logger.log('warn', 'with Docker, the node removes no images, and neither rotates, searches nor keeps logs');
+  // Docker has one store for the images of pods and those of its user, which may exist nowhere else.
+  const listImages = async () => (await runtime.listImages()).map((image) => ({ ...image, pinned: true }));
+  return { runtime: { ...runtime, listImages }, name };
 }
 
 const cgroupfsAdvice: Readonly<Record<string, string>> = {

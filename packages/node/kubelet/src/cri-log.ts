@@ -11,6 +11,7 @@ export interface LogEntry {
 
 const lineFeed = 10;
 const space = 32;
+const openingBrace = 123;
 
 /** Splits a part of a log file into lines. `rest` is the start of a line that is not complete yet. */
 export function splitLines(bytes: Bytes): { readonly lines: readonly Bytes[]; readonly rest: Bytes } {
@@ -23,8 +24,9 @@ export function splitLines(bytes: Bytes): { readonly lines: readonly Bytes[]; re
   return { lines, rest: bytes.subarray(from) };
 }
 
-/** Parses '2026-01-01T00:00:00.000000000Z stdout F hello'. Undefined for a line in another format. */
+/** Parses '2026-01-01T00:00:00.000000000Z stdout F hello', or a line of Docker. Undefined for a line in another format. */
 export function parseLogLine(line: Bytes): LogEntry | undefined {
+  if (line[0] === openingBrace) return parseDockerLine(line);
   const first = line.indexOf(space);
   const second = line.indexOf(space, first + 1);
   const third = line.indexOf(space, second + 1);
@@ -35,6 +37,17 @@ export function parseLogLine(line: Bytes): LogEntry | undefined {
   const content = line.subarray(third + 1);
   const whole = tag === 'P' ? content : concatBytes([content, Uint8Array.of(lineFeed)]);
   return { time: fromUtf8(line.subarray(0, first)), stream, content: whole };
+}
+
+/** Docker's log driver json-file writes '{"log":"hello\n","stream":"stdout","time":"2026-01-01T00:00:00.1Z"}'. */
+function parseDockerLine(line: Bytes): LogEntry | undefined {
+  try {
+    const { log, stream, time } = JSON.parse(fromUtf8(line)) as Readonly<Record<string, unknown>>;
+    if (typeof log !== 'string' || typeof time !== 'string') return undefined;
+    return stream === 'stdout' || stream === 'stderr' ? { time, stream, content: utf8(log) } : undefined;
+  } catch {
+    return undefined;
+  }
 }
 
 function entryTimeMs({ time }: LogEntry): number {

@@ -41,6 +41,18 @@ describe('streamLog', () => {
     expect(await read({ sinceMs: Date.UTC(2026, 0, 1) + 1500 })).toBe('line 2\n');
   });
 
+  it("follows a link to Docker's log, and sends each line once", async () => {
+    const { files, state, read } = setUp(0);
+    const line = (log: unknown) => `${JSON.stringify({ log, stream: 'stderr', time: '2026-01-01T00:00:00.1Z' })}\n`;
+    await files.makeDirectory('/logs/app');
+    await files.writeFile('/logs/json.log', utf8(`${line('a "lo')}${line('ng" line\n')}{torn\n${line(7)}`));
+    await files.symlink('/logs/json.log', path);
+    state.running = false;
+    expect(await read({ follow: true, timestamps: true, limitBytes: 99 })).toBe(
+      '2026-01-01T00:00:00.1Z a "long" line\n',
+    );
+  });
+
   it('reads the last lines of a long log', async () => {
     const { read } = setUp(5000);
     const lines = (await read({ tailLines: 3000 })).split('\n');

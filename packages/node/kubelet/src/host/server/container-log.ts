@@ -81,7 +81,10 @@ function* formatAll(formatter: ReturnType<typeof createLogFormatter>, lines: rea
 
 /** Opens the file at the path if a rotation has replaced the open file. */
 async function successor(files: NodeFiles, path: string, open: NodeFile | undefined): Promise<NodeFile | undefined> {
-  const stat = await files.stat(path);
+  const entry = await files.stat(path);
+  // With Docker, the path is a link to the log.
+  const target = entry?.type === 'symlink' ? await files.realPath(path) : undefined;
+  const stat = target === undefined ? entry : await files.stat(target);
   if (!stat || stat.identity === open?.identity) return undefined;
   return files.open(path);
 }
