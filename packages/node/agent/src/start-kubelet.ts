@@ -34,6 +34,7 @@ export function kubeletSettings(options: AgentOptions) {
     port: options.kubeletPort,
     cloud: cloudNodeOf(options),
     externalIps: options.nodeExternalIp?.split(','),
+    hasPlugin: options.podNetwork === 'off',
     staticPodPath: options.podManifestPath,
     reserved: options.systemReserved,
     seccompDefault: options.seccompDefault ?? defaults.seccompDefault,
@@ -63,6 +64,7 @@ interface KubeletPlace {
   /** 0: the system chooses one. */
   readonly port: number;
   readonly podCidr: string;
+  readonly hasPlugin: boolean;
   readonly annotations: Readonly<Record<string, string>> | undefined;
   readonly cloud: CloudNode | undefined;
   readonly labels: Readonly<Record<string, string>>;
@@ -144,6 +146,7 @@ export async function startKubelet(
     clusterDomain: network.clusterDomain,
     port: server.addresses[0]?.port ?? port,
     podCidrs: splitRanges(podCidr),
+    pluginRanges: place.hasPlugin ? splitRanges(network.podCidr) : undefined,
   });
   const withVolumes = withVolumeTransfers(time, sites, withVolumeCommands(backups, agent.handler));
   const power = createMachinePower('node');

@@ -150,3 +150,14 @@ it('does not put an emptyDir of huge pages on the disk', async () => {
   await node.time.advance(2000);
   expect(node.events()).toContainEqual(expect.stringMatching(/^FailedMount: .*does not mount huge pages$/));
 });
+
+it.each([
+  ['10.0.0.0/8', false, 0],
+  ['192.0.2.0/24', false, 1],
+  ['192.0.2.0/24', true, 0],
+])("warns of a plugin's address outside %s, with hostNetwork %s", async (range, hostNetwork, count) => {
+  const node = await createTestNode(undefined, { pluginRanges: [range] });
+  await node.run('web', { hostNetwork });
+  await node.time.advance(3000);
+  expect(node.events().filter((event) => event.startsWith('PodIPOutOfRange'))).toHaveLength(count);
+});

@@ -108,6 +108,8 @@ export interface KubeletOptions {
   /** As upstream's `--cloud-provider external`. Default: the node is in no cloud. */
   readonly cloud?: CloudNode | undefined;
   readonly podCidrs?: readonly string[] | undefined;
+  /** The ranges of all pods of the cluster, if a network plugin chooses addresses. A pod with another address gets a warning. */
+  readonly pluginRanges?: readonly string[] | undefined;
   /** The kubelet version in the node's status. Default: the version of Kubernetes. */
   readonly version?: string | undefined;
   /**
@@ -170,6 +172,7 @@ export function podSettings({ facts, ...options }: PodOptions): PodSettings {
     cgroupVersion: facts.cgroupVersion ?? 1,
     limitsSwap: facts.limitsSwap,
     seLinux: facts.seLinux,
+    pluginRanges: options.pluginRanges,
     clusterDns: {
       servers: options.clusterDns ?? [],
       domain: options.clusterDomain ?? 'cluster.local',

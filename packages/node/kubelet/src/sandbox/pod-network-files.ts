@@ -1,3 +1,4 @@
+import { cidrContains, parseCidr, parseIp } from '@trireme/base';
 import type { Pod } from '@trireme/schema/types/core/v1';
 
 export interface DnsSettings {
@@ -122,4 +123,13 @@ export function hostsFile(pod: Pod, podIps: readonly string[], clusterDomain: st
   if (aliases.length > 0) lines.push('', '# Entries added by HostAliases.');
   for (const { ip, hostnames = [] } of aliases) lines.push([ip, ...hostnames].join('\t'));
   return `${lines.join('\n')}\n`;
+}
+
+/** A warning for each address of a pod outside the cluster's ranges. */
+export function rangeWarnings(podIps: readonly string[], ranges: readonly string[]): readonly string[] {
+  return podIps.flatMap((text) => {
+    const address = parseIp(text);
+    if (!address || ranges.some((range) => cidrContains(parseCidr(range), address))) return [];
+    return `The network plugin chose the address ${text}. Cluster DNS refuses it, and --egress off does not restrict it. Give the plugin the cluster's range, ${ranges.join()}`;
+  });
 }

@@ -4,7 +4,7 @@ import type { EventRecorder } from '@trireme/client';
 import type { CancelSignal, ContainerRuntime, NodeFiles, Time } from '@trireme/ports';
 import { deviceClaimsOf } from '@trireme/rules/devices';
 import type { Pod } from '@trireme/schema/types/core/v1';
-import { type DnsSettings, dnsWarnings } from '../../sandbox/pod-network-files.ts';
+import { type DnsSettings, dnsWarnings, rangeWarnings } from '../../sandbox/pod-network-files.ts';
 import { type PodSettings, sandboxConfig } from '../../sandbox/sandbox-config.ts';
 import { allocationOf } from '../../sync/allocation.ts';
 import { withSandbox, withSandboxFailure } from '../../sync/memory.ts';
@@ -51,7 +51,12 @@ export async function createSandbox(
     const problem = await cgroups.prepare(pod);
     if (problem !== undefined) return failed('FailedCreatePodContainer', problem);
     await files.makeDirectory(config.logDirectory, { mode: 0o755 });
-    await runtime.runPodSandbox(config, { signal });
+    const id = await runtime.runPodSandbox(config, { signal });
+    if (settings.pluginRanges && !pod.spec?.hostNetwork) {
+      const status = await runtime.podSandboxStatus(id).catch(() => undefined);
+      for (const message of rangeWarnings(status?.ips ?? [], settings.pluginRanges))
+        recorder.event(pod, 'Warning', 'PodIPOutOfRange', message);
+    }
     return (memory) => withSandbox(memory, allocationOf(pod));
   } catch (error) {
     if (signal.aborted) return unchanged;
