@@ -18,7 +18,7 @@ interface MachineOptions {
 }
 
 /** As with `up`: the disk is that of the real machine. */
-const ignoreDisk = ['--eviction-hard=memory.available<100Mi', '--image-gc-high-threshold=100'];
+export const ignoreDisk = ['--eviction-hard=memory.available<100Mi', '--image-gc-high-threshold=100'];
 
 /** A server on the first of some simulated machines, for programs that change a whole machine. They end with the trial. */
 export async function startMachines(
@@ -26,38 +26,50 @@ export async function startMachines(
   count: number,
   options: MachineOptions = {},
 ): Promise<MachineCluster> {
+  const machines = await bootMachines(trial, count);
+  const [first] = machines as [Machine];
+  const program = [process.execPath, bundledProgram()];
+  first.start([...program, 'server', '--cluster-name', name, ...((await options.prepare?.(first)) ?? [])]);
+  const token = await eventually(
+    'the server runs',
+    async () => /trireme\.agent\.\S+/.exec(await first.type([...program, 'token']))?.[0],
+  );
+  return {
+    machines,
+    async startAgents(...flags) {
+      const agents = machines.slice(0, options.agents);
+      for (const machine of agents)
+        machine.start([...program, 'agent', '--join', first.address, '--token', token, ...ignoreDisk, ...flags]);
+      const cluster = await connectOn(trial, first);
+      for (const machine of agents) await cluster.until('jsonpath={.status.nodeInfo.osImage}', `node/${machine.name}`);
+      return cluster;
+    },
+  };
+}
+
+/** The machines node-1, node-2 and so on. They end with the trial. */
+export async function bootMachines(trial: Trial, count: number, systemd = false): Promise<readonly Machine[]> {
   needRealNodes();
   const network = await createNetwork(name);
   trial.defer((failed) => {
     if (failed) for (const machine of network.machines) trial.log(`${machine.name}:\n${machine.log().slice(-3000)}`);
     return network.close();
   });
-  for (let ordinal = 1; ordinal <= count; ordinal++) await network.add(`node-${ordinal}`, { systemd: false });
-  const [first] = network.machines as [Machine];
-  const program = [process.execPath, bundledProgram()];
+  for (let ordinal = 1; ordinal <= count; ordinal++) await network.add(`node-${ordinal}`, { systemd });
+  return network.machines;
+}
+
+/** The cluster of the server on this machine. */
+export async function connectOn(trial: Trial, machine: Machine): Promise<Cluster> {
   const run: Runner = async (command, args, options) => {
-    const { code, stdout, stderr } = await first.run([command, ...args], { timeoutMs: 900_000, ...options });
+    const { code, stdout, stderr } = await machine.run([command, ...args], { timeoutMs: 900_000, ...options });
     if (code !== 0) throw new Error(`${command} ${args.join(' ')} ended with ${code}:\n${stderr.slice(-4000)}`);
     return stdout;
   };
-  const trireme: Command = (args, options) => run('env', [...program, ...words(args)], options);
-  first.start([...program, 'server', '--cluster-name', name, ...((await options.prepare?.(first)) ?? [])]);
-  const token = await eventually(
-    'the server runs',
-    async () => /trireme\.agent\.\S+/.exec(await trireme('token'))?.[0],
-  );
-  return {
-    machines: network.machines,
-    async startAgents(...flags) {
-      const agents = network.machines.slice(0, options.agents);
-      for (const machine of agents)
-        machine.start([...program, 'agent', '--join', first.address, '--token', token, ...ignoreDisk, ...flags]);
-      const cluster = await connect(trial, trireme, run);
-      trial.defer((failed) => failed && saveState(trial, cluster));
-      for (const machine of agents) await cluster.until('jsonpath={.status.nodeInfo.osImage}', `node/${machine.name}`);
-      return cluster;
-    },
-  };
+  const trireme: Command = (args, options) => run(process.execPath, [bundledProgram(), ...words(args)], options);
+  const cluster = await connect(trial, trireme, run);
+  trial.defer((failed) => failed && saveState(trial, cluster));
+  return cluster;
 }
 
 /** Makes a machine fit for a network plugin. */

@@ -1,4 +1,6 @@
 import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { eventually } from '@trireme/programs';
 import type { Pod } from '@trireme/schema/types/core/v1';
 import type { Cluster } from './cluster.ts';
@@ -47,5 +49,22 @@ export async function checkNetworkPolicy(trial: Trial, cluster: Cluster, claim: 
     await eventually('the policy blocks', async () => !(await isOpen()) || undefined);
     await cluster.kubectl('delete networkpolicy closed');
     await eventually('the way is open again', async () => (await isOpen()) || undefined);
+  });
+}
+
+export const networkGuide = join(import.meta.dirname, '../../../docs/guides/network.md');
+
+/** Cluster DNS runs on the nodes, so the usual rule for the pods of kube-dns selects nothing. */
+export async function checkDnsRule(trial: Trial, cluster: Cluster, section: string): Promise<void> {
+  const lookUp = 'exec deployment/client -- timeout 5 nslookup -type=a server.default.svc.cluster.local';
+  const resolves = (): Promise<boolean> => cluster.kubectl(lookUp).then(Boolean, () => false);
+  const to = [{ namespaceSelector: {}, podSelector: { matchLabels: { 'k8s-app': 'kube-dns' } } }];
+  const spec = { podSelector: {}, policyTypes: ['Egress'], egress: [{ to }] };
+  await cluster.apply({ apiVersion: 'networking.k8s.io/v1', kind: 'NetworkPolicy', metadata: { name: 'dns' }, spec });
+  await eventually('the policy blocks', async () => !(await resolves()) || undefined);
+  const [, text = ''] = readFileSync(networkGuide, 'utf8').split(`### ${section}`);
+  await trial.check('the rule of the network guide lets isolated pods use DNS', async () => {
+    await cluster.kubectl('apply -f -', { input: /^apiVersion: [^`]+/m.exec(text)?.[0] ?? '' });
+    await eventually('names resolve again', async () => (await resolves()) || undefined);
   });
 }

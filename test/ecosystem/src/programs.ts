@@ -1,12 +1,14 @@
 import { argoCd } from './programs/argo-cd.ts';
+import { calico } from './programs/calico.ts';
 import { certManager } from './programs/cert-manager.ts';
 import { cilium } from './programs/cilium.ts';
 import { cloudNativePg } from './programs/cloudnative-pg.ts';
-import { crio, existingContainerd } from './programs/cri-runtimes.ts';
+import { criDockerd, crio, existingContainerd } from './programs/cri-runtimes.ts';
 import { crun } from './programs/crun.ts';
 import { csiHostPath } from './programs/csi-host-path.ts';
 import { csiNfs } from './programs/csi-nfs.ts';
 import { cdiPrograms, genericDevicePlugin } from './programs/device-plugins.ts';
+import { dockerPrograms } from './programs/docker.ts';
 import { flannel } from './programs/flannel.ts';
 import { gatewayConformance } from './programs/gateway-conformance.ts';
 import { gatewayDefinitionsProgram } from './programs/gateway-definitions.ts';
@@ -26,13 +28,16 @@ import type { Program } from './trial.ts';
 // biome-ignore format: one line for each program
 export const programs: readonly Program[] = [
   argoCd,
+  calico,
   certManager,
   cilium,
   cloudNativePg,
+  criDockerd,
   crio,
   crun,
   csiHostPath,
   csiNfs,
+  ...dockerPrograms,
   existingContainerd,
   flannel,
   gatewayConformance,

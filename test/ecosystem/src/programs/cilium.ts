@@ -2,11 +2,10 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import type { Machine } from '@trireme/machines';
-import { eventually } from '@trireme/programs';
 import type { Cluster } from '../cluster.ts';
 import type { Image } from '../image.ts';
 import { prepareForPlugin, startMachines } from '../machine-cluster.ts';
-import { checkNetworkPolicy, checkPodTraffic } from '../pod-traffic.ts';
+import { checkDnsRule, checkNetworkPolicy, checkPodTraffic } from '../pod-traffic.ts';
 import { debianPackages } from '../sources/debian.ts';
 import { goModule, goProgram } from '../sources/go.ts';
 import type { Program } from '../trial.ts';
@@ -78,22 +77,9 @@ export const cilium: Program = {
     });
     await checkPodTraffic(trial, cluster);
     await checkNetworkPolicy(trial, cluster, 'Cilium enforces a NetworkPolicy');
-    await trial.check('the rule of the network guide lets isolated pods use DNS', () => checkDnsRule(cluster));
+    await checkDnsRule(trial, cluster, 'Cilium');
   },
 };
-
-/** Cluster DNS runs on the nodes, so the usual rule for the pods of kube-dns selects nothing. */
-async function checkDnsRule(cluster: Cluster): Promise<void> {
-  const lookUp = 'exec deployment/client -- timeout 5 nslookup -type=a server.default.svc.cluster.local';
-  const resolves = (): Promise<boolean> => cluster.kubectl(lookUp).then(Boolean, () => false);
-  const to = [{ namespaceSelector: {}, podSelector: { matchLabels: { 'k8s-app': 'kube-dns' } } }];
-  const spec = { podSelector: {}, policyTypes: ['Egress'], egress: [{ to }] };
-  await cluster.apply({ apiVersion: 'networking.k8s.io/v1', kind: 'NetworkPolicy', metadata: { name: 'dns' }, spec });
-  await eventually('the policy blocks', async () => !(await resolves()) || undefined);
-  const guide = readFileSync(join(import.meta.dirname, '../../../../docs/guides/network.md'), 'utf8');
-  await cluster.kubectl('apply -f -', { input: /^apiVersion: cilium\.io[^`]+/m.exec(guide)?.[0] ?? '' });
-  await eventually('names resolve again', async () => (await resolves()) || undefined);
-}
 
 /** Mounts plain files over the settings, in the machine's mount namespace. */
 async function coverKernelSettings(machine: Machine): Promise<void> {

@@ -5,6 +5,7 @@ import type { Machine } from '@trireme/machines';
 import { bundledProgram, eventually } from '@trireme/programs';
 import type { Node, Pod } from '@trireme/schema/types/core/v1';
 import type { Cluster } from '../cluster.ts';
+import { dockerSocket, installDocker } from '../docker-engine.ts';
 import { writeImage } from '../image.ts';
 import { startMachines } from '../machine-cluster.ts';
 import { outputOf } from '../output-of.ts';
@@ -86,6 +87,57 @@ runtime_root = "/run/runc"
     machine.start([program]);
     const cluster = await startAgents('--container-runtime-endpoint=unix:///run/crio/crio.sock');
     await checkRuntime(trial, cluster, machine, /^cri-o:\/\//, 'runc --root /run/runc list --quiet');
+  },
+};
+
+/** cri-dockerd has no setting for the OOM score of sandboxes. Its shim starts runc in the directory of the container. */
+const runcWithoutOomScore = `#!/bin/sh
+[ ! -f config.json ] || sed -i 's/"oomScoreAdj":-[0-9]*/"oomScoreAdj":1000/' config.json
+PATH=\${PATH#*:} exec runc "$@"`;
+
+export const criDockerd: Program = {
+  name: 'cri-dockerd',
+  version: '0.4.3',
+  async run(trial) {
+    const program = trial.given('cri-dockerd/cri-dockerd');
+    const { machines, startAgents } = await startMachines(trial, 1);
+    const [machine] = machines as [Machine];
+    const { docker, start, stop } = await installDocker(machine, { suite: 'sid' });
+    if (await cannotLowerOomScore())
+      writeFileSync(machine.path('/opt/docker/runc'), runcWithoutOomScore, { mode: 0o755 });
+    await start();
+    await docker(['load', '--input', await imageArchive(trial)]);
+    await docker(`run -d --name=own --restart=always --stop-signal=KILL ${image}`);
+    machine.start([program, `--docker-endpoint=${dockerSocket}`, `--pod-infra-container-image=${image}`]);
+    const cluster = await startAgents('--container-runtime-endpoint=unix:///run/cri-dockerd.sock');
+    await trial.check('a pod returns after a restart of Docker, and its log can be followed to its end', async () => {
+      const script = 'echo first; until [ -f /end ]; do sleep 1; done; sleep 5; echo last >&2';
+      await cluster.kubectl([
+        'run',
+        'job',
+        `--image=${image}`,
+        '--restart=OnFailure',
+        '--command',
+        '--',
+        'sh',
+        '-c',
+        script,
+      ]);
+      await cluster.until('condition=Ready', 'pod/job');
+      await stop();
+      await start();
+      await eventually('the pod runs again', () => cluster.kubectl('exec job -- touch /end'));
+      assert.equal(await cluster.kubectl('logs --follow job', { timeoutMs: 60_000 }), 'first\nlast\n');
+      await cluster.kubectl('delete pod job');
+    });
+    await checkRuntime(
+      trial,
+      cluster,
+      machine,
+      /^docker:\/\//,
+      `docker --host ${dockerSocket} ps -aq --filter=name=k8s_`,
+    );
+    await trial.check("Docker's own container still runs", () => docker('exec own true'));
   },
 };
 
