@@ -17,7 +17,7 @@ import { kubeletVersionOf, type PowerOrder } from '@trireme/upgrade-api';
 import { createMachinePower, withUpgradeRoutes } from '@trireme/upgrade-api/node';
 import { type AgentOptions, cloudNodeOf } from './agent-options.ts';
 import type { HeldIdentity } from './identity/held-identity.ts';
-import type { NodeIdentity } from './identity/node-identity.ts';
+import { clusterCidrOf, type NodeIdentity } from './identity/node-identity.ts';
 import { readMachineResolvConf } from './machine-resolv-conf.ts';
 import type { nodeRoutes } from './node-routes.ts';
 import type { NodeRuntime } from './node-runtime.ts';
@@ -146,7 +146,7 @@ export async function startKubelet(
     clusterDomain: network.clusterDomain,
     port: server.addresses[0]?.port ?? port,
     podCidrs: splitRanges(podCidr),
-    pluginRanges: place.hasPlugin ? splitRanges(network.podCidr) : undefined,
+    pluginRanges: place.hasPlugin ? () => splitRanges(clusterCidrOf(held.current())) : undefined,
   });
   const withVolumes = withVolumeTransfers(time, sites, withVolumeCommands(backups, agent.handler));
   const power = createMachinePower('node');

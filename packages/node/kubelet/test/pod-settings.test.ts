@@ -156,7 +156,7 @@ it.each([
   ['192.0.2.0/24', false, 1],
   ['192.0.2.0/24', true, 0],
 ])("warns of a plugin's address outside %s, with hostNetwork %s", async (range, hostNetwork, count) => {
-  const node = await createTestNode(undefined, { pluginRanges: [range] });
+  const node = await createTestNode(undefined, { pluginRanges: () => [range] });
   await node.run('web', { hostNetwork });
   await node.time.advance(3000);
   expect(node.events().filter((event) => event.startsWith('PodIPOutOfRange'))).toHaveLength(count);

@@ -109,7 +109,7 @@ export interface KubeletOptions {
   readonly cloud?: CloudNode | undefined;
   readonly podCidrs?: readonly string[] | undefined;
   /** The ranges of all pods of the cluster, if a network plugin chooses addresses. A pod with another address gets a warning. */
-  readonly pluginRanges?: readonly string[] | undefined;
+  readonly pluginRanges?: (() => readonly string[]) | undefined;
   /** The kubelet version in the node's status. Default: the version of Kubernetes. */
   readonly version?: string | undefined;
   /**

@@ -11,7 +11,7 @@ import { sysctlsOf } from './sysctls.ts';
 /** Settings that are the same for all pods of a node. */
 export interface PodSettings extends PodPaths, NodeResources, CgroupSettings {
   readonly clusterDns: ClusterDns;
-  readonly pluginRanges?: readonly string[] | undefined;
+  readonly pluginRanges?: (() => readonly string[]) | undefined;
   readonly seccomp: SeccompSettings;
   readonly seLinux?: boolean | undefined;
 }

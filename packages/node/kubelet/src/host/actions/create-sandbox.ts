@@ -54,7 +54,7 @@ export async function createSandbox(
     const id = await runtime.runPodSandbox(config, { signal });
     if (settings.pluginRanges && !pod.spec?.hostNetwork) {
       const status = await runtime.podSandboxStatus(id).catch(() => undefined);
-      for (const message of rangeWarnings(status?.ips ?? [], settings.pluginRanges))
+      for (const message of rangeWarnings(status?.ips ?? [], settings.pluginRanges()))
         recorder.event(pod, 'Warning', 'PodIPOutOfRange', message);
     }
     return (memory) => withSandbox(memory, allocationOf(pod));
