@@ -154,7 +154,8 @@ export async function readRoutes(): Promise<Measurements['routes']> {
   return listings
     .flatMap((text) => JSON.parse(text?.trim() || '[]') as { dst: string; dev?: string; protocol?: string }[])
     .filter(({ dst, dev = '', protocol = '' }) => {
-      if (hasNode && (pluginProtocols.includes(protocol) || pluginLink.test(dev))) return false;
+      // The HTTP data path has an address of the pods' range on lo.
+      if (hasNode && (dev === 'lo' || pluginProtocols.includes(protocol) || pluginLink.test(dev))) return false;
       const isOwn = protocol === proxyProtocol || dev === podBridge || dev.startsWith('trireme-');
       // VPNs replace the default route by two halves.
       return !isOwn && dst !== 'default' && !/\/[01]$/.test(dst);
