@@ -17,7 +17,7 @@ import { kubeletVersionOf, type PowerOrder } from '@trireme/upgrade-api';
 import { createMachinePower, withUpgradeRoutes } from '@trireme/upgrade-api/node';
 import { type AgentOptions, cloudNodeOf } from './agent-options.ts';
 import type { HeldIdentity } from './identity/held-identity.ts';
-import type { NodeIdentity } from './identity/node-identity.ts';
+import { clusterCidrOf, type NodeIdentity } from './identity/node-identity.ts';
 import { readMachineResolvConf } from './machine-resolv-conf.ts';
 import type { nodeRoutes } from './node-routes.ts';
 import type { NodeRuntime } from './node-runtime.ts';
@@ -34,6 +34,7 @@ export function kubeletSettings(options: AgentOptions) {
     port: options.kubeletPort,
     cloud: cloudNodeOf(options),
     externalIps: options.nodeExternalIp?.split(','),
+    hasPlugin: options.podNetwork === 'off',
     staticPodPath: options.podManifestPath,
     reserved: options.systemReserved,
     seccompDefault: options.seccompDefault ?? defaults.seccompDefault,
@@ -63,6 +64,7 @@ interface KubeletPlace {
   /** 0: the system chooses one. */
   readonly port: number;
   readonly podCidr: string;
+  readonly hasPlugin: boolean;
   readonly annotations: Readonly<Record<string, string>> | undefined;
   readonly cloud: CloudNode | undefined;
   readonly labels: Readonly<Record<string, string>>;
@@ -144,6 +146,7 @@ export async function startKubelet(
     clusterDomain: network.clusterDomain,
     port: server.addresses[0]?.port ?? port,
     podCidrs: splitRanges(podCidr),
+    pluginRanges: place.hasPlugin ? () => splitRanges(clusterCidrOf(held.current())) : undefined,
   });
   const withVolumes = withVolumeTransfers(time, sites, withVolumeCommands(backups, agent.handler));
   const power = createMachinePower('node');
