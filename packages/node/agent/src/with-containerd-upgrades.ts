@@ -1,4 +1,5 @@
 import { Semaphore } from '@trireme/async';
+import { messageOf } from '@trireme/base';
 import type { ContainerRuntime, Logger } from '@trireme/ports';
 
 interface UpgradeDeps {
@@ -22,13 +23,18 @@ export function withContainerdUpgrades<Runtime extends Pick<ContainerRuntime, 'r
   const follow = async (): Promise<void> => {
     const installed = await installedVersion();
     if (installed === undefined || installed === running) return;
-    logger.log('info', "restarting the node's containerd, because another version is installed", { running, installed });
+    logger.log('info', "restarting the node's containerd, because another version is installed", {
+      running,
+      installed,
+    });
     await restart(installed);
     running = installed;
   };
   const runPodSandbox: ContainerRuntime['runPodSandbox'] = (config, options) =>
     runtime.runPodSandbox(config, options).catch(async (error: unknown) => {
-      await mutex.run(follow);
+      await mutex
+        .run(follow)
+        .catch((failure: unknown) => logger.log('warn', 'containerd did not restart', { error: messageOf(failure) }));
       throw error;
     });
   return { ...runtime, runPodSandbox };

@@ -74,8 +74,8 @@ interface Listing {
   }[];
 }
 
-/** firewalld gets policies instead. The others isolate containers, and a rule that accepts would switch that off. */
-const untouchedTables = ['firewalld', 'calico', 'docker-bridges', 'netavark'];
+/** These isolate containers, and a rule that accepts would switch that off. */
+const isolatingTables = ['calico', 'docker-bridges', 'netavark'];
 
 /**
  * The forward and input chains of the machine's firewalls, as arguments of nft: ['inet', 'filter', 'forward']. `listing` is the output of
@@ -83,7 +83,7 @@ const untouchedTables = ['firewalld', 'calico', 'docker-bridges', 'netavark'];
  */
 export function foreignChains(listing: string, family: IpFamily): readonly (readonly string[])[] {
   return (JSON.parse(listing) as Listing).nftables.flatMap(({ chain }) => {
-    if (!chain || !hooks.some((hook) => hook === chain.hook) || untouchedTables.includes(chain.table)) return [];
+    if (!chain || !hooks.some((hook) => hook === chain.hook) || chain.table === 'firewalld') return [];
     if (![familyKeywords[family], 'inet'].includes(chain.family) || isOwnOrIptables(chain)) return [];
     return [[chain.family, chain.table, chain.name]];
   });
@@ -120,6 +120,8 @@ export function nftInsertions(listing: string, traffic: ClusterTraffic): string 
   const comment = commentOf(traffic, familyOf(traffic)) + (traffic.revision ? ` #${shortTag(traffic.revision)}` : '');
   const ip = familyKeywords[familyOf(traffic)];
   const chain = nftables.find((each) => each.chain)?.chain;
+  // Release 0.3 has added rules to them.
+  if (chain && isolatingTables.includes(chain.table)) return nftDeletions(listing, traffic, familyOf(traffic));
   const rules = nftables.flatMap(({ rule }) => (rule ? [rule] : []));
   const refuses = chain?.policy === 'drop' || rules.some(({ expr }) => /"(drop|reject)":/.test(JSON.stringify(expr)));
   if (!chain || !refuses || rules.some((rule) => rule.comment === comment)) return '';

@@ -19,6 +19,7 @@ import { askEngine, engineVariables } from './engine.ts';
 import { ensureContainer, ensureNetwork, listOwn, removeContainers, removeFromEngine } from './engine-objects.ts';
 import { keepLocalhost } from './keep-localhost.ts';
 import { linkArgs, linkToNode } from './link-to-node.ts';
+import { openAny } from './open-any.ts';
 
 /** For the engine and the end of the agent, beyond the time of the pods. */
 const stopReserveMs = 60_000;
@@ -86,8 +87,8 @@ async function keepNodes(deps: KeptNodesDeps, home: Home, spec: ClusterSpec): Pr
     return await link.open(hostPort(host, port));
   };
   const fromNode = (host: string | undefined, port: number) => {
-    const [address = ''] = host && links.has(host) ? [host] : links.keys();
-    return openAt(address, host ?? address, port);
+    const open = (address: string) => openAt(address, host ?? address, port);
+    return host && links.has(host) ? open(host) : openAny(deps.time, links, open);
   };
   deps.tasks.start('open Services on localhost', (signal) => keepLocalhost({ ...deps, fromNode }, home, spec, signal));
   const kubelets = spec.nodes.map(async ({ name, address, kubeletPort }) => {
