@@ -197,7 +197,8 @@ async function keepContainerd(
   const unlabelled = selinuxWarning(host);
   if (unlabelled) world.logger.log('warn', unlabelled.problem, { remedy: unlabelled.remedy });
   // containerd reads its configuration only at its start. Containers continue while it restarts.
-  const revision = hash('sha256', `${host.containerdVersion}\n${await readFile(paths.containerdConfig, 'utf8')}`).slice(0, 16);
+  const configText = await readFile(paths.containerdConfig, 'utf8');
+  const revision = hash('sha256', `${host.containerdVersion}\n${configText}`).slice(0, 16);
   const isOutdated = supervisor.states().some((each) => each.name === 'containerd' && each.revision !== revision);
   if (isOutdated) await supervisor.drop('containerd');
   supervisor.keep({

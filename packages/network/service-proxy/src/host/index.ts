@@ -14,4 +14,4 @@ export { createPolicyHost, nodeFacts, podFacts } from './create-policy-host.ts';
 export { createProxyHost, zoneOf } from './create-proxy-host.ts';
 export type { OpenHealthPort } from './health/health-service.ts';
 export { followServiceSlices } from './service-slices.ts';
-export { createSyncLoop, type SyncLoop } from './sync-loop.ts';
+export { createSyncLoop } from './sync-loop.ts';
