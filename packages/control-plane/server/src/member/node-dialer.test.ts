@@ -37,7 +37,8 @@ it.each([
     addresses: [{ type: 'InternalIP', address: '127.0.0.1' }],
     daemonEndpoints: { kubeletEndpoint: { Port: server.addresses[0]?.port } },
   };
-  const client = { resource: () => ({ get: async () => ({ status }) }) } as unknown as ApiClient;
+  const node = { metadata: { name: 'n1' }, status };
+  const client = { resource: () => ({ get: async () => node }) } as unknown as ApiClient;
   const trusted = `${(await kubeletCa(systemPki, ca, 'test', nowMs)).certificatePem}${ca.certificatePem}`;
   const transport = await createNodeDialer(client, () => ({ ca: trusted }))('n1');
   onTestFinished(() => transport.close?.());
