@@ -1,7 +1,7 @@
 import { X509Certificate } from 'node:crypto';
 import type { Socket } from 'node:net';
 import { TLSSocket } from 'node:tls';
-import { hostPort } from '@trireme/base';
+import { hostPort, TupleMap } from '@trireme/base';
 import type { Peer } from '@trireme/ports';
 
 const peers = new WeakMap<object, Peer>();
@@ -29,10 +29,12 @@ export function recognizeProxy(
   peers.set(socket, { address: formatAddress(socket), ...(isClient && certificateOf(socket)), proxyName });
 }
 
-function fingerprintsIn(pem: string): readonly string[] {
+/** To read a certificate takes longer than a handshake. CAs change seldom, so the entries stay. */
+const fingerprints = new TupleMap(([pem = '']) => {
   const certificates = pem.match(/-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g) ?? [];
   return certificates.map((each) => new X509Certificate(each).fingerprint256);
-}
+});
+const fingerprintsIn = (pem: string): readonly string[] => fingerprints.at([pem]);
 
 function formatAddress(socket: Socket): string {
   const address = socket.remoteAddress ?? '';

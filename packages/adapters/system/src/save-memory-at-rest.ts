@@ -25,6 +25,10 @@ export function busyGrowthPercent(heapBytes: number): number {
 export function saveMemoryAtRest(): void {
   // The young generation is small, so waking other threads costs more than their help saves.
   setFlagsFromString('--no-parallel-scavenge');
+  // Otherwise V8 collects the whole heap, however large, each time when new buffers have taken 64 MB.
+  setFlagsFromString('--external-memory-accounted-in-global-limit');
+  // Each connection keeps a few bytes of this pool, and with them all of it.
+  Buffer.poolSize = 8 * 1024;
   let last = process.cpuUsage();
   let quiet = 0;
   let isSaving = false;

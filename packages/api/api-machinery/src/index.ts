@@ -140,6 +140,7 @@ export {
   type LabelSelector,
   nothing,
   parseLabelSelector,
+  requiredLabels,
   selectorOf,
   selectorOfLabels,
   validateLabelSelector,

@@ -4,6 +4,7 @@ import type { Body, HttpTransport } from '@trireme/ports';
 import { type ApiObject, apiVersionOf, type ObjectList, parseExactJson, type ResourceRef } from '@trireme/schema';
 import type { Status } from '@trireme/schema/types/meta/v1';
 import type { ApiClient, ListOptions, Patch, ResourceClient, WatchEvent, WatchOptions } from './api-client.ts';
+import type { ObjectDecoder } from './lean-objects.ts';
 import { objectPath } from './object-path.ts';
 import { type ApiClientOptions, createRequestSender, type RequestSender } from './request-sender.ts';
 import { deleteBody, listQuery, resourcePath, watchQuery, withQuery, writeQuery } from './resource-path.ts';
@@ -21,17 +22,30 @@ const patchTypes: Readonly<Record<Patch['type'], string>> = {
 
 /** Creates a client that speaks JSON with the API behind `transport`. */
 export function createApiClient(transport: HttpTransport, options: ApiClientOptions): ApiClient {
+  return clientOf(transport, options, { item: (object) => object, event: parseExactJson });
+}
+
+/** A client that shares the connections of `client`, and decodes lists and watches in another way. */
+export function decodingWith(client: ApiClient, decoder: ObjectDecoder, options: ApiClientOptions): ApiClient {
+  return clientOf({ request: client.raw }, options, decoder);
+}
+
+function clientOf(transport: HttpTransport, options: ApiClientOptions, decoder: ObjectDecoder): ApiClient {
   const sender = createRequestSender(transport, options);
   return {
-    resource: (ref) => createResourceClient(sender, ref),
+    resource: (ref) => createResourceClient(sender, decoder, ref),
     raw: (request) => transport.request(request),
   };
 }
 
-function createResourceClient<T extends ApiObject>(sender: RequestSender, ref: ResourceRef<T>): ResourceClient<T> {
+function createResourceClient<T extends ApiObject>(
+  sender: RequestSender,
+  decoder: ObjectDecoder,
+  ref: ResourceRef<T>,
+): ResourceClient<T> {
   const list = async (options: ListOptions = {}): Promise<ObjectList<T>> => {
     const path = withQuery(resourcePath(ref, options.namespace), listQuery(options));
-    return withTypes(await sender.json<ObjectList<T>>({ method: 'GET', path, signal: options.signal }), ref);
+    return withTypes(await sender.json<ObjectList<T>>({ method: 'GET', path, signal: options.signal }), decoder, ref);
   };
   const calls: ResourceClient<T> = {
     get: (target, options = {}) =>
@@ -42,7 +56,7 @@ function createResourceClient<T extends ApiObject>(sender: RequestSender, ref: R
       }),
     list,
     listAll: (options = {}) => listAllPages(list, options),
-    watch: (options) => watchStream<T>(sender, ref, options),
+    watch: (options) => watchStream<T>(sender, decoder, ref, options),
     create: (object, options = {}) => {
       const namespace = object.metadata.namespace ?? options.namespace;
       if (ref.namespaced && !namespace) throw new TypeError(`create ${ref.resource}: name a namespace for it.`);
@@ -95,9 +109,15 @@ function rejecting<Args extends unknown[], Result>(call: (...args: Args) => Prom
 }
 
 /** Adds apiVersion and kind, which the items of a list do not carry on the wire. */
-function withTypes<T extends ApiObject>(page: ObjectList<T>, ref: ResourceRef<T>): ObjectList<T> {
+function withTypes<T extends ApiObject>(
+  page: ObjectList<T>,
+  decoder: ObjectDecoder,
+  ref: ResourceRef<T>,
+): ObjectList<T> {
   const apiVersion = apiVersionOf(ref);
-  const items = (page.items ?? []).map((item) => (item.kind ? item : { ...item, apiVersion, kind: ref.kind }));
+  const items = (page.items ?? []).map((item) =>
+    decoder.item(item.kind ? item : { ...item, apiVersion, kind: ref.kind }),
+  );
   return { ...page, items };
 }
 
@@ -123,6 +143,7 @@ async function listAllPages<T extends ApiObject>(
 
 async function* watchStream<T extends ApiObject>(
   sender: RequestSender,
+  decoder: ObjectDecoder,
   ref: ResourceRef<T>,
   options: WatchOptions,
 ): AsyncGenerator<WatchEvent<T>> {
@@ -142,7 +163,7 @@ async function* watchStream<T extends ApiObject>(
         lines.next().then(resolve, (error: unknown) => reject(errorOfTransport({ ...call, headers: {} }, error)));
       });
       if (next.done) return;
-      yield parseEvent<T>(next.value, path);
+      yield parseEvent<T>(decoder, next.value, path);
     }
   } finally {
     options.signal?.removeEventListener('abort', cancel);
@@ -150,10 +171,10 @@ async function* watchStream<T extends ApiObject>(
   }
 }
 
-function parseEvent<T extends ApiObject>(line: string, path: string): WatchEvent<T> {
+function parseEvent<T extends ApiObject>(decoder: ObjectDecoder, line: string, path: string): WatchEvent<T> {
   let event: unknown;
   try {
-    event = parseExactJson(line);
+    event = decoder.event(line);
   } catch (error) {
     // The connection broke inside an event. The watcher resumes after the last complete event.
     throw errorOfTransport({ method: 'GET', path, headers: {} }, error);

@@ -25,7 +25,7 @@ export type {
   WatchOptions,
 } from './api-client.ts';
 export { createBackoff } from './backoff.ts';
-export { actingAs, createApiClient } from './create-api-client.ts';
+export { actingAs, createApiClient, decodingWith } from './create-api-client.ts';
 export {
   createDiscovery,
   type DiscoveredResource,
@@ -34,9 +34,10 @@ export {
   findResource,
 } from './discovery.ts';
 export { createEventRecorder, type EventRecorder, referenceTo } from './event-recorder.ts';
-export type { Informer, InformerFactory, InformerHandler, Lister } from './informer.ts';
+export type { Informer, InformerFactory, InformerHandler, Lister, ObjectIndex } from './informer.ts';
 export { createInformerFactory } from './informer-factory.ts';
 export { createLeaderElector, type LeaderElector } from './leader-election.ts';
+export { createLeanDecoder } from './lean-objects.ts';
 export { objectPath } from './object-path.ts';
 export { isRefusal, type JsonRequest, requestJson, requestText } from './request-json.ts';
 export { createRequestMetrics } from './request-metrics.ts';

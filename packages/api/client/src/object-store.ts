@@ -1,6 +1,6 @@
 import { joinObjectKey, objectKey } from '@trireme/api-machinery';
 import type { ApiObject } from '@trireme/schema';
-import type { Lister } from './informer.ts';
+import type { Lister, ObjectIndex } from './informer.ts';
 
 /** A change of one object, as handlers receive it. */
 export type Change<T extends ApiObject> =
@@ -17,53 +17,83 @@ export interface ObjectStore<T extends ApiObject> {
   replace(objects: readonly T[]): readonly Change<T>[];
 }
 
+/** Holds the present state of an object, so that a change with the same keys touches no index. */
+interface Slot<T> {
+  object: T;
+  buckets: readonly Bucket<T>[];
+}
+
 /** Objects under one key of an index. The array is created on demand and kept until a change. */
 interface Bucket<T> {
-  readonly byKey: Map<string, T>;
+  readonly slots: Set<Slot<T>>;
   array: readonly T[] | undefined;
+  readonly key: string;
+  readonly index: Map<string, Bucket<T>>;
 }
 
 const none: readonly never[] = [];
+const byNamespace: ObjectIndex<ApiObject> = ({ metadata }) => [metadata.namespace ?? ''];
+const byOwner: ObjectIndex<ApiObject> = ({ metadata }) => metadata.ownerReferences?.map(({ uid }) => uid) ?? none;
+const byController: ObjectIndex<ApiObject> = ({ metadata }) => [
+  metadata.ownerReferences?.find((owner) => owner.controller)?.uid ?? '',
+];
 
 export function createObjectStore<T extends ApiObject>(): ObjectStore<T> {
-  const all: Bucket<T> = { byKey: new Map(), array: undefined };
-  const byNamespace = new Map<string, Bucket<T>>();
-  const byController = new Map<string, Bucket<T>>();
-  const byOwner = new Map<string, Bucket<T>>();
+  const slots = new Map<string, Slot<T>>();
+  const indexes = new Map<ObjectIndex<T>, Map<string, Bucket<T>>>();
+  let all: readonly T[] | undefined;
 
+  const bucketsFor = (slot: Slot<T>): readonly Bucket<T>[] => {
+    const buckets: Bucket<T>[] = [];
+    for (const [keysOf, index] of indexes) {
+      for (const key of keysOf(slot.object)) {
+        const before = slot.buckets[buckets.length];
+        buckets.push(before?.index === index && before.key === key ? before : bucketOf(index, key));
+      }
+    }
+    return buckets;
+  };
+  const indexOf = (keysOf: ObjectIndex<T>): ReadonlyMap<string, Bucket<T>> => {
+    let index = indexes.get(keysOf);
+    if (!index) {
+      index = new Map();
+      indexes.set(keysOf, index);
+      for (const slot of slots.values()) move(slot, bucketsFor(slot));
+    }
+    return index;
+  };
   const put = (object: T): Change<T> => {
     const key = objectKey(object);
-    const old = all.byKey.get(key);
-    const oldController = old && controllerUid(old);
-    const controller = controllerUid(object);
-    if (oldController !== undefined && oldController !== controller) drop(byController, oldController, key);
-    if (old && old.metadata.ownerReferences !== object.metadata.ownerReferences) {
-      for (const uid of ownerUids(old)) drop(byOwner, uid, key);
-    }
-    insert(all, key, object);
-    for (const uid of ownerUids(object)) insert(bucketOf(byOwner, uid), key, object);
-    if (object.metadata.namespace) insert(bucketOf(byNamespace, object.metadata.namespace), key, object);
-    insert(bucketOf(byController, controller), key, object);
+    const known = slots.get(key);
+    const old = known?.object;
+    const slot = known ?? { object, buckets: none };
+    if (!known) slots.set(key, slot);
+    slot.object = object;
+    all = undefined;
+    move(slot, bucketsFor(slot));
     return old ? { type: 'updated', object, old } : { type: 'added', object };
   };
-
   const removeKey = (key: string): T | undefined => {
-    const old = all.byKey.get(key);
-    if (!old) return undefined;
-    all.byKey.delete(key);
-    all.array = undefined;
-    if (old.metadata.namespace) drop(byNamespace, old.metadata.namespace, key);
-    drop(byController, controllerUid(old), key);
-    for (const uid of ownerUids(old)) drop(byOwner, uid, key);
-    return old;
+    const slot = slots.get(key);
+    if (!slot) return undefined;
+    slots.delete(key);
+    all = undefined;
+    move(slot, none);
+    return slot.object;
   };
 
   return {
     lister: {
-      get: (name, namespace) => all.byKey.get(joinObjectKey(namespace, name)) ?? all.byKey.get(name),
-      list: (namespace) => arrayOf(namespace ? (byNamespace.get(namespace) ?? clusterWide(all)) : all),
-      controlledBy: (ownerUid) => arrayOf(byController.get(ownerUid)),
-      dependentsOf: (ownerUid) => arrayOf(byOwner.get(ownerUid)),
+      get: (name, namespace) => (slots.get(joinObjectKey(namespace, name)) ?? slots.get(name))?.object,
+      list(namespace) {
+        // Objects of a cluster-scoped resource have no namespace, so all of them are listed.
+        if (namespace) return arrayOf(indexOf(byNamespace).get(namespace) ?? indexOf(byNamespace).get(''));
+        all ??= [...slots.values()].map(({ object }) => object);
+        return all;
+      },
+      controlledBy: (ownerUid) => arrayOf(indexOf(byController).get(ownerUid)),
+      dependentsOf: (ownerUid) => arrayOf(indexOf(byOwner).get(ownerUid)),
+      indexed: (index, keys) => inAll(keys.map((key) => indexOf(index).get(key))),
     },
     set: put,
     remove(object) {
@@ -73,12 +103,12 @@ export function createObjectStore<T extends ApiObject>(): ObjectStore<T> {
     replace(objects) {
       const changes: Change<T>[] = [];
       const kept = new Set(objects.map(objectKey));
-      for (const key of [...all.byKey.keys()]) {
+      for (const key of [...slots.keys()]) {
         if (kept.has(key)) continue;
         const object = removeKey(key);
         if (object) changes.push({ type: 'deleted', object });
       }
-      for (const object of objects) changes.push(...replaceOne(all.byKey.get(objectKey(object)), object, put));
+      for (const object of objects) changes.push(...replaceOne(slots.get(objectKey(object))?.object, object, put));
       return changes;
     },
   };
@@ -101,45 +131,42 @@ function replaceOne<T extends ApiObject>(
   return [change];
 }
 
-/** '' if the object has no controller. */
-function controllerUid(object: ApiObject): string {
-  return object.metadata.ownerReferences?.find((owner) => owner.controller)?.uid ?? '';
-}
-
-function ownerUids(object: ApiObject): readonly string[] {
-  return object.metadata.ownerReferences?.map(({ uid }) => uid) ?? none;
-}
-
-/** Objects of a cluster-scoped resource have no namespace, so all of them are listed. */
-function clusterWide<T extends ApiObject>(all: Bucket<T>): Bucket<T> | undefined {
-  for (const object of all.byKey.values()) return object.metadata.namespace ? undefined : all;
-  return undefined;
-}
-
-function bucketOf<T>(index: Map<string, Bucket<T>>, indexKey: string): Bucket<T> {
-  let bucket = index.get(indexKey);
+function bucketOf<T>(index: Map<string, Bucket<T>>, key: string): Bucket<T> {
+  let bucket = index.get(key);
   if (!bucket) {
-    bucket = { byKey: new Map(), array: undefined };
-    index.set(indexKey, bucket);
+    bucket = { slots: new Set(), array: undefined, key, index };
+    index.set(key, bucket);
   }
   return bucket;
 }
 
-function insert<T>(bucket: Bucket<T>, key: string, object: T): void {
-  bucket.byKey.set(key, object);
-  bucket.array = undefined;
+/** Puts a new or changed object into these buckets, and takes it out of all others. */
+function move<T>(slot: Slot<T>, buckets: readonly Bucket<T>[]): void {
+  const before = slot.buckets;
+  for (const bucket of buckets) bucket.array = undefined;
+  if (buckets.length === before.length && buckets.every((bucket, at) => bucket === before[at])) return;
+  const kept = new Set(buckets);
+  for (const bucket of kept) bucket.slots.add(slot);
+  for (const bucket of before) {
+    if (kept.has(bucket)) continue;
+    bucket.slots.delete(slot);
+    bucket.array = undefined;
+    if (bucket.slots.size === 0) bucket.index.delete(bucket.key);
+  }
+  // A copy has no spare capacity.
+  slot.buckets = buckets.slice();
 }
 
-function drop<T>(index: Map<string, Bucket<T>>, indexKey: string, key: string): void {
-  const bucket = index.get(indexKey);
-  if (!bucket) return;
-  bucket.byKey.delete(key);
-  bucket.array = undefined;
-  if (bucket.byKey.size === 0) index.delete(indexKey);
+function inAll<T>(buckets: readonly (Bucket<T> | undefined)[]): readonly T[] {
+  const [smallest, ...others] = buckets.toSorted((a, b) => (a?.slots.size ?? 0) - (b?.slots.size ?? 0));
+  if (!smallest || others.length === 0) return arrayOf(smallest);
+  return [...smallest.slots]
+    .filter((slot) => others.every((each) => each?.slots.has(slot)))
+    .map(({ object }) => object);
 }
 
 function arrayOf<T>(bucket: Bucket<T> | undefined): readonly T[] {
   if (!bucket) return none;
-  bucket.array ??= [...bucket.byKey.values()];
+  bucket.array ??= [...bucket.slots].map(({ object }) => object);
   return bucket.array;
 }

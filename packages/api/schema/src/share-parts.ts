@@ -1,12 +1,25 @@
-import { isJsonObject, type JsonValue, sharedTextOf, sharedValueOf, shareValue } from '@trireme/base';
+import {
+  extendShared,
+  isJsonObject,
+  type JsonObject,
+  type JsonValue,
+  sharedTextOf,
+  sharedValueOf,
+  shareValue,
+} from '@trireme/base';
 import { formatJson, parseExactJson } from './json/exact-json.ts';
 import type { ApiObject } from './object.ts';
 
 /** Returns an object with the shared copy of its spec, which is most of an object. See `shareValue`. */
 export function shareSpec(value: JsonValue): JsonValue {
-  if (!isJsonObject(value) || !isJsonObject(value.spec)) return value;
+  if (!isJsonObject(value) || !isJsonObject(value.spec) || isUnique(value.spec)) return value;
   const spec = shareValue(value.spec);
   return spec === value.spec ? value : { ...value, spec };
+}
+
+/** The spec of a Lease has a time, and the fields of a pod's status name its address. To share them would only displace other parts. */
+function isUnique(part: JsonObject): boolean {
+  return part.renewTime !== undefined || (part['f:status'] as JsonObject | undefined)?.['f:podIPs'] !== undefined;
 }
 
 /** Replaces the parts that objects share: the fields of each manager, and then the spec. */
@@ -27,11 +40,13 @@ const gapJson = JSON.stringify(gap);
 /** Parses a stored object and shares its parts. Parts that are shared already, often most of the text, are not parsed again. */
 export function parseSharingParts(text: string): ApiObject {
   const parse = (json: string) => parseExactJson(json) as unknown as ApiObject;
-  const share = (part: unknown): unknown => (isJsonObject(part) ? shareValue(part) : part);
+  const isPod = text.startsWith(podHead);
+  const share = (part: unknown): unknown =>
+    isJsonObject(part) && !isUnique(part) ? (isPod ? shareOfPod : shareValue)(part) : part;
   const known: object[] = [];
   let [rest, from] = ['', 0];
   for (const [start, end] of likelyParts(text)) {
-    const value = sharedValueOf(text.slice(start, end));
+    const value = (isPod ? knownOfPod : sharedValueOf)(text.slice(start, end));
     if (!value) continue;
     known.push(value);
     rest += text.slice(from, start) + gapJson;
@@ -44,6 +59,28 @@ export function parseSharingParts(text: string): ApiObject {
     if (known.length === 0) return object;
   }
   return mapParts(parse(text), share);
+}
+
+const podHead = '{"kind":"Pod","apiVersion":"v1",';
+/** A binding appends this field. The rest of the spec stays equal to that of the other pods of its template. */
+const nodeMark = ',"nodeName":"';
+
+function knownOfPod(text: string): object | undefined {
+  if (text.startsWith('{"f:status"')) return undefined;
+  const at = text.endsWith('"}') ? text.lastIndexOf(',') : -1;
+  if (at < 0 || !text.startsWith(nodeMark, at)) return sharedValueOf(text);
+  const template = sharedValueOf(`${text.slice(0, at)}}`);
+  // A slice would keep the whole text in memory.
+  const added =
+    template && /^[\w.-]+"\}$/.test(text.slice(at + nodeMark.length)) && JSON.parse(`{${text.slice(at + 1)}`);
+  return added ? extendShared(template, added) : undefined;
+}
+
+function shareOfPod(part: JsonObject): object {
+  const names = Object.keys(part);
+  if (names.length < 2 || names.at(-1) !== 'nodeName') return shareValue(part);
+  const { nodeName, ...template } = part;
+  return typeof nodeName === 'string' && nodeName ? extendShared(shareValue(template), { nodeName }) : part;
 }
 
 const [fieldsMark, specMark] = [',"fieldsV1":', ',"spec":'];

@@ -1,3 +1,4 @@
+import { createBroadcastQueue } from './handlers/broadcast-queue.ts';
 import { TaskGroup } from '@trireme/async';
 import { messageOf } from '@trireme/base';
 import type { ApiObject } from '@trireme/schema';
@@ -119,6 +120,7 @@ export function composeCore(deps: ApiServerDeps): ServerCore {
     catalogue,
     types,
     feed,
+    broadcast: createBroadcastQueue(time),
     store,
     registry,
     authorizer,

@@ -2,7 +2,6 @@ import { goQuote, StatusError, statusErrors } from '@trireme/api-machinery';
 import { withTimeout } from '@trireme/async';
 import { hasCode, parseDurationMs, stackOf } from '@trireme/base';
 import {
-  createPace,
   type HttpHandler,
   type HttpRequest,
   type HttpResponse,
@@ -20,6 +19,7 @@ import { authenticatedGroup, type UserInfo } from './auth/user-info.ts';
 import { type Authorizer, attributesOf, demand, forbidden } from './authz/authorizer.ts';
 import type { DiscoveryPaths } from './discovery/discovery-paths.ts';
 import type { ServerPaths } from './discovery/server-paths.ts';
+import { createCohorts } from './flow-control/cohorts.ts';
 import type { FlowControl } from './flow-control/flow-control.ts';
 import { Passage, requestTimeoutMs } from './flow-control/passage.ts';
 import type { Endpoint } from './handlers/endpoint.ts';
@@ -55,17 +55,9 @@ export interface PipelineDeps extends World {
 /** For refusals, which repeat text of the request: no browser may interpret them as a page. */
 const noSniffing = { 'x-content-type-options': 'nosniff' };
 
-/** The time for new requests in one turn of the event loop. Hundreds of clients may send theirs at the same time. */
-const holdMs = 10;
-
-/** Health checks, and leases of nodes and leaders, start at once. */
-function isUrgent({ isResource, resource }: RequestInfo): boolean {
-  return !isResource || resource === 'leases';
-}
-
 /** Handles every request: authenticates, authorizes, routes and answers it. Turns every failure into a Status. */
 export function createPipeline(deps: PipelineDeps): HttpHandler {
-  const pace = createPace(deps.time, holdMs);
+  const joinCohort = createCohorts(deps.time);
   return async (request, peer) => {
     const url = splitPath(request.path);
     const info = parseRequestInfo(request.method, url.path, url.query);
@@ -83,7 +75,7 @@ export function createPipeline(deps: PipelineDeps): HttpHandler {
     const passage = new Passage(deps, { request, info, query: url.query });
     const isConnecting = connectingSubresources.has(info.subresource);
     const work = async (timeoutMs: number): Promise<HttpResponse> => {
-      if (!isUrgent(info)) await pace();
+      await joinCohort(info, facts.bodyBytes);
       const user = await identify(deps, info, request, peer, audit);
       const queuedMs = deps.time.monotonic();
       // Connections to containers may last for days, and cost this server little.

@@ -9,6 +9,7 @@ import type { Authorizer } from './authz/authorizer.ts';
 import type { Rbac } from './authz/rbac.ts';
 import type { ApiCatalogue } from './catalogue/api-catalogue.ts';
 import type { EncryptedStore } from './encryption/encrypt-store.ts';
+import type { BroadcastQueue } from './handlers/broadcast-queue.ts';
 import type { ServerMetrics } from './metrics/server-metrics.ts';
 import type { NodeDialer, StartTls } from './node-dialer.ts';
 import type { Registry } from './registry/registry.ts';
@@ -31,6 +32,7 @@ export interface ServerCore extends World {
   /** Those of the catalogue. */
   readonly types: TypeTable;
   readonly feed: ObjectFeed;
+  readonly broadcast: BroadcastQueue;
   readonly store: ObjectStore;
   readonly registry: Registry;
   readonly authorizer: Authorizer;

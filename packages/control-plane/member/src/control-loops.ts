@@ -7,6 +7,8 @@ import {
   createEventRecorder,
   createInformerFactory,
   createLeaderElector,
+  createLeanDecoder,
+  decodingWith,
 } from '@trireme/client';
 import {
   accountOf,
@@ -73,10 +75,15 @@ export type ControlLoop = 'controllers' | 'scheduler';
 
 interface World {
   readonly client: ApiClient;
+  /** The same client, for informers. */
+  readonly reader: ApiClient;
   readonly time: Time;
   readonly random: Random;
   readonly logger: Logger;
 }
+
+/** Controllers read the managed fields of these kinds. */
+const kindsWithManagers = ['Service', 'CustomResourceDefinition'];
 
 const leaseNamespace = 'kube-system';
 const leases = {
@@ -92,7 +99,14 @@ export function createControlLoops(deps: ControlLoopsDeps, options: ControlLoops
   const { clients, time, random, logger, metrics = createMetrics() } = deps;
   const reconcileMetrics = createReconcileMetrics(time, metrics);
   const schedulerMetrics = createSchedulerMetrics(metrics);
-  const worldOf = (client: ApiClient): World => ({ client, time, random, logger });
+  const decoder = createLeanDecoder(kindsWithManagers);
+  const worldOf = (client: ApiClient): World => ({
+    client,
+    reader: decodingWith(client, decoder, deps),
+    time,
+    random,
+    logger,
+  });
   const elect = (name: string, world: World, lead: (signal: CancelSignal) => Promise<void>) =>
     createLeaderElector(
       { ...world, time: deps.electionTime ?? time },
@@ -137,7 +151,7 @@ async function leadControllers(
   signal: CancelSignal,
 ): Promise<void> {
   const { client, time, random, logger } = deps;
-  const informers = createInformerFactory(deps);
+  const informers = createInformerFactory({ ...deps, client: deps.reader });
   const clientOf = (controller: Controller): ApiClient | undefined => {
     const account = accountOf(controller);
     if (account === undefined) return undefined;
@@ -161,7 +175,7 @@ async function leadScheduler(
   signal: CancelSignal,
 ): Promise<void> {
   const { client, time, random, logger } = deps;
-  const informers = createInformerFactory(deps);
+  const informers = createInformerFactory({ ...deps, client: deps.reader });
   const events = createEventRecorder(deps, schedulerEvents);
   const host = createSchedulerHost({ client, time, random, logger, callExtender, informers, events, metrics }, options);
   try {

@@ -10,7 +10,13 @@ let recent = new Map<string, object>();
 let earlier: ReadonlyMap<string, object> = new Map();
 let recentTexts = new Map<unknown, string>();
 let recentLength = 0;
-const shared = new WeakSet<object>();
+/** All shared values. Those of `extendShared` have their parts. */
+const shared = new WeakMap<object, Extension | undefined>();
+
+export interface Extension {
+  readonly base: object;
+  readonly added: Readonly<Record<string, string>>;
+}
 
 /**
  * Returns the value that all callers with an equal JSON value share. Neither it nor the argument may change afterwards. Values that
@@ -32,8 +38,23 @@ export function shareValue<T extends object>(value: T): T {
   recent.set(text, found);
   recentTexts.set(found, text);
   recentLength += text.length;
-  shared.add(found);
+  shared.set(found, undefined);
   return found as T;
+}
+
+/**
+ * A shared value with more fields, such as the spec of a template with the name of one pod's node. The added
+ * texts must be valid as they are, and no default may depend on them.
+ */
+export function extendShared<T extends object>(base: T, added: Extension['added']): T {
+  const value = { ...base, ...added };
+  const isAppended = !Object.keys(added).some((name) => name in base) && Object.keys(base).length > 0;
+  if (isAppended && shared.has(base)) shared.set(value, { base, added });
+  return value;
+}
+
+export function extensionOf(value: unknown): Extension | undefined {
+  return shared.get(value as object);
 }
 
 /** The value with this JSON, if it was shared recently. */
@@ -43,7 +64,9 @@ export function sharedValueOf(text: string): object | undefined {
 
 /** The JSON of a value that was shared recently. */
 export function sharedTextOf(value: unknown): string | undefined {
-  return recentTexts.get(value);
+  const extension = extensionOf(value);
+  const text = recentTexts.get(extension?.base ?? value);
+  return text && extension ? `${text.slice(0, -1)},${JSON.stringify(extension.added).slice(1)}` : text;
 }
 
 /** Undefined for a value with integers beyond 2^53, which has no text in plain JSON. */
@@ -84,6 +107,8 @@ export function rememberShared<Value, Result, Context = void>(
 export function changeShared<Value extends object>(change: (value: Value) => Value): (value: Value) => Value {
   const remembered = rememberShared((value: Value, _context: undefined) => shareValue(change(value)));
   return (value) => {
+    const base = extensionOf(value)?.base as Value | undefined;
+    if (base && remembered(base, undefined) === base) return value;
     const common = shareValue(value);
     const changed = remembered(common, undefined);
     return changed === common ? value : changed;

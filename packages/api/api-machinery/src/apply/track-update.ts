@@ -1,6 +1,6 @@
 import type { ApiObject } from '@trireme/schema';
 import { type Comparison, isSame } from './compare.ts';
-import { isEmptyFieldSet, subtractFieldSets, unionFieldSets } from './field-set.ts';
+import { equalFieldSets, isEmptyFieldSet, subtractFieldSets, unionFieldSets } from './field-set.ts';
 import {
   decodeManagedFields,
   encodeManagedFields,
@@ -21,7 +21,12 @@ export function claimChanges(managers: Managers, changes: Comparison, tracking: 
   const next = managedBy(tracking, 'Update', mine, tracking.nowIso);
   const id = managerId(next);
   const own = left.get(id);
-  return new Map(left).set(id, own ? { ...next, set: unionFieldSets(own.set, mine) } : next);
+  const set = own ? unionFieldSets(own.set, mine) : mine;
+  // Most updates change only the values of fields that their manager has already.
+  const before = managers.get(id);
+  const entry =
+    before?.entry?.time && equalFieldSets(set, before.set) ? { ...before.entry, time: next.time } : undefined;
+  return new Map(left).set(id, { ...next, set, entry });
 }
 
 /**

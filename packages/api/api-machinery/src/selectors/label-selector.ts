@@ -129,3 +129,11 @@ export function validateLabelSelector(object: LabelSelectorObject | undefined, p
     ),
   ];
 }
+
+/** The labels that every selected object has. */
+export function requiredLabels({ requirements }: LabelSelector): Labels {
+  const exact = requirements.filter(
+    ({ operator, values }) => values.length === 1 && ['=', '==', 'in'].includes(operator),
+  );
+  return Object.fromEntries(exact.map(({ key, values }) => [key, values[0] ?? '']));
+}

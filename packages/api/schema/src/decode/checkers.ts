@@ -1,4 +1,4 @@
-import { isJsonObject, isShared, setOwn, shareValue } from '@trireme/base';
+import { isJsonObject, extensionOf, isShared, setOwn, shareValue } from '@trireme/base';
 import { compilePerTable } from '../compile-per-table.ts';
 import type { FieldType, Scalar, TypeData, TypeExpr, TypeTable } from '../type-table.ts';
 import { unsetValue } from '../unset-value.ts';
@@ -111,8 +111,10 @@ function fieldCheck(field: FieldType, ofExpr: ExprCheck): FieldCheck {
 /** Returns the same result for a shared value that has passed the check before. */
 function checkOnce(check: Check): Check {
   const passed = new WeakMap<object, object>();
-  return (value, context) => {
+  const once: Check = (value, context) => {
     if (!isShared(value) || !context.canonicalQuantity) return check(value, context);
+    const base = extensionOf(value)?.base;
+    if (base && once(base, context) === base) return value;
     const known = passed.get(value);
     if (known) return known;
     const checked = check(value, context);
@@ -122,6 +124,7 @@ function checkOnce(check: Check): Check {
     passed.set(result, result);
     return result;
   };
+  return once;
 }
 
 /** With an empty list of managers a client stops the tracking of an object's fields, so the list must stay. */

@@ -10,8 +10,8 @@ const layouts: Readonly<Record<TimePrecision, string>> = {
   micros: '2006-01-02T15:04:05.000000Z07:00',
 };
 const canonical: Readonly<Record<TimePrecision, RegExp>> = {
-  seconds: /^\d{4}-(?:0[1-9]|1[0-2])-(?:0[1-9]|1\d|2[0-8])T(?:[01]\d|2[0-3]):[0-5]\d:[0-5]\dZ$/,
-  micros: /^\d{4}-(?:0[1-9]|1[0-2])-(?:0[1-9]|1\d|2[0-8])T(?:[01]\d|2[0-3]):[0-5]\d:[0-5]\d\.\d{6}Z$/,
+  seconds: /^\d{4}-(?:0[1-9]|1[0-2])-(?:0[1-9]|[12]\d|3[01])T(?:[01]\d|2[0-3]):[0-5]\d:[0-5]\dZ$/,
+  micros: /^\d{4}-(?:0[1-9]|1[0-2])-(?:0[1-9]|[12]\d|3[01])T(?:[01]\d|2[0-3]):[0-5]\d:[0-5]\d\.\d{6}Z$/,
 };
 
 /** The parts of the layout, with their names and limits in Go's errors. */
@@ -32,7 +32,7 @@ const zonePattern = /^(?:Z|[+-](?:[01]\d|2[0-3]):[0-5]\d)/;
 
 /** Parses a timestamp as Go does and formats it as the API does, in UTC. */
 export function parseTime(text: string, precision: TimePrecision): ParsedTime {
-  if (canonical[precision].test(text)) return { text };
+  if (canonical[precision].test(text) && dayExists(text)) return { text };
   const parsing = `parsing time ${quoteGo(text)}`;
   const refuse = (rest: string, part: string): ParsedTime => ({
     error: `${parsing} as ${quoteGo(layouts[precision])}: cannot parse ${quoteGo(rest)} as ${quoteGo(part)}`,
@@ -57,6 +57,7 @@ export function parseTime(text: string, precision: TimePrecision): ParsedTime {
 }
 
 function dayExists(text: string): boolean {
+  if (text.slice(8, 10) <= (text.startsWith('02', 5) ? '28' : '30')) return true;
   const [year = 0, month = 1, day = 1] = text.slice(0, 10).split('-').map(Number);
   return day <= new Date(Date.UTC(2000 + (year % 400), month, 0)).getUTCDate();
 }

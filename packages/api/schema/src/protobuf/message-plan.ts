@@ -1,5 +1,5 @@
-import { invariant, isJsonObject, type JsonObject, type JsonValue, setOwn } from '@trireme/base';
-import { ProtobufError, type Reader, type ReverseWriter } from '@trireme/base/protobuf';
+import { extensionOf, isShared, rememberShared, invariant, isJsonObject, type JsonObject, type JsonValue, setOwn } from '@trireme/base';
+import { ProtobufError, type Reader, ReverseWriter } from '@trireme/base/protobuf';
 import { formatJson } from '../json/exact-json.ts';
 import type { ValueCodec } from './value-codec.ts';
 
@@ -62,6 +62,29 @@ export function messageCodec(plan: () => MessagePlan): ValueCodec {
       writer.varint32(writer.size - before);
     },
     read: (reader) => reader.nested(() => readMessage(get(), reader)),
+  };
+}
+
+const sharedWriter = new ReverseWriter();
+
+/** Encodes the spec of a template once for all of its pods. A reader accepts the added field at the end. */
+export function templateCodec(plan: () => MessagePlan): ValueCodec {
+  const codec = messageCodec(plan);
+  const bytesOf = rememberShared((value: object) => {
+    sharedWriter.reset();
+    writeMessage(plan(), sharedWriter, value as JsonObject);
+    return sharedWriter.finish();
+  });
+  return {
+    ...codec,
+    write(writer, value) {
+      if (!isShared(value)) return codec.write(writer, value);
+      const { base = value, added = {} } = extensionOf(value) ?? {};
+      const before = writer.size;
+      writeMessage(plan(), writer, added);
+      writer.bytes(bytesOf(base));
+      writer.varint32(writer.size - before);
+    },
   };
 }
 

@@ -1,6 +1,6 @@
 import { compilePerTable } from '../compile-per-table.ts';
 import type { FieldType, TypeExpr, TypeTable } from '../type-table.ts';
-import { createMessagePlan, type FieldPlan, type MessagePlan, messageCodec } from './message-plan.ts';
+import { createMessagePlan, type FieldPlan, type MessagePlan, messageCodec, templateCodec } from './message-plan.ts';
 import {
   type DecodeRaw,
   intOrStringCodec,
@@ -45,7 +45,8 @@ function plansOfTable(table: TypeTable, decodeRaw: DecodeRaw): (typeId: string) 
     if (type.kind === 'map') throw new Error('the API has no maps of maps in protobuf');
     let codec = named.get(type.typeId);
     if (!codec) {
-      codec = specialCodec(type.typeId, decodeRaw, codecOf) ?? messageCodec(() => ofType(type.typeId));
+      const ofMessage = type.typeId === 'api.core.v1.PodSpec' ? templateCodec : messageCodec;
+      codec = specialCodec(type.typeId, decodeRaw, codecOf) ?? ofMessage(() => ofType(type.typeId));
       named.set(type.typeId, codec);
     }
     return codec;

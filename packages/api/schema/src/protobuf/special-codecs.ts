@@ -1,4 +1,4 @@
-import { type JsonValue, utf8 } from '@trireme/base';
+import { fromUtf8, type JsonValue, rememberShared, sharedValueOf, utf8 } from '@trireme/base';
 import { ProtobufError, type Reader, type ReverseWriter } from '@trireme/base/protobuf';
 import { formatJson } from '../json/exact-json.ts';
 import { maxJsonDepth, parseJson } from '../json/parse-json.ts';
@@ -122,7 +122,7 @@ export function rawJsonCodec(decodeRaw: DecodeRaw): ValueCodec {
     wireType: 2,
     write: (writer, value) =>
       writeMessage(writer, () => {
-        const bytes = utf8(formatJson(value).replaceAll(/[<>&\u2028\u2029]/g, escapeCharacter));
+        const bytes = goJsonOf(value);
         writer.bytes(bytes);
         writer.varint32(bytes.length);
         writer.byte(0x0a);
@@ -139,10 +139,18 @@ export function rawJsonCodec(decodeRaw: DecodeRaw): ValueCodec {
   };
 }
 
+const goJsonOf = rememberShared((value: JsonValue) =>
+  utf8(formatJson(value).replaceAll(/[<>&\u2028\u2029]/g, escapeCharacter)),
+);
+
 export function jsonOfBytes(bytes: Uint8Array, depth: number): JsonValue | undefined {
   if (bytes.length === 0) return undefined;
+  const text = fromUtf8(bytes).replace(/^\ufeff/, '');
+  // Clients send managed fields back as they got them. A short text cannot be too deep.
+  const known = text.length < 2 * (maxJsonDepth - depth) && sharedValueOf(text);
+  if (known) return known as JsonValue;
   try {
-    return parseJson(bytes, { maxDepth: maxJsonDepth - depth }).value;
+    return parseJson(text, { maxDepth: maxJsonDepth - depth }).value;
   } catch (error) {
     throw new ProtobufError('proto: a raw extension holds what is not JSON', { cause: error });
   }

@@ -7,7 +7,7 @@ import { storageRef } from '../registry/stored-form.ts';
 import type { ServerCore } from '../server-core.ts';
 import { resourcePrefix } from '../store/keys.ts';
 import { StoredObject } from '../store/stored-object.ts';
-import type { Selection } from './selection.ts';
+import { candidatesOf, type Selection } from './selection.ts';
 
 type PageDeps = Pick<ServerCore, 'feed' | 'kv' | 'metrics'>;
 
@@ -66,7 +66,7 @@ async function fromCache(
   from: string,
 ): Promise<Page> {
   const cache = core.feed.cache(storageRef(kind));
-  const all = cache.list(selection.prefix, from, selection.everything && limit > 0 ? limit + 1 : undefined);
+  const all = candidatesOf(cache, selection, from, selection.everything && limit > 0 ? limit + 1 : undefined);
   const count = cache.count(selection.prefix, from);
   await selection.load(all);
   const items: StoredObject[] = [];

@@ -10,7 +10,7 @@ import { objectKey } from '../store/keys.ts';
 import { createPause } from './pause.ts';
 import type { Renderer } from './render.ts';
 import { refuseInvalid, requestedPage } from './requested-page.ts';
-import { selectionOf } from './selection.ts';
+import { candidatesOf, selectionOf } from './selection.ts';
 import { type KindDeps, namespaceOf, rendererOf, respondStored, type Served } from './served.ts';
 import { createWatchStream, type WatchStreamOptions } from './watch-stream.ts';
 import { watchOverWebSocket } from './watch-web-socket.ts';
@@ -67,7 +67,7 @@ export async function handleWatch({ core, kind }: Served, context: RequestContex
   // No `await` from here to the subscription: the snapshot and the events after it must fit together.
   const startsWithState = sendsInitial ?? revision === 0;
   const now = core.feed.revision;
-  const initial = startsWithState ? cache.list(selection.prefix) : [];
+  const initial = startsWithState ? candidatesOf(cache, selection) : [];
   const renderer = rendererOf(core, kind, context);
   const body = eventsOrExpired(renderer, {
     cache,
@@ -75,6 +75,7 @@ export async function handleWatch({ core, kind }: Served, context: RequestContex
     renderer,
     needsLoading: kind.storedAs?.convert !== undefined,
     time: core.time,
+    broadcast: core.broadcast,
     fromRevision: startsWithState || resourceVersion === '' ? now : revision,
     initial,
     initialEventsEnd: sendsInitial ? now : undefined,

@@ -14,7 +14,10 @@ export function encodedObject(options: RenderOptions, stored: StoredObject): Byt
     return utf8(formatJson(partialOf(output, stored.object)));
   }
   if (output.form === 'protobuf') {
-    const encode = (): Bytes => encodeProtobuf(types, fromStored(kind, stored) as unknown as JsonObject);
+    const encode = (): Bytes => {
+      const object = !kind.storedAs && isAsStored(kind, stored) ? stored.unordered : fromStored(kind, stored);
+      return encodeProtobuf(types, object as unknown as JsonObject);
+    };
     return stored.encoded(options.form, encode, sizeOf);
   }
   if (isAsStored(kind, stored)) return stored.json;

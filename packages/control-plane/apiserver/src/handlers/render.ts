@@ -3,7 +3,7 @@ import type { Kind } from '@trireme/kinds';
 import type { Body } from '@trireme/ports';
 import { apiVersionOf, encodeProtobuf, encodeWatchFrame, formatJson } from '@trireme/schema';
 import type { ListMeta, Status } from '@trireme/schema/types/meta/v1';
-import { fromStored, loadForms } from '../registry/stored-form.ts';
+import { fromStored, isAsStored, loadForms } from '../registry/stored-form.ts';
 import { mediaTypes, metaApiVersion } from '../request/negotiate.ts';
 import { encodeObject } from '../request/respond.ts';
 import type { StoredObject } from '../store/stored-object.ts';
@@ -34,6 +34,10 @@ export function createRenderer(request: Omit<RenderOptions, 'form'>): Renderer {
   const plain = (object: object): Bytes =>
     output.form === 'protobuf' ? encodeProtobuf(types, object as JsonObject) : utf8(formatJson(object as JsonObject));
   const shared = output.as !== 'table' && output.form !== 'yaml';
+  const makeFrame = (type: string, stored: StoredObject): Bytes =>
+    output.form === 'json' && output.as === 'object' && isAsStored(options.kind, stored)
+      ? concatBytes([frameStart(type), ...stored.jsonPieces, frameEnd])
+      : wrap(type, encodedObject(options, stored));
   let tableHeadSent = false;
   return {
     contentType: mediaTypes[output.form],
@@ -51,7 +55,7 @@ export function createRenderer(request: Omit<RenderOptions, 'form'>): Renderer {
         tableHeadSent = true;
         return frame;
       }
-      return lastFrames.frame(options, type, stored, () => wrap(type, encodedObject(options, stored)));
+      return lastFrames.frame(options, type, stored, makeFrame);
     },
     bookmark: (revision, initialEventsEnd) =>
       wrap('BOOKMARK', plain(bookmarkObject(options, revision, initialEventsEnd))),
@@ -69,9 +73,10 @@ function renderSingle(options: RenderOptions, stored: StoredObject): Bytes {
 
 function frameJson(type: string, object: Bytes): Bytes {
   const end = object.at(-1) === 10 ? object.subarray(0, -1) : object;
-  return concatBytes([utf8(`{"type":"${type}","object":`), end, frameEnd]);
+  return concatBytes([frameStart(type), end, frameEnd]);
 }
 
+const frameStart = (type: string): Bytes => utf8(`{"type":"${type}","object":`);
 const frameEnd = utf8('}\n');
 
 function bookmarkObject({ kind, output }: RenderOptions, revision: number, initialEventsEnd: boolean): object {
@@ -102,7 +107,12 @@ function bookmarkObject({ kind, output }: RenderOptions, revision: number, initi
 const lastFrames = createLastFrames();
 
 function createLastFrames(): {
-  frame(options: RenderOptions, type: string, stored: StoredObject, make: () => Bytes): Bytes;
+  frame(
+    options: RenderOptions,
+    type: string,
+    stored: StoredObject,
+    make: (type: string, stored: StoredObject) => Bytes,
+  ): Bytes;
 } {
   interface Frame {
     /** A changed custom resource has a new kind, and may show the same object differently. */
@@ -117,7 +127,7 @@ function createLastFrames(): {
       const { kind, form } = options;
       const known = last.get(form);
       if (known && known.kind === kind && known.stored === stored && known.type === type) return known.bytes;
-      const bytes = make();
+      const bytes = make(type, stored);
       if (last.size > 512) last.clear();
       last.set(form, { kind, type, stored, bytes });
       return bytes;

@@ -10,6 +10,8 @@ import type { Kind } from '@trireme/kinds';
 import { type ApiObject, apiVersionOf } from '@trireme/schema';
 import { fromStored, loadForms, storageRef } from '../registry/stored-form.ts';
 import { objectKey, resourcePrefix } from '../store/keys.ts';
+import { nodeOfPod } from '../store/node-of-pod.ts';
+import type { ResourceCache } from '../store/resource-cache.ts';
 import type { StoredObject } from '../store/stored-object.ts';
 import type { Topic } from '../store/subscriptions.ts';
 
@@ -53,6 +55,17 @@ export function selectionOf(kind: Kind, namespace: string, query: URLSearchParam
   };
 }
 
+/** The objects from the key `from` on that may match. Thousands of kubelets ask for their pods, so those have an index. */
+export function candidatesOf(
+  cache: ResourceCache,
+  { prefix, topic }: Selection,
+  from = prefix,
+  limit?: number,
+): readonly StoredObject[] {
+  if (topic?.read !== nodeOfPod) return cache.list(prefix, from, limit);
+  return cache.listBy(nodeOfPod, topic.value).filter(({ key }) => key >= from && key.startsWith(prefix));
+}
+
 function prefixOf(kind: Kind, namespace: string, name: string | undefined): string {
   const placed = !kind.ref.namespaced || namespace !== '';
   if (name && placed) return objectKey(storageRef(kind), kind.ref.namespaced ? namespace : undefined, name);
@@ -62,6 +75,7 @@ function prefixOf(kind: Kind, namespace: string, name: string | undefined): stri
 type ReadField = (stored: StoredObject) => string;
 
 function fieldReader(kind: Kind, field: string): ReadField {
+  if (field === 'spec.nodeName' && kind.ref.group === '' && kind.ref.resource === 'pods') return nodeOfPod;
   const read = (stored: StoredObject): string => fieldValue(kind, fromStored(kind, stored), field);
   // A changed custom resource may read another value from the same object.
   if (kind.isCustom) return read;

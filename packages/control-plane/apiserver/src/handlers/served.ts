@@ -11,7 +11,7 @@ import { createRenderer, type Renderer } from './render.ts';
 /** The parts of the server that the handlers of kinds use. */
 export type KindDeps = Pick<
   ServerCore,
-  'authorizer' | 'feed' | 'kv' | 'metrics' | 'random' | 'registry' | 'store' | 'time' | 'types'
+  'authorizer' | 'broadcast' | 'feed' | 'kv' | 'metrics' | 'random' | 'registry' | 'store' | 'time' | 'types'
 >;
 
 type RenderDeps = Pick<ServerCore, 'time' | 'types'>;

@@ -1,9 +1,10 @@
 import { StatusError, statusErrors } from '@trireme/api-machinery';
-import { type Bytes, concatBytes, createDeferred, type Deferred } from '@trireme/base';
+import { type Bytes, concatBytes } from '@trireme/base';
 import type { CancelSignal, Time, Timer } from '@trireme/ports';
 import type { CacheEvent, CacheListener } from '../store/cache-event.ts';
 import type { ResourceCache } from '../store/resource-cache.ts';
 import type { StoredObject } from '../store/stored-object.ts';
+import { type BroadcastQueue, watchesPerTurn } from './broadcast-queue.ts';
 import { loadEvents } from './load-events.ts';
 import type { Renderer } from './render.ts';
 import type { Selection } from './selection.ts';
@@ -15,6 +16,7 @@ export interface WatchStreamOptions {
   /** True if events have to be converted by another server before they can be sent. */
   readonly needsLoading: boolean;
   readonly time: Time;
+  readonly broadcast: BroadcastQueue;
   /** The watch sends events after this revision. */
   readonly fromRevision: number;
   /** The watch sends those that match the selection first, as ADDED. */
@@ -36,6 +38,9 @@ export interface WatchStreamOptions {
   readonly signal: CancelSignal | undefined;
 }
 
+/** A watch must not keep the objects that it began with in memory. */
+type Lasting = Omit<WatchStreamOptions, 'initial'>;
+
 const bookmarkEveryMs = 60_000;
 /** The time between the last bookmark and the end of the watch. A client that resumes there misses little. */
 const lastBookmarkBeforeMs = 2000;
@@ -45,36 +50,59 @@ const cork = 128 * 1024;
  * The body of a watch. Each piece contains all frames that are waiting. If a client is too slow for its buffer, the
  * watch ends, and the client resumes from the last revision that it received.
  */
-export function createWatchStream(options: WatchStreamOptions): AsyncIterable<Bytes> {
+export function createWatchStream({ initial, ...options }: WatchStreamOptions): AsyncIterable<Bytes> {
   const state = createWatchState(options);
-  return {
-    [Symbol.asyncIterator]: () => {
-      const iterator = frames(options, state);
-      return {
-        next: () => iterator.next(),
-        async return() {
-          state.end();
-          return { done: true, value: undefined };
-        },
-      };
-    },
-  };
+  return new WatchBody(initialFrames(options, initial, state), state);
+}
+
+/** Not a generator: thousands of watches wait for their next event, and each step of one would keep several promises alive. */
+class WatchBody implements AsyncIterableIterator<Bytes> {
+  #initial: AsyncGenerator<Bytes> | undefined;
+  readonly #state: WatchState;
+
+  constructor(initial: AsyncGenerator<Bytes>, state: WatchState) {
+    this.#initial = initial;
+    this.#state = state;
+  }
+
+  [Symbol.asyncIterator](): this {
+    return this;
+  }
+
+  next(): Promise<IteratorResult<Bytes>> {
+    if (!this.#initial) return this.#state.take();
+    return this.#initial.next().then((next) => {
+      if (!next.done) return next;
+      this.#initial = undefined;
+      return this.#state.take();
+    });
+  }
+
+  async return(): Promise<IteratorResult<Bytes>> {
+    this.#state.abandon();
+    return { done: true, value: undefined };
+  }
 }
 
 /** Prepares objects for the selection and the renderer. */
-async function load({ selection, renderer }: WatchStreamOptions, stored: readonly StoredObject[]): Promise<void> {
+async function load({ selection, renderer }: Lasting, stored: readonly StoredObject[]): Promise<void> {
   await selection.load(stored);
   await renderer.load(stored.filter((each) => selection.matches(each)));
 }
 
 interface WatchState {
-  /** Returns all waiting frames, about `cork` bytes at most. Waits if there are none. Undefined at the end. */
-  take(): Promise<Bytes | undefined>;
-  end(): void;
+  /** Returns all waiting frames. Waits if there are none. */
+  take(): Promise<IteratorResult<Bytes>>;
+  /** Ends the watch without the waiting frames. */
+  abandon(): void;
 }
 
-async function* frames(options: WatchStreamOptions, state: WatchState): AsyncGenerator<Bytes> {
-  const { renderer, selection, initial } = options;
+async function* initialFrames(
+  options: Lasting,
+  initial: readonly StoredObject[],
+  state: WatchState,
+): AsyncGenerator<Bytes> {
+  const { renderer, selection } = options;
   try {
     let pieces: Bytes[] = [];
     let size = 0;
@@ -94,25 +122,20 @@ async function* frames(options: WatchStreamOptions, state: WatchState): AsyncGen
     if (options.initialEventsEnd !== undefined) pieces.push(renderer.bookmark(options.initialEventsEnd, true));
     if (pieces.length > 0) yield concatBytes(pieces);
     options.onInitialized?.();
-    for (;;) {
-      const piece = await state.take();
-      if (!piece) return;
-      yield piece;
-    }
   } catch (error) {
+    state.abandon();
     if (!(error instanceof StatusError)) throw error;
     yield renderer.error(error.status);
-  } finally {
-    state.end();
   }
 }
 
-function createWatchState(options: WatchStreamOptions): WatchState {
+function createWatchState(options: Lasting): WatchState {
   const { cache, renderer, selection, time } = options;
-  let waiting: Bytes[] = [];
+  const waiting: Bytes[] = [];
   let waitingBytes = 0;
   let ended = false;
-  let reader: Deferred<void> | undefined;
+  let reader: ((next: IteratorResult<Bytes>) => void) | undefined;
+  let isDue = false;
   let lastSent = options.fromRevision;
   let bookmarks: Timer | undefined;
   let deadline: Timer | undefined;
@@ -124,24 +147,40 @@ function createWatchState(options: WatchStreamOptions): WatchState {
     bookmarks?.cancel();
     deadline?.cancel();
     options.signal?.removeEventListener('abort', end);
-    reader?.resolve();
+    deliver();
   };
-  const push = (frame: Bytes): void => {
+  const deliver = (): void => {
+    isDue = false;
+    if (!reader || (waiting.length === 0 && !ended)) return;
+    const value = waiting.length > 1 ? concatBytes(waiting) : waiting[0];
+    reader(value ? { done: false, value } : { done: true, value });
+    reader = undefined;
+    waiting.length = 0;
+    waitingBytes = 0;
+  };
+  const read = (resolve: typeof reader): void => {
+    reader = resolve;
+    deliver();
+  };
+  const push = (frame: Bytes, audience = 1): void => {
     if (ended) return;
     waiting.push(frame);
     waitingBytes += frame.length;
     if (waitingBytes > options.bufferBytes) end();
-    reader?.resolve();
-    reader = undefined;
+    if (!reader || isDue) return;
+    isDue = true;
+    // Later, so that the events of one commit make one piece.
+    if (audience > watchesPerTurn) options.broadcast(deliver);
+    else void resolved.then(deliver);
   };
   const listener: CacheListener = {
-    event(event) {
+    event(event, audience) {
       const change = changeFor(selection, event);
       if (!change) return;
       lastSent = event.revision;
       const frame = renderer.frame(change.type, change.stored);
       options.onEvent(frame.length);
-      push(frame);
+      push(frame, audience);
     },
     lost(why) {
       // Otherwise nothing was missed: the client resumes from its last revision, perhaps on another server.
@@ -168,20 +207,15 @@ function createWatchState(options: WatchStreamOptions): WatchState {
   if (options.signal?.aborted) end();
 
   return {
-    end,
-    async take() {
-      if (waiting.length === 0 && !ended) {
-        reader = createDeferred();
-        await reader.promise;
-      }
-      if (waiting.length === 0) return undefined;
-      const whole = waiting.length === 1 ? (waiting[0] as Bytes) : concatBytes(waiting);
-      waiting = [];
-      waitingBytes = 0;
-      return whole;
+    take: () => new Promise(read),
+    abandon() {
+      waiting.length = 0;
+      end();
     },
   };
 }
+
+const resolved = Promise.resolve();
 
 function scheduleBookmarks(time: Time, timeoutMs: number, send: () => void): Timer {
   const lastMs = time.monotonic() + timeoutMs - lastBookmarkBeforeMs;

@@ -18,10 +18,5 @@ export function writeContextOf(context: RequestContext, options: WriteOptions): 
 /** As upstream, the program name in the user agent. */
 function defaultManager(userAgent = ''): string {
   const name = userAgent.split('/', 1)[0] ?? '';
-  return (
-    [...name]
-      .filter((char) => char >= ' ' && char <= '~')
-      .join('')
-      .slice(0, 128) || 'unknown'
-  );
+  return name.replaceAll(/[^ -~]/g, '').slice(0, 128) || 'unknown';
 }

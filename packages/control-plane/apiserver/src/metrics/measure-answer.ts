@@ -21,20 +21,19 @@ export function measureAnswer(
   signal?.addEventListener('abort', end);
   if (signal?.aborted || (status === 101 && !signal)) end();
   if (body instanceof Uint8Array) return response;
+  const count = (next: IteratorResult<Bytes>): IteratorResult<Bytes> => {
+    if (next.done) end();
+    else sizeBytes += next.value.length;
+    return next;
+  };
+  const fail = (error: unknown): never => {
+    end();
+    throw error;
+  };
   const counted = (): AsyncIterator<Bytes> => {
     const source = body[Symbol.asyncIterator]();
     return {
-      async next(returned?: Bytes) {
-        try {
-          const next = await source.next(returned);
-          if (next.done) end();
-          else sizeBytes += next.value.length;
-          return next;
-        } catch (error) {
-          end();
-          throw error;
-        }
-      },
+      next: (returned?: Bytes) => source.next(returned).then(count, fail),
       async return() {
         end();
         return (await source.return?.()) ?? { done: true, value: undefined };

@@ -50,7 +50,8 @@ function countSize(value: unknown): void {
     countSteps(20 * value.length);
     for (const item of value) countSize(item);
   } else if (isJsonObject(value)) {
-    for (const key in value) if (key !== 'fieldsV1') countSize(value[key]);
+    // With `for in`, V8 compiles and discards this function thousands of times.
+    for (const key of Object.keys(value)) if (key !== 'fieldsV1') countSize(value[key]);
   }
 }
 

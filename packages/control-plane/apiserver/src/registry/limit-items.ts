@@ -21,7 +21,7 @@ function itemsIn(value: unknown): number {
   if (Array.isArray(value)) {
     for (const item of value) if (typeof item === 'object') count += 1 + itemsIn(item);
   } else if (isJsonObject(value)) {
-    for (const key in value) if (key !== 'managedFields') count += itemsIn(value[key]);
+    for (const key of Object.keys(value)) if (key !== 'managedFields') count += itemsIn(value[key]);
   }
   return count;
 }

@@ -10,8 +10,8 @@ export interface CacheEvent {
 }
 
 export interface CacheListener {
-  /** Called synchronously for each change, in order. Must not throw. */
-  event(event: CacheEvent): void;
+  /** Called synchronously for each change, in order. Must not throw. `audience`: the number of listeners that get it. */
+  event(event: CacheEvent, audience?: number): void;
   /**
    * The subscription has ended. 'gap': the listener has missed events. 'ended': it has missed none and may subscribe
    * again.

@@ -1,6 +1,6 @@
 import { statusErrors } from '@trireme/api-machinery';
 import { RetryLoop, withTimeout } from '@trireme/async';
-import { createDeferred, type Deferred, fromUtf8, messageOf, TupleMap, utf8 } from '@trireme/base';
+import { type Bytes, createDeferred, type Deferred, fromUtf8, messageOf, TupleMap, utf8 } from '@trireme/base';
 import {
   type KeyValue,
   type Kv,
@@ -10,6 +10,7 @@ import {
   type Time,
   type WatchStream,
 } from '@trireme/ports';
+import { originOf } from '../encryption/value-origin.ts';
 import { prefixOfKey, registryPrefix, resourcePrefix, type StorageRef } from './keys.ts';
 import { type ResourceCache, WritableResourceCache } from './resource-cache.ts';
 import { StoredObject } from './stored-object.ts';
@@ -40,6 +41,8 @@ export class ObjectFeed {
   readonly #byResource = new TupleMap(([group = '', resource = '']) =>
     this.#cacheAt(resourcePrefix({ group, resource })),
   );
+  /** The results of this server's writes that the watch has not delivered yet, by revision. */
+  readonly #written = new Map<number, StoredObject>();
   readonly #ready = createDeferred<void>();
   readonly #waiters = new Set<Waiter>();
   readonly #loop: RetryLoop;
@@ -79,6 +82,15 @@ export class ObjectFeed {
 
   objectAt(key: string): StoredObject | undefined {
     return this.#caches.get(prefixOfKey(key) ?? '')?.get(key);
+  }
+
+  /** Returns the one object for the result of a write, so that the answer and the watches share its encoded forms. */
+  adopt(written: StoredObject): StoredObject {
+    const known = this.objectAt(written.key);
+    if (known?.revision === written.revision) return known;
+    if (written.revision > this.#revision && this.#written.size < pageSize)
+      this.#written.set(written.revision, written);
+    return written;
   }
 
   /** Resolves once the caches have reached `revision`. Rejects with 504 after `timeoutMs`. */
@@ -127,6 +139,7 @@ export class ObjectFeed {
 
   #advanceTo(revision: number): void {
     this.#revision = Math.max(this.#revision, revision);
+    for (const each of this.#written.keys()) if (each <= revision) this.#written.delete(each);
     for (const waiter of this.#waiters) {
       if (waiter.revision <= this.#revision && this.#waiters.delete(waiter)) waiter.reached.resolve();
     }
@@ -156,7 +169,16 @@ export class ObjectFeed {
     const prefix = prefixOfKey(key);
     if (!prefix) return;
     if (type === 'delete') this.#cacheAt(prefix).remove(key, modRevision);
-    else this.#cacheAt(prefix).put(new StoredObject(key, modRevision, value));
+    else this.#cacheAt(prefix).put(this.#objectOf(key, modRevision, value));
+  }
+
+  #objectOf(key: string, revision: number, value: Bytes): StoredObject {
+    // Decrypted bytes tell their key by their identity.
+    if (originOf(value)) return new StoredObject(key, revision, value);
+    const written = this.#written.get(revision);
+    if (written?.key === key) return written;
+    // A view would keep all of the store's buffer in memory.
+    return new StoredObject(key, revision, value.buffer.byteLength > 2 * value.length ? new Uint8Array(value) : value);
   }
 
   async #relist(): Promise<void> {
@@ -168,7 +190,7 @@ export class ObjectFeed {
       if (!prefix) continue;
       const objects = byPrefix.get(prefix) ?? [];
       byPrefix.set(prefix, objects);
-      objects.push(new StoredObject(key, modRevision, value));
+      objects.push(this.#objectOf(key, modRevision, value));
     }
     for (const [prefix, objects] of byPrefix) this.#cacheAt(prefix).reset(objects, listed.revision);
     this.#advanceTo(listed.revision);

@@ -113,7 +113,7 @@ export function createObjectStore(
         if (!isLatest && (isUnchanged || target.dryRun) && (await takeLatest())) continue;
         const outcome = isUnchanged
           ? ({ done: true, after: current } as const)
-          : await carryOut({ kv, key, current, decision, value, target, leases, time, history });
+          : await carryOut({ kv, feed, key, current, decision, value, target, leases, time, history });
         if (outcome.done) return { before: current, after: outcome.after };
         const writes = 'writes' in decision ? decision.writes : undefined;
         if (writes && outcome.latest?.modRevision === current?.revision) {
@@ -152,6 +152,7 @@ type Outcome =
   | { readonly done: false; readonly latest: KeyValue | undefined };
 
 interface Attempt {
+  readonly feed: ObjectFeed;
   readonly kv: Kv;
   readonly key: string;
   readonly current: StoredObject | undefined;
@@ -173,7 +174,9 @@ async function carryOut(attempt: Attempt): Promise<Outcome> {
     const request = { key: utf8(key), value, ...lease };
     const answer = await guarded(attempt, decision.writes, { type: 'put', request });
     if (!answer.succeeded) return { done: false, latest: answer.latest };
-    return { done: true, after: new StoredObject(key, answer.revision, value) };
+    const after = attempt.feed.adopt(new StoredObject(key, answer.revision, value));
+    after.noteSource(decision.object);
+    return { done: true, after };
   }
   if (decision.type !== 'remove' || target.dryRun || !current) return { done: true, after: current };
   const remove: Op = { type: 'delete-range', request: { key: utf8(key) } };

@@ -20,6 +20,8 @@ export interface ResourceCache {
    * cache may change while the caller reads it.
    */
   list(prefix: string, from?: string, limit?: number): readonly StoredObject[];
+  /** The objects for which `read` returns `value`, in key order. The first call with a function builds its index, which stays. */
+  listBy(read: Topic['read'], value: string): readonly StoredObject[];
   /** The length of `list` without a limit. Visits no object. */
   count(prefix: string, from?: string): number;
   /**
@@ -51,6 +53,7 @@ export class WritableResourceCache implements ResourceCache {
   #slots = new Map<string, Slot>();
   /** The same slots in key order. */
   #ordered = createSortedKeys<Slot>();
+  readonly #indexes = new Map<Topic['read'], Map<string, Set<Slot>>>();
   #history: CacheEvent[] = [];
   #historyBytes = 0;
   /** The history may lack events up to this revision, included. */
@@ -76,6 +79,16 @@ export class WritableResourceCache implements ResourceCache {
     return found;
   }
 
+  listBy(read: Topic['read'], value: string): readonly StoredObject[] {
+    let index = this.#indexes.get(read);
+    if (!index) {
+      index = new Map();
+      for (const slot of this.#slots.values()) move(index, slot, undefined, read(slot.stored));
+      this.#indexes.set(read, index);
+    }
+    return [...(index.get(value) ?? [])].map(({ stored }) => stored).sort((a, b) => (a.key < b.key ? -1 : 1));
+  }
+
   count(prefix: string, from = prefix): number {
     return this.#ordered.count(from, endOf(prefix));
   }
@@ -96,35 +109,45 @@ export class WritableResourceCache implements ResourceCache {
     const slot = this.#slots.get(stored.key);
     const before = slot?.stored;
     if (slot) slot.stored = stored;
-    else this.#add(stored);
+    this.#reindex(slot ?? this.#add(stored), before, stored);
     this.sizeBytes += stored.raw.length - (before?.raw.length ?? 0);
     this.#publish({ type: before ? 'MODIFIED' : 'ADDED', revision: stored.revision, stored, before });
-    before?.dropDecoded();
+    before?.dropForms();
   }
 
   remove(key: string, revision: number): void {
-    const before = this.get(key);
-    if (!before) return;
+    const slot = this.#slots.get(key);
+    if (!slot) return;
+    const before = slot.stored;
+    this.#reindex(slot, before, undefined);
     this.#slots.delete(key);
     this.#ordered.remove(key);
     this.sizeBytes -= before.raw.length;
     this.#publish({ type: 'DELETED', revision, stored: before.at(revision), before });
-    before.dropDecoded();
+    before.dropForms();
   }
 
   /** Replaces all objects. Drops the event history, and ends all subscriptions with a gap. */
   reset(objects: readonly StoredObject[], revision: number): void {
     this.#slots = new Map();
+    this.#indexes.clear();
     this.#ordered = createSortedKeys();
     for (const stored of objects) this.#add(stored);
     this.sizeBytes = objects.reduce((sum, { raw }) => sum + raw.length, 0);
     this.#dropHistory(revision);
   }
 
-  #add(stored: StoredObject): void {
+  #reindex(slot: Slot, before: StoredObject | undefined, after: StoredObject | undefined): void {
+    // The next reader builds the index again, and gets the error.
+    if (after?.isReadable === false) this.#indexes.clear();
+    for (const [read, index] of this.#indexes) move(index, slot, before && read(before), after && read(after));
+  }
+
+  #add(stored: StoredObject): Slot {
     const slot = { text: stored.key, stored };
     this.#slots.set(stored.key, slot);
     this.#ordered.insert(slot);
+    return slot;
   }
 
   #dropHistory(revision: number): void {
@@ -152,8 +175,15 @@ export class WritableResourceCache implements ResourceCache {
       this.#history = this.#history.slice(dropped);
       this.#historyBytes = this.#history.reduce((sum, { stored }) => sum + stored.raw.length, 0);
     }
-    for (const listener of this.#subscriptions.concernedBy(event)) listener.event(event);
+    const listeners = this.#subscriptions.concernedBy(event);
+    for (const listener of listeners) listener.event(event, listeners.length);
   }
+}
+
+function move(index: Map<string, Set<Slot>>, slot: Slot, from: string | undefined, to: string | undefined): void {
+  if (from === to) return;
+  if (from !== undefined && index.get(from)?.delete(slot) && index.get(from)?.size === 0) index.delete(from);
+  if (to !== undefined) index.set(to, (index.get(to) ?? new Set<Slot>()).add(slot));
 }
 
 function eventsAfter(history: readonly CacheEvent[], revision: number): readonly CacheEvent[] {

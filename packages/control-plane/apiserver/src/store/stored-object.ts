@@ -21,6 +21,12 @@ export function encodeForStore(object: ApiObject): Uint8Array<ArrayBuffer> {
 /** Limits for the forms of all objects of all servers in this process. An object takes two to three times its JSON. */
 const decoded = new RecentForms(16 * 1024 * 1024);
 const encoded = new RecentForms(128 * 1024 * 1024);
+/**
+ * Most revisions are read twice: when they are written, and when they are replaced. To make a small form again is cheaper than to
+ * carry it through collections of the young generation. So the first forms of an object are kept only for a moment.
+ */
+const passing = new RecentForms(256 * 1024);
+const mostPassing = { decoded: 2, sizeBytes: 16 * 1024, encodedBytes: 1024 };
 
 /**
  * An object at one revision. It is decoded on first use and encoded once per media type. All requests share these
@@ -36,6 +42,8 @@ export class StoredObject {
   /** The same object at its own revision. Set on the result of `at`. */
   readonly earlier: StoredObject | undefined;
   #object: Form<ApiObject> | undefined;
+  #source: Form<ApiObject> | undefined;
+  #timesDecoded = 0;
   #labels: ApiObject['metadata']['labels'] | null = null;
   #facts: Record<string, string> | undefined;
   /** Includes forms that were dropped, whose sizes stay known. */
@@ -77,13 +85,30 @@ export class StoredObject {
       this.raw.length > largeObjectBytes ? (parseExactJson(text) as unknown as ApiObject) : parseSharingParts(text);
     const version = this.revision > 0 ? { resourceVersion: String(this.revision) } : {};
     const object = { ...stored, metadata: { ...stored.metadata, ...version } };
-    this.#object = decoded.keep(object, this.raw.length);
+    const isPassing = ++this.#timesDecoded <= mostPassing.decoded && this.raw.length <= mostPassing.sizeBytes;
+    this.#object = (isPassing ? passing : decoded).keep(object, this.raw.length);
     return object;
   }
 
-  /** For an object that a newer revision has replaced. Dropped this early, its decoded form is cheap to collect. */
-  dropDecoded(): void {
+  /** Tells from which object the bytes were just made. */
+  noteSource(object: ApiObject): void {
+    this.#source = passing.keep(object, this.raw.length);
+  }
+
+  /** As `object`, but its fields may be in another order, or present and undefined. Needs no decoding right after a write. */
+  get unordered(): ApiObject {
+    const source = this.#source?.value;
+    this.#source = undefined;
+    return source
+      ? { ...source, metadata: { ...source.metadata, resourceVersion: String(this.revision) } }
+      : this.object;
+  }
+
+  /** For an object that a newer revision has replaced. Dropped this early, its forms are cheap to collect. */
+  dropForms(): void {
+    for (const { form } of this.#encoded ?? []) form.value = undefined;
     if (this.#object) this.#object.value = undefined;
+    this.#encoded = this.#object = this.#source = undefined;
   }
 
   /** Kept for good, because selectors read the labels of all objects. */
@@ -101,8 +126,12 @@ export class StoredObject {
 
   /** The object's JSON, with resourceVersion. Not kept, because joining the stored bytes is fast. */
   get json(): Bytes {
+    return concatBytes(this.jsonPieces);
+  }
+
+  get jsonPieces(): readonly Bytes[] {
     const at = this.#findMetadata();
-    return concatBytes([this.#ordered.subarray(0, at), utf8(this.#version), this.#ordered.subarray(at)]);
+    return [this.#ordered.subarray(0, at), utf8(this.#version), this.#ordered.subarray(at)];
   }
 
   /** The JSON as a list item, without kind and apiVersion, in two consecutive pieces. */
@@ -139,7 +168,8 @@ export class StoredObject {
     }
     const value = encode();
     const others = this.#encoded?.filter((each) => each !== known) ?? [];
-    this.#encoded = [...others, { name, form: encoded.keep(value, sizeOf(value)) }];
+    const forms = known || this.raw.length > mostPassing.encodedBytes ? encoded : passing;
+    this.#encoded = others.concat({ name, form: forms.keep(value, sizeOf(value)) });
     return value;
   }
 

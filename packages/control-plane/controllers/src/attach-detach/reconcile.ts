@@ -15,6 +15,7 @@ import type { PersistentVolume, Pod } from '@trireme/schema/types/core/v1';
 import type { VolumeAttachment } from '@trireme/schema/types/storage/v1';
 import { createAction, deleteAction, eventAction, inOrder } from '../actions.ts';
 import { type Action, type Controller, type Plan, type View, watchOf, watchSelf } from '../controller.ts';
+import { podsOnNode } from '../lookups.ts';
 import { isOutOfService } from '../pod-gc/reconcile.ts';
 import { hasNewVolumes, isInUse, isListed, list, unlist, volumesOf } from './attachments.ts';
 
@@ -51,11 +52,9 @@ export function createAttachDetachController(): Controller {
       watchOf(pods, (pod, view, old) => (old && isNeeding(old) === isNeeding(pod) ? [] : volumesOf(pod, view))),
       watchOf(nodes, (node, view, old) => {
         if (!hasNewVolumes(node, old)) return [];
-        const isHere = ({ spec }: { readonly spec: { readonly nodeName?: string | undefined } }): boolean =>
-          spec.nodeName === node.metadata.name;
-        const attached = view.list(volumeattachments).filter(isHere);
+        const attached = view.list(volumeattachments).filter(({ spec }) => spec.nodeName === node.metadata.name);
         // The view can show a pod before its node.
-        const needed = old ? [] : view.list(pods).filter(isHere);
+        const needed = old ? [] : podsOnNode(view, node.metadata.name);
         return [
           ...attached.flatMap(({ spec }) => spec.source.persistentVolumeName ?? []),
           ...needed.flatMap((pod) => volumesOf(pod, view)),

@@ -23,6 +23,7 @@ import type { Condition } from '@trireme/schema/types/meta/v1';
 import type { PodDisruptionBudget, PodDisruptionBudgetStatus } from '@trireme/schema/types/policy/v1';
 import { eventAction, updateStatusAction } from '../actions.ts';
 import { type Action, type Controller, nothing, type Plan, type View, watchOf, watchSelf } from '../controller.ts';
+import { selectedPods } from '../lookups.ts';
 import { askScales } from './ask-scales.ts';
 import { customOwners, type ExpectedPods, expectedPodsOf, type Scales } from './expected-pods.ts';
 
@@ -60,7 +61,7 @@ function reconcileBudget(key: string, view: View, nowMs: number): Plan {
   const { name, namespace } = splitObjectKey(key);
   const budget = view.get(poddisruptionbudgets, name, namespace);
   if (!budget) return nothing;
-  const selected = view.list(pods, namespace).filter((pod) => selects(budget, pod));
+  const selected = selectedPods(view, namespace, selectorOf(budget.spec.selector));
   const decide = (scales: Scales): Plan =>
     planStatus(budget, selected, expectedPodsOf(budget, selected, view, scales), nowMs);
   const owners = customOwners(budget, selected);

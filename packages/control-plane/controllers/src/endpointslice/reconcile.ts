@@ -1,3 +1,4 @@
+import { gatherStarts } from './gather-starts.ts';
 import { joinObjectKey, newControllerRef, objectKey, semanticEqual, splitObjectKey } from '@trireme/api-machinery';
 import type { IpFamily } from '@trireme/base';
 import { endpointslices, nodes, pods, services } from '@trireme/schema/resources';
@@ -45,7 +46,7 @@ export function createEndpointSliceController(): Controller {
         (_, view) => view.list(services).filter(hasHints).map(objectKey),
       ),
     ],
-    reconcile: reconcileEndpointSlices,
+    reconcile: gatherStarts(reconcileEndpointSlices),
   };
 }
 

@@ -7,6 +7,7 @@ import type { Lease } from '@trireme/schema/types/coordination/v1';
 import type { Node, NodeCondition, Pod } from '@trireme/schema/types/core/v1';
 import { eventAction, unchangedTargetOf, updateStatusAction } from '../actions.ts';
 import { type Action, type Controller, nothing, type Plan, type View, watchOf, watchSelf } from '../controller.ts';
+import { podsOnNode } from '../lookups.ts';
 import { taintsFor } from './taints.ts';
 
 /**
@@ -141,7 +142,7 @@ function readinessActions(node: Node, judged: Node, view: View, nowMs: number): 
   const turned = isNodeReady(node);
   const text = `Node ${name} status is now: NodeNotReady`;
   const events = turned ? [eventAction(node, 'Normal', 'NodeNotReady', text)] : [];
-  const affected = view.list(pods).filter((pod) => pod.spec.nodeName === name && isPodReady(pod));
+  const affected = podsOnNode(view, name).filter(isPodReady);
   // A node that reports itself as not ready still reports the true state of its pods.
   const marked = ready.status === 'Unknown' ? affected.flatMap((pod) => markNotReady(pod, nowMs)) : [];
   return [...events, ...marked];

@@ -14,6 +14,7 @@ import {
   watchFacts,
   watchOf,
 } from '../controller.ts';
+import { podsOnNode } from '../lookups.ts';
 import { markDisrupted } from '../taint-eviction/reconcile.ts';
 
 export interface PodGarbageCollectorOptions {
@@ -43,12 +44,7 @@ export function createPodGarbageCollector(options: PodGarbageCollectorOptions = 
         const isNodeMissed = nodeName && (missedSinceMs.has(nodeName) || !view.get(nodes, nodeName));
         return pod.metadata.deletionTimestamp || isNodeMissed ? [objectKey(pod)] : [];
       }),
-      watchFacts(nodes, isOutOfService, ({ metadata }, view) =>
-        view
-          .list(pods)
-          .filter(({ spec }) => spec.nodeName === metadata.name)
-          .map(objectKey),
-      ),
+      watchFacts(nodes, isOutOfService, ({ metadata }, view) => podsOnNode(view, metadata.name).map(objectKey)),
     ],
     reconcile(key, view, nowMs) {
       if (key === terminatedKey) return trimTerminated(view, terminatedPodThreshold);

@@ -1,8 +1,9 @@
 import { getCondition, objectKey, selectorOfLabels } from '@trireme/api-machinery';
 import { isPodReady, isPodTerminal, sidecarsOf } from '@trireme/rules/pods';
-import { pods, services } from '@trireme/schema/resources';
+import { pods } from '@trireme/schema/resources';
 import type { Pod, Service, ServicePort } from '@trireme/schema/types/core/v1';
 import { type View, type Watch, watchOf } from '../controller.ts';
+import { selectedPods, selectingServices } from '../lookups.ts';
 
 /** A pod behind a service. */
 export interface Backend {
@@ -28,9 +29,8 @@ export function backendsOf(service: Service, view: View): readonly Backend[] {
   const selector = selectorOfLabels(service.spec.selector);
   if (selector.empty) return [];
   const { publishNotReadyAddresses = false } = service.spec;
-  return view
-    .list(pods, service.metadata.namespace)
-    .filter((pod) => selector.matches(pod.metadata.labels) && !isPodTerminal(pod))
+  return selectedPods(view, service.metadata.namespace, selector)
+    .filter((pod) => !isPodTerminal(pod))
     .map((pod) => {
       const serving = isPodReady(pod);
       const terminating = pod.metadata.deletionTimestamp !== undefined;
@@ -67,15 +67,10 @@ export function hostnameOf(pod: Pod, service: Service): string | undefined {
 
 /** Reconciles the services that select a pod, or selected it before the change. */
 export const podToServices: Watch = watchOf(pods, (pod, view, old) => {
-  if (old && sameForServices(pod, old)) return [];
-  const labels = old ? [pod.metadata.labels, old.metadata.labels] : [pod.metadata.labels];
-  return view
-    .list(services, pod.metadata.namespace)
-    .filter((service) => {
-      const selector = selectorOfLabels(service.spec.selector);
-      return isSelecting(service) && labels.some((each) => selector.matches(each));
-    })
-    .map(objectKey);
+  const states = (old ? [pod, old] : [pod]).filter((each) => addressesOf(each).length > 0);
+  const selecting = new Set(states.flatMap((each) => selectingServices(view, each)));
+  if (selecting.size === 0 || (old && sameForServices(pod, old))) return [];
+  return [...selecting].filter(isSelecting).map(objectKey);
 });
 
 /** True if a change of the pod, such as a restart count, does not matter to endpoints. */

@@ -15,6 +15,7 @@ import { nodes, pods } from '@trireme/schema/resources';
 import type { Pod, PodCondition, Taint, Toleration } from '@trireme/schema/types/core/v1';
 import { eventAction, targetOf } from '../actions.ts';
 import { type Action, type Controller, type Gone, nothing, type Plan, type View, watchOf } from '../controller.ts';
+import { podsOnNode } from '../lookups.ts';
 import { lostNodeTaints } from '../node-lifecycle/taints.ts';
 
 /** Deletes pods from nodes with NoExecute taints once their tolerations have expired. */
@@ -30,11 +31,7 @@ export function createTaintEvictionController(): Controller {
       watchOf(nodes, (node, view, old) => {
         const before = JSON.stringify(old?.spec?.taints);
         if (old && before === JSON.stringify(node.spec?.taints) && adoptionOf(old) === adoptionOf(node)) return [];
-        const { name } = node.metadata;
-        return view
-          .list(pods)
-          .filter((pod) => pod.spec.nodeName === name)
-          .map(objectKey);
+        return podsOnNode(view, node.metadata.name).map(objectKey);
       }),
     ],
     reconcile(key, view, nowMs) {

@@ -1,5 +1,5 @@
 /**
- * A map from text that never changes: `with` and `without` return a new map. They copy one of many small parts, so they are
+ * A map from text that never changes: `with` and `without` return a new map. They copy one path of a tree, so they are
  * cheap for large maps too.
  */
 export interface ImmutableMap<V> {
@@ -8,27 +8,45 @@ export interface ImmutableMap<V> {
   without(key: string): ImmutableMap<V>;
 }
 
-type Parts<V> = readonly (ReadonlyMap<string, V> | undefined)[];
+/** A leaf has entries. The levels above it have a child for each value of `bitsPerLevel` bits of the key's hash. */
+type Tree<V> = readonly (Tree<V> | undefined)[] | Leaf<V>;
+type Leaf<V> = readonly { readonly key: string; readonly value: V }[];
 
-const partCount = 512;
+const bitsPerLevel = 5;
+const levels = 3;
+const width = 1 << bitsPerLevel;
 
-export function createImmutableMap<V>(parts: Parts<V> = Array.from({ length: partCount })): ImmutableMap<V> {
-  const change = (key: string, edit: (part: Map<string, V>) => void): ImmutableMap<V> => {
-    const at = partOf(key);
-    const part = new Map(parts[at]);
-    edit(part);
-    return createImmutableMap(parts.with(at, part));
-  };
+export function createImmutableMap<V>(tree?: Tree<V>): ImmutableMap<V> {
+  const replace = (key: string, entries: Leaf<V>): ImmutableMap<V> =>
+    createImmutableMap(
+      withLeaf(tree, hashOf(key), levels, (leaf) => leaf.filter((entry) => entry.key !== key).concat(entries)),
+    );
   return {
-    get: (key) => parts[partOf(key)]?.get(key),
-    with: (key, value) => change(key, (part) => part.set(key, value)),
-    without: (key) =>
-      parts[partOf(key)]?.has(key) ? change(key, (part) => part.delete(key)) : createImmutableMap(parts),
+    get: (key) => leafAt(tree, hashOf(key), levels).find((entry) => entry.key === key)?.value,
+    with: (key, value) => replace(key, [{ key, value }]),
+    without: (key) => replace(key, []),
   };
 }
 
-function partOf(key: string): number {
+function leafAt<V>(tree: Tree<V> | undefined, hash: number, depth: number): Leaf<V> {
+  if (!tree || depth === 0) return (tree ?? []) as Leaf<V>;
+  return leafAt(tree[hash % width] as Tree<V> | undefined, hash >>> bitsPerLevel, depth - 1);
+}
+
+function withLeaf<V>(
+  tree: Tree<V> | undefined,
+  hash: number,
+  depth: number,
+  change: (leaf: Leaf<V>) => Leaf<V>,
+): Tree<V> {
+  if (depth === 0) return change((tree ?? []) as Leaf<V>);
+  const children = (tree?.slice() ?? new Array(width)) as (Tree<V> | undefined)[];
+  children[hash % width] = withLeaf(children[hash % width], hash >>> bitsPerLevel, depth - 1, change);
+  return children;
+}
+
+export function hashOf(key: string): number {
   let hash = 0;
   for (let i = 0; i < key.length; i++) hash = (Math.imul(hash, 31) + key.charCodeAt(i)) | 0;
-  return (hash ^ (hash >>> 15)) & (partCount - 1);
+  return (hash ^ (hash >>> 15)) & (width ** levels - 1);
 }

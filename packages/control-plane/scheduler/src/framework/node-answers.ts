@@ -22,7 +22,8 @@ export function nodeAnswers<T>(
 /** A node that has changed is another object, so its answer is computed again. A wrong position costs only time. */
 export function answerFor<T>({ compute, known }: NodeAnswers<T>, node: NodeInfo, position: number): T {
   if (!known) return compute(node);
-  if (known.nodes[position] !== node) {
+  // For `!==`, V8 would load each node from memory to check its type.
+  if (!Object.is(known.nodes[position], node)) {
     known.answers[position] = compute(node);
     known.nodes[position] = node;
   }

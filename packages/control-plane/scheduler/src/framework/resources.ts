@@ -1,6 +1,6 @@
 import { parseResources, type Resources, resourceUnits } from '@trireme/api-machinery';
 import { remember } from '@trireme/base';
-import { heldRequests } from '@trireme/rules/pods';
+import { heldRequests, mayBeResizing } from '@trireme/rules/pods';
 import type { Pod } from '@trireme/schema/types/core/v1';
 
 /** Amounts by resource name: 'cpu' in thousandths, everything else in its own unit (bytes, counts). */
@@ -31,8 +31,24 @@ export function addAmounts(a: Amounts, b: Amounts, factor = 1): Amounts {
   return sum;
 }
 
-/** Computed once for each pod object. */
-export const requestsOfPod = remember((pod: Pod): Amounts => amountsIn(heldRequests(pod)));
+const ofContainers = new WeakMap<object, { readonly spec: Pod['spec']; readonly requests: Amounts }>();
+const whileResizing = remember((pod: Pod): Amounts => amountsIn(heldRequests(pod)));
+
+/** Computed once for all pods that share their containers in memory, as those of one template do. */
+export function requestsOfPod(pod: Pod): Amounts {
+  if (mayBeResizing(pod)) return whileResizing(pod);
+  const { spec } = pod;
+  const known = ofContainers.get(spec.containers);
+  const isSame =
+    known !== undefined &&
+    known.spec.initContainers === spec.initContainers &&
+    known.spec.resources === spec.resources &&
+    known.spec.overhead === spec.overhead;
+  if (isSame) return known.requests;
+  const requests = amountsIn(heldRequests(pod));
+  ofContainers.set(spec.containers, { spec, requests });
+  return requests;
+}
 
 /** Counted for a pod that requests none of a resource when nodes are scored, so that such pods are spread too. */
 export const assumedAmounts: Amounts = new Map([

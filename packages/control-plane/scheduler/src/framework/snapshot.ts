@@ -1,7 +1,7 @@
 import { everything } from '@trireme/api-machinery';
 import type { Node, Pod } from '@trireme/schema/types/core/v1';
 import { createIndexes, type Indexes } from './indexes.ts';
-import { addPod, type NodeInfo, nodeInfoOf, removePod, withState } from './node-info.ts';
+import { addPod, type NodeInfo, nodeInfoOf, removePod, replacePod, withPresentLabels, withState } from './node-info.ts';
 import { noPodIndex, type PodIndex, podKey } from './pod-index.ts';
 import type { ObjectReader } from './reserved-objects.ts';
 
@@ -51,7 +51,7 @@ export function withPod(snapshot: Snapshot, pod: Pod): Snapshot {
   const rest = stays ? withoutNomination(snapshot, pod) : withoutPod(snapshot, pod);
   const info = findNode(rest, pod.spec.nodeName ?? '');
   const added = { ...rest, pods: rest.pods.with(pod) };
-  return info ? putNode(added, addPod(stays ? removePod(info, known) : info, pod)) : added;
+  return info ? putNode(added, stays ? replacePod(info, known, pod) : addPod(info, pod)) : added;
 }
 
 /** Without the pod and its nomination. */
@@ -61,7 +61,7 @@ export function withoutPod(snapshot: Snapshot, pod: Pod): Snapshot {
   if (!known) return left;
   const info = findNode(left, known.spec.nodeName ?? '');
   const rest = { ...left, pods: left.pods.without(known) };
-  return info ? putNode(rest, removePod(info, known)) : rest;
+  return info ? putNode(rest, withPresentLabels(removePod(info, known))) : rest;
 }
 
 /** Reserves room for a waiting pod on the node, or nowhere. */

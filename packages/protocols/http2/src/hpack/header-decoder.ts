@@ -17,7 +17,7 @@ export class HeaderDecoder {
   readonly #table: DynamicTable;
   readonly #tableBytes: number;
   readonly #maxListBytes: number;
-  #block: Buffer = Buffer.alloc(0);
+  #block: Buffer = noBlock;
   #at = 0;
 
   /** `maxListBytes` limits the sum of names and values, plus 32 bytes for each field. */
@@ -39,6 +39,8 @@ export class HeaderDecoder {
       listBytes += fieldSize(field);
       if (listBytes <= this.#maxListBytes) fields.push(field);
     }
+    // The block is a view of all that was read with it.
+    this.#block = noBlock;
     return { fields, tooLarge: listBytes > this.#maxListBytes };
   }
 
@@ -101,3 +103,5 @@ export class HeaderDecoder {
 function compressionError(what: string): ConnectionError {
   return new ConnectionError(errorCodes.compressionError, `a block of headers cannot be read: ${what}`);
 }
+
+const noBlock = Buffer.alloc(0);

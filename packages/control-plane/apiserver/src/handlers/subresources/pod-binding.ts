@@ -1,4 +1,5 @@
 import { setCondition, statusErrors, timeText, withAnnotations, withLabels } from '@trireme/api-machinery';
+import { extendShared } from '@trireme/base';
 import { type Kind, validateBindingRequest } from '@trireme/kinds';
 import type { ApiObject } from '@trireme/schema';
 import { pods } from '@trireme/schema/resources';
@@ -92,7 +93,7 @@ function bound(pod: Pod, binding: Binding, nowMs: number): Pod {
   const { nominatedNodeName: _, ...status } = pod.status ?? {};
   return {
     ...withLabels(withAnnotations(pod, annotations), labels),
-    spec: { ...pod.spec, nodeName: binding.target.name ?? '' },
+    spec: extendShared(pod.spec, { nodeName: binding.target.name ?? '' }),
     status: { ...status, conditions: setCondition(status.conditions ?? [], scheduled, timeText(nowMs)) },
   };
 }

@@ -1,6 +1,8 @@
+import { requiredLabels } from '@trireme/api-machinery';
 import { getOwn } from '@trireme/base';
 import type { Pod } from '@trireme/schema/types/core/v1';
 import { selectorKey } from '../../framework/affinity-term.ts';
+import { labelFilterOf, mayContain } from '../../framework/label-filter.ts';
 import type { NodeInfo } from '../../framework/node-info.ts';
 import { addCount, defineNodeSum } from '../../framework/node-sum.ts';
 import type { Snapshot } from '../../framework/snapshot.ts';
@@ -30,33 +32,14 @@ export function countByDomain(
     honorNodeAffinity && [nodeSelector, affinity?.nodeAffinity],
     honorTaints && [tolerations],
   ];
-  return count(pod, constraint, snapshot, key, ({ node }) =>
-    hasAllKeys(node, required) && takesPart(pod, node, constraint)
-      ? getOwn(node.metadata.labels, topologyKey)
-      : undefined,
-  );
-}
-
-/** Each node is a domain under its name. */
-export function countByNode(pod: Pod, constraint: Constraint, snapshot: Snapshot): () => SpreadPods {
-  return count(pod, constraint, snapshot, [], ({ name }) => name);
-}
-
-/** `domainKey` has everything besides the node that `domainOf` depends on. */
-function count(
-  { metadata: { namespace } }: Pod,
-  constraint: Constraint,
-  snapshot: Snapshot,
-  domainKey: readonly unknown[],
-  domainOf: (node: NodeInfo) => string | undefined,
-): () => SpreadPods {
-  const key = JSON.stringify([namespace, selectorKey(constraint.selector), domainKey]);
-  return sumPods(snapshot, key, ({ byDomain, domainsByPods }, node, sign) => {
-    const domain = domainOf(node);
-    if (domain === undefined) return;
+  const podsOn = counterOf(pod, constraint);
+  return sumPods(snapshot, keyOf(pod, constraint, key), ({ byDomain, domainsByPods }, info, sign) => {
+    const { node } = info;
+    const domain = getOwn(node.metadata.labels, topologyKey);
+    if (domain === undefined || !hasAllKeys(node, required) || !takesPart(pod, node, constraint)) return;
     const before = byDomain.get(domain);
     const nodes = (before?.nodes ?? 0) + sign;
-    const pods = (before?.pods ?? 0) + sign * node.pods.filter((pod) => isSpread(pod, namespace, constraint)).length;
+    const pods = (before?.pods ?? 0) + sign * podsOn(info);
     if (before) addCount(domainsByPods, before.pods, -1);
     if (nodes === 0) byDomain.delete(domain);
     else {
@@ -64,6 +47,28 @@ function count(
       addCount(domainsByPods, pods, 1);
     }
   });
+}
+
+const sumByNode = defineNodeSum(() => new Map<string, number>());
+
+/** By the name of the node. Nodes without such pods are absent. */
+export function countByNode(pod: Pod, constraint: Constraint, snapshot: Snapshot): () => ReadonlyMap<string, number> {
+  const podsOn = counterOf(pod, constraint);
+  return sumByNode(snapshot, keyOf(pod, constraint, []), (counts, node, sign) => {
+    const count = podsOn(node);
+    if (count > 0) addCount(counts, node.name, sign * count);
+  });
+}
+
+function keyOf({ metadata }: Pod, { selector }: Constraint, domainKey: readonly unknown[]): string {
+  return JSON.stringify([metadata.namespace, selectorKey(selector), domainKey]);
+}
+
+/** The first pod of each workload counts on all nodes, so most must be ruled out without a look at their pods. */
+function counterOf({ metadata: { namespace } }: Pod, constraint: Constraint): (node: NodeInfo) => number {
+  const wanted = labelFilterOf(requiredLabels(constraint.selector));
+  return ({ pods, podLabels = wanted }) =>
+    mayContain(podLabels, wanted) ? pods.filter((pod) => isSpread(pod, namespace, constraint)).length : 0;
 }
 
 /** Pods that are being deleted do not count. */

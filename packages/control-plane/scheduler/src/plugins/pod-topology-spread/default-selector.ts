@@ -1,6 +1,7 @@
 import { controllerOf, type LabelSelector, selectorOf, selectorOfLabels } from '@trireme/api-machinery';
+import { remember } from '@trireme/base';
 import { replicasets, replicationcontrollers, services, statefulsets } from '@trireme/schema/resources';
-import type { Pod } from '@trireme/schema/types/core/v1';
+import type { Pod, Service } from '@trireme/schema/types/core/v1';
 import type { LabelSelector as LabelSelectorObject } from '@trireme/schema/types/meta/v1';
 import type { ObjectReader } from '../../framework/reserved-objects.ts';
 
@@ -9,13 +10,20 @@ export const selectorSources = [services, replicationcontrollers, replicasets, s
 /** Selects the pods that have the same Services and the same controller as this pod; everything if there are none. */
 export function defaultSelector(pod: Pod, objects: ObjectReader): LabelSelector {
   const { namespace, labels } = pod.metadata;
-  const matchLabels: Record<string, string> = {};
-  for (const { spec } of objects.list(services, namespace)) {
-    if (spec?.selector && selectorOfLabels(spec.selector).matches(labels)) Object.assign(matchLabels, spec.selector);
-  }
+  const matchLabels = labels && selectedLabels(objects.list(services, namespace))(labels);
   const { matchLabels: ownerLabels, matchExpressions } = selectorOfOwner(pod, objects) ?? {};
   return selectorOf({ matchLabels: { ...matchLabels, ...ownerLabels }, matchExpressions });
 }
+
+/** The pods of a workload share their labels in memory, so the Services are searched once for all of them. */
+const selectedLabels = remember((all: readonly Service[]) =>
+  remember((labels: Readonly<Record<string, string>>): Record<string, string> => {
+    const selectors = all
+      .map(({ spec }) => spec?.selector)
+      .filter((selector) => selectorOfLabels(selector).matches(labels));
+    return Object.assign({}, ...selectors);
+  }),
+);
 
 function selectorOfOwner(pod: Pod, objects: ObjectReader): LabelSelectorObject | undefined {
   const { namespace } = pod.metadata;

@@ -1,3 +1,4 @@
+import { defineNodeSum } from '../../framework/node-sum.ts';
 import { getOwn } from '@trireme/base';
 import type { Pod, TopologySpreadConstraint } from '@trireme/schema/types/core/v1';
 import type { NodeInfo } from '../../framework/node-info.ts';
@@ -11,13 +12,13 @@ import {
   systemDefaults,
   withDefaultSelector,
 } from './constraints.ts';
-import { countByDomain, countByNode, type SpreadPods } from './count-pods.ts';
+import { countByDomain, countByNode } from './count-pods.ts';
 
 /** A soft constraint with the number of matching pods in each domain. */
 interface SoftSpread {
   readonly constraint: Constraint;
-  /** By the value of the label, or by the name of the node for the hostname. */
-  readonly read: () => SpreadPods;
+  /** Undefined for a node without the label. */
+  readonly podsAround: (node: NodeInfo) => number | undefined;
   /** Grows with the number of domains, so that a constraint over many nodes is comparable with one over few zones. */
   readonly weight: number;
 }
@@ -38,35 +39,43 @@ export function softSpreadsOf(
   const constraints = hasOwnConstraints(pod)
     ? constraintsOf(pod, 'ScheduleAnyway')
     : withDefaultSelector(needsAllKeys ? defaults : systemDefaults, 'ScheduleAnyway', pod, snapshot.objects);
-  const isMember = ({ node }: NodeInfo): boolean => !needsAllKeys || hasAllKeys(node, constraints);
-  const members = constraints.length > 0 ? suitable.filter(isMember) : [];
-  const spreads = constraints.map((constraint) => {
-    const read = isPerNode(constraint)
-      ? countByNode(pod, constraint, snapshot)
-      : countByDomain(pod, constraint, needsAllKeys ? constraints : [], snapshot);
-    const domains = isPerNode(constraint)
-      ? members.length
-      : new Set(members.map((node) => domainOf(node, constraint))).size;
-    return { constraint, read, weight: Math.log(domains + 2) };
+  const members =
+    needsAllKeys && constraints.length > 0 ? suitable.filter(({ node }) => hasAllKeys(node, constraints)) : suitable;
+  const spreads = constraints.map((constraint): SoftSpread => {
+    const domainOf = ({ node }: NodeInfo): string | undefined => getOwn(node.metadata.labels, constraint.topologyKey);
+    // To read the labels of each node takes longer than all other scores, and usually all nodes have this one, or none.
+    const labelled = sumLabelled(snapshot, constraint.topologyKey, (sum, node, sign) => {
+      if (domainOf(node) !== undefined) sum.nodes += sign;
+    })().nodes;
+    if (labelled === 0) return { constraint, podsAround: () => undefined, weight: 0 };
+    if (constraint.topologyKey === hostnameLabel) {
+      const read = countByNode(pod, constraint, snapshot);
+      const podsAround = (node: NodeInfo) =>
+        labelled === snapshot.nodes.length || domainOf(node) !== undefined ? (read().get(node.name) ?? 0) : undefined;
+      return { constraint, podsAround, weight: Math.log(members.length + 2) };
+    }
+    const read = countByDomain(pod, constraint, needsAllKeys ? constraints : [], snapshot);
+    const podsAround = (node: NodeInfo) => {
+      const domain = domainOf(node);
+      return domain === undefined ? undefined : (read().byDomain.get(domain)?.pods ?? 0);
+    };
+    return { constraint, podsAround, weight: Math.log(new Set(members.map((node) => domainOf(node) ?? '')).size + 2) };
   });
   return { spreads, needsAllKeys };
 }
 
+const sumLabelled = defineNodeSum(() => ({ nodes: 0 }));
+
 /** Lower is better; undefined for a node that lacks a label. */
 export function crowdingOf(info: NodeInfo, { spreads, needsAllKeys }: SoftSpreads): number | undefined {
   let score = 0;
-  for (const { constraint, read, weight } of spreads) {
-    if (getOwn(info.node.metadata.labels, constraint.topologyKey) === undefined) {
+  for (const { constraint, podsAround, weight } of spreads) {
+    const pods = podsAround(info);
+    if (pods === undefined) {
       if (needsAllKeys) return undefined;
       continue;
     }
-    score += (read().byDomain.get(domainOf(info, constraint))?.pods ?? 0) * weight + (constraint.maxSkew - 1);
+    score += pods * weight + (constraint.maxSkew - 1);
   }
   return Math.round(score);
-}
-
-const isPerNode = ({ topologyKey }: Constraint): boolean => topologyKey === hostnameLabel;
-
-function domainOf({ name, node }: NodeInfo, constraint: Constraint): string {
-  return isPerNode(constraint) ? name : (getOwn(node.metadata.labels, constraint.topologyKey) ?? '');
 }

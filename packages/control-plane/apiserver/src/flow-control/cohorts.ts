@@ -1,0 +1,58 @@
+import { nodeLeaseNamespace } from '@trireme/rules/nodes';
+import { createPace, type Time } from '@trireme/ports';
+import type { RequestInfo } from '../request/request-info.ts';
+
+/** Returns a promise if the request must wait for its turn. */
+export type JoinCohort = (info: RequestInfo, bodyBytes: number) => Promise<void> | undefined;
+
+/** The time for new requests in one turn of the event loop. Raft's messages and health checks wait that long. */
+const holdMs = 10;
+const largest = { requests: 32, bodyBytes: 256 * 1024 };
+/** When more nodes renew their Leases within a period, the others wait for its end. */
+const heartbeats = { atOnce: 2, periodMs: 100 };
+
+interface Cohort {
+  readonly kind: string;
+  readonly started: PromiseWithResolvers<void>;
+  requests: number;
+  bodyBytes: number;
+}
+
+/**
+ * Starts waiting requests of the same kind together. The code of one request is larger than a processor's caches. Those of a cohort
+ * take turns at each `await`, so they load it once, and they share a write to the disk and to each watcher. Health checks and Leases
+ * never wait for other requests.
+ */
+export function createCohorts(time: Time): JoinCohort {
+  const { soon } = time;
+  // Virtual time stands still while the process works.
+  if (!soon) return () => undefined;
+  const pace = createPace(time, holdMs);
+  const open = new Map<string, Cohort>();
+  let period = { endMs: 0, renewals: 0 };
+
+  const join = (kind: string, bodyBytes: number, schedule: (start: () => void) => void): Promise<void> => {
+    const cohort = open.get(kind) ?? { kind, started: Promise.withResolvers<void>(), requests: 0, bodyBytes: 0 };
+    if (cohort.requests++ === 0) {
+      open.set(kind, cohort);
+      schedule(() => {
+        if (open.get(kind) === cohort) open.delete(kind);
+        cohort.started.resolve();
+      });
+    }
+    cohort.bodyBytes += bodyBytes;
+    if (cohort.requests >= largest.requests || cohort.bodyBytes >= largest.bodyBytes) open.delete(kind);
+    return cohort.started.promise;
+  };
+  const inTurn = (start: () => void): void => soon(() => void (pace()?.then(start) ?? start()));
+  const afterPeriod = (start: () => void): void => void time.after(period.endMs - time.monotonic(), start);
+
+  return ({ isResource, verb, resource, subresource, namespace }, bodyBytes) => {
+    if (!isResource) return undefined;
+    if (resource !== 'leases') return join(`${verb} ${resource} ${subresource}`, bodyBytes, inTurn);
+    if (namespace !== nodeLeaseNamespace || verb !== 'update') return undefined;
+    const nowMs = time.monotonic();
+    if (nowMs >= period.endMs) period = { endMs: nowMs + heartbeats.periodMs, renewals: 0 };
+    return ++period.renewals > heartbeats.atOnce ? join('heartbeat', bodyBytes, afterPeriod) : undefined;
+  };
+}
