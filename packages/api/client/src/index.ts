@@ -34,7 +34,7 @@ export {
   findResource,
 } from './discovery.ts';
 export { createEventRecorder, type EventRecorder, referenceTo } from './event-recorder.ts';
-export type { Informer, InformerFactory, InformerHandler, Lister, ObjectIndex } from './informer.ts';
+export type { Informer, InformerFactory, InformerHandler, Lister } from './informer.ts';
 export { createInformerFactory } from './informer-factory.ts';
 export { createLeaderElector, type LeaderElector } from './leader-election.ts';
 export { createLeanDecoder } from './lean-objects.ts';

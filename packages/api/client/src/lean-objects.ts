@@ -62,7 +62,7 @@ function shareTemplate(pod: { spec: Pod['spec']; readonly metadata: object }, te
   pod.spec = nodeName === undefined ? spec : { ...spec, nodeName };
 }
 
-const marks = { managers: ',"managedFields":[', spec: '},"spec":', node: ',"nodeName":"', status: '},"status":{' };
+const marks = { managers: ',"managedFields":[{', spec: '},"spec":', node: ',"nodeName":"', status: '},"status":{' };
 
 /**
  * Parses only the third of a pod that is neither managed fields nor a known template. Undefined if it has another template, or another

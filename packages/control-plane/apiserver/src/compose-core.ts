@@ -1,4 +1,3 @@
-import { createBroadcastQueue } from './handlers/broadcast-queue.ts';
 import { TaskGroup } from '@trireme/async';
 import { messageOf } from '@trireme/base';
 import type { ApiObject } from '@trireme/schema';
@@ -20,6 +19,7 @@ import { createAuthorizationMetrics } from './authz/webhook/authorization-metric
 import { createApiCatalogue } from './catalogue/api-catalogue.ts';
 import { configuredKinds } from './catalogue/runtime-config.ts';
 import { encryptStore } from './encryption/encrypt-store.ts';
+import { createBroadcastQueue } from './handlers/broadcast-queue.ts';
 import { createPause } from './handlers/pause.ts';
 import { withStoredSecretsHidden } from './handlers/secret-writes.ts';
 import { openHistory } from './history/open-history.ts';

@@ -1,11 +1,12 @@
 import { type LabelSelector, requiredLabels, selectorOfLabels } from '@trireme/api-machinery';
-import type { ObjectIndex } from '@trireme/client';
 import type { ApiObject, ResourceRef } from '@trireme/schema';
 import { pods, services } from '@trireme/schema/resources';
 import type { Pod, Service } from '@trireme/schema/types/core/v1';
 import type { View } from './controller.ts';
 
 // Lookups whose cost depends on the size of their result, and not on that of the cluster.
+
+type ObjectIndex<T> = (object: T) => readonly string[];
 
 const labelKeys = (namespace: string | undefined, labels: Readonly<Record<string, string>> = {}): readonly string[] =>
   Object.keys(labels).map((name) => `${namespace} ${name}=${labels[name]}`);

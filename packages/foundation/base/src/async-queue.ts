@@ -14,61 +14,71 @@ export interface AsyncQueue<T> extends AsyncIterable<T> {
 
 /** `onReturn` is called if the reader leaves its loop early, so that the producer can release its source. */
 export function createAsyncQueue<T>(onReturn?: () => void): AsyncQueue<T> {
-  let items: T[] = [];
-  let head = 0;
-  let waiting: Deferred<IteratorResult<T>> | undefined;
-  let ending: { readonly error?: unknown; readonly failed: boolean } | undefined;
+  return new Queue(onReturn);
+}
 
-  const settle = (outcome: { readonly error?: unknown; readonly failed: boolean }): void => {
-    if (ending) return;
-    ending = outcome;
-    const reader = waiting;
-    waiting = undefined;
-    if (!reader) return;
-    if (outcome.failed) reader.reject(outcome.error);
-    else reader.resolve({ done: true, value: undefined });
+/** A class, because V8 keeps all that the getters of an object literal refer to until a collection of the whole heap. */
+class Queue<T> implements AsyncQueue<T> {
+  readonly #onReturn: (() => void) | undefined;
+  #items: T[] = [];
+  #head = 0;
+  #waiting: Deferred<IteratorResult<T>> | undefined;
+  #ending: { readonly error?: unknown; readonly failed: boolean } | undefined;
+
+  constructor(onReturn: (() => void) | undefined) {
+    this.#onReturn = onReturn;
+  }
+
+  get size(): number {
+    return this.#items.length - this.#head;
+  }
+
+  get closed(): boolean {
+    return this.#ending !== undefined;
+  }
+
+  readonly push = (item: T): void => {
+    if (this.#ending) return;
+    if (this.#waiting) this.#waiting.resolve({ done: false, value: item });
+    else this.#items.push(item);
+    this.#waiting = undefined;
   };
 
-  const next = (): Promise<IteratorResult<T>> => {
-    if (head < items.length) {
-      const value = items[head++] as T;
-      if (head === items.length || head > 1024) {
-        items = items.slice(head);
-        head = 0;
+  readonly end = (): void => {
+    this.#ending ??= { failed: false };
+    this.#waiting?.resolve({ done: true, value: undefined });
+  };
+
+  readonly fail = (error: unknown): void => {
+    this.#ending ??= { failed: true, error };
+    this.#waiting?.reject(error);
+  };
+
+  [Symbol.asyncIterator](): AsyncIterator<T> {
+    return {
+      next: () => this.#next(),
+      return: () => {
+        this.#items = [];
+        this.#head = 0;
+        this.end();
+        this.#onReturn?.();
+        return Promise.resolve({ done: true, value: undefined });
+      },
+    };
+  }
+
+  #next(): Promise<IteratorResult<T>> {
+    if (this.size > 0) {
+      const value = this.#items[this.#head++] as T;
+      if (this.#head === this.#items.length || this.#head > 1024) {
+        this.#items = this.#items.slice(this.#head);
+        this.#head = 0;
       }
       return Promise.resolve({ done: false, value });
     }
-    if (ending) return ending.failed ? Promise.reject(ending.error) : Promise.resolve({ done: true, value: undefined });
-    waiting = createDeferred();
-    return waiting.promise;
-  };
-
-  return {
-    get size() {
-      return items.length - head;
-    },
-    get closed() {
-      return ending !== undefined;
-    },
-    push(item) {
-      if (ending) return;
-      if (waiting) {
-        const reader = waiting;
-        waiting = undefined;
-        reader.resolve({ done: false, value: item });
-      } else items.push(item);
-    },
-    end: () => settle({ failed: false }),
-    fail: (error) => settle({ failed: true, error }),
-    [Symbol.asyncIterator]: () => ({
-      next,
-      return: () => {
-        items = [];
-        head = 0;
-        settle({ failed: false });
-        onReturn?.();
-        return Promise.resolve({ done: true, value: undefined });
-      },
-    }),
-  };
+    if (this.#ending?.failed) return Promise.reject(this.#ending.error);
+    if (this.#ending) return Promise.resolve({ done: true, value: undefined });
+    this.#waiting = createDeferred();
+    return this.#waiting.promise;
+  }
 }

@@ -85,7 +85,16 @@ export { type Pausable, runAtOnce, runWithPauses } from './pausable.ts';
 export { type PemBlock, pemBlocks, pemText } from './pem.ts';
 export { raceWith } from './race-with.ts';
 export { isRepeatedAt, remember } from './remember.ts';
-export { changeShared, extendShared, extensionOf, isShared, rememberShared, sharedTextOf, sharedValueOf, shareValue } from './shared-values.ts';
+export {
+  changeShared,
+  extendShared,
+  extensionOf,
+  isShared,
+  rememberShared,
+  sharedTextOf,
+  sharedValueOf,
+  shareValue,
+} from './shared-values.ts';
 export { createSortedKeys, type SortedKeys, type TextRange } from './sorted-keys.ts';
 export { countSteps, withinSteps } from './steps.ts';
 export { compareText, counted, normalPath } from './text.ts';

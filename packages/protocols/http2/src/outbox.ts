@@ -114,6 +114,11 @@ export class Outbox {
 
   /** Sends as much as possible now. The sender waits with the rest. */
   want(sender: WaitingSender): void {
+    // Most answers and events are one frame, and need no place in the queue.
+    if (this.#waiting.size === 0 && !this.#isBusy) {
+      sender.step();
+      if (!sender.isReady) return;
+    }
     this.#waiting.add(sender);
     this.#pump();
   }

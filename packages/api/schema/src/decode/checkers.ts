@@ -1,4 +1,4 @@
-import { isJsonObject, extensionOf, isShared, setOwn, shareValue } from '@trireme/base';
+import { extensionOf, isJsonObject, isShared, setOwn, shareValue } from '@trireme/base';
 import { compilePerTable } from '../compile-per-table.ts';
 import type { FieldType, Scalar, TypeData, TypeExpr, TypeTable } from '../type-table.ts';
 import { unsetValue } from '../unset-value.ts';

@@ -1,4 +1,13 @@
-import { extensionOf, isShared, rememberShared, invariant, isJsonObject, type JsonObject, type JsonValue, setOwn } from '@trireme/base';
+import {
+  extensionOf,
+  invariant,
+  isJsonObject,
+  isShared,
+  type JsonObject,
+  type JsonValue,
+  rememberShared,
+  setOwn,
+} from '@trireme/base';
 import { ProtobufError, type Reader, ReverseWriter } from '@trireme/base/protobuf';
 import { formatJson } from '../json/exact-json.ts';
 import type { ValueCodec } from './value-codec.ts';

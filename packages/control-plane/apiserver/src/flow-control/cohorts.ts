@@ -1,5 +1,5 @@
-import { nodeLeaseNamespace } from '@trireme/rules/nodes';
 import { createPace, type Time } from '@trireme/ports';
+import { nodeLeaseNamespace } from '@trireme/rules/nodes';
 import type { RequestInfo } from '../request/request-info.ts';
 
 /** Returns a promise if the request must wait for its turn. */
@@ -7,19 +7,19 @@ export type JoinCohort = (info: RequestInfo, bodyBytes: number) => Promise<void>
 
 /** The time for new requests in one turn of the event loop. Raft's messages and health checks wait that long. */
 const holdMs = 10;
+const writes = new Set(['create', 'update', 'patch', 'delete']);
 const largest = { requests: 32, bodyBytes: 256 * 1024 };
 /** When more nodes renew their Leases within a period, the others wait for its end. */
 const heartbeats = { atOnce: 2, periodMs: 100 };
 
 interface Cohort {
-  readonly kind: string;
   readonly started: PromiseWithResolvers<void>;
   requests: number;
   bodyBytes: number;
 }
 
 /**
- * Starts waiting requests of the same kind together. The code of one request is larger than a processor's caches. Those of a cohort
+ * Starts waiting writes of the same kind together. The code of one request is larger than a processor's caches. Those of a cohort
  * take turns at each `await`, so they load it once, and they share a write to the disk and to each watcher. Health checks and Leases
  * never wait for other requests.
  */
@@ -32,7 +32,7 @@ export function createCohorts(time: Time): JoinCohort {
   let period = { endMs: 0, renewals: 0 };
 
   const join = (kind: string, bodyBytes: number, schedule: (start: () => void) => void): Promise<void> => {
-    const cohort = open.get(kind) ?? { kind, started: Promise.withResolvers<void>(), requests: 0, bodyBytes: 0 };
+    const cohort = open.get(kind) ?? { started: Promise.withResolvers<void>(), requests: 0, bodyBytes: 0 };
     if (cohort.requests++ === 0) {
       open.set(kind, cohort);
       schedule(() => {
@@ -49,7 +49,8 @@ export function createCohorts(time: Time): JoinCohort {
 
   return ({ isResource, verb, resource, subresource, namespace }, bodyBytes) => {
     if (!isResource) return undefined;
-    if (resource !== 'leases') return join(`${verb} ${resource} ${subresource}`, bodyBytes, inTurn);
+    if (resource !== 'leases')
+      return writes.has(verb) ? join(`${verb} ${resource} ${subresource}`, bodyBytes, inTurn) : pace();
     if (namespace !== nodeLeaseNamespace || verb !== 'update') return undefined;
     const nowMs = time.monotonic();
     if (nowMs >= period.endMs) period = { endMs: nowMs + heartbeats.periodMs, renewals: 0 };

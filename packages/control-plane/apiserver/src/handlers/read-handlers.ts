@@ -63,6 +63,7 @@ export async function handleWatch({ core, kind }: Served, context: RequestContex
   const revision = parseResourceVersion(resourceVersion);
   if (resourceVersion === '') await core.feed.whenCurrent();
   else await core.feed.whenAt(revision);
+  if (!sendsInitial) await core.feed.recall(storageRef(kind), revision);
   const cache = core.feed.cache(storageRef(kind));
   // No `await` from here to the subscription: the snapshot and the events after it must fit together.
   const startsWithState = sendsInitial ?? revision === 0;

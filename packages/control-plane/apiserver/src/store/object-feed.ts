@@ -1,5 +1,5 @@
 import { statusErrors } from '@trireme/api-machinery';
-import { RetryLoop, withTimeout } from '@trireme/async';
+import { KeyedMutex, RetryLoop, withTimeout } from '@trireme/async';
 import { type Bytes, createDeferred, type Deferred, fromUtf8, messageOf, TupleMap, utf8 } from '@trireme/base';
 import {
   type KeyValue,
@@ -11,6 +11,7 @@ import {
   type WatchStream,
 } from '@trireme/ports';
 import { originOf } from '../encryption/value-origin.ts';
+import { readEarlierEvents } from './earlier-events.ts';
 import { prefixOfKey, registryPrefix, resourcePrefix, type StorageRef } from './keys.ts';
 import { type ResourceCache, WritableResourceCache } from './resource-cache.ts';
 import { StoredObject } from './stored-object.ts';
@@ -43,6 +44,7 @@ export class ObjectFeed {
   );
   /** The results of this server's writes that the watch has not delivered yet, by revision. */
   readonly #written = new Map<number, StoredObject>();
+  readonly #recalling = new KeyedMutex();
   readonly #ready = createDeferred<void>();
   readonly #waiters = new Set<Waiter>();
   readonly #loop: RetryLoop;
@@ -103,6 +105,20 @@ export class ObjectFeed {
       this.#waiters.delete(waiter);
       throw statusErrors.resourceVersionTooLarge(String(revision), String(this.#revision));
     });
+  }
+
+  /**
+   * Adds the events since `revision` from before this server's start to the history of a resource, if they are few. Otherwise all
+   * nodes would list all Services and their endpoints after a restart.
+   */
+  async recall(ref: StorageRef, revision: number): Promise<void> {
+    const cache = this.#byResource.at([ref.group, ref.resource]);
+    if (!cache.gapFor(revision)) return;
+    const unlock = await this.#recalling.lock(cache.prefix);
+    const gap = cache.gapFor(revision);
+    // After a failure the watch expires, and its client lists.
+    if (gap) cache.fill(gap, await readEarlierEvents(this.#deps.kv, this.#deps.time, gap).catch(() => undefined));
+    unlock();
   }
 
   /** Resolves once the caches show everything that was committed before the call. */

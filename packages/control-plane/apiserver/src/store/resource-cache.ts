@@ -1,6 +1,7 @@
 import { statusErrors } from '@trireme/api-machinery';
 import { createSortedKeys } from '@trireme/base';
 import type { CacheEvent, CacheListener } from './cache-event.ts';
+import type { Gap } from './earlier-events.ts';
 import type { StoredObject } from './stored-object.ts';
 import { Subscriptions, type Topic } from './subscriptions.ts';
 
@@ -58,6 +59,8 @@ export class WritableResourceCache implements ResourceCache {
   #historyBytes = 0;
   /** The history may lack events up to this revision, included. */
   #compactRevision = 0;
+  /** The history can be extended back to revisions above this one. */
+  #unreachable = 0;
 
   /** `historySize`: the number of past events that are kept for new subscriptions. */
   constructor(prefix: string, historySize: number) {
@@ -99,6 +102,29 @@ export class WritableResourceCache implements ResourceCache {
     }
     for (const event of eventsAfter(this.#history, revision)) listener.event(event);
     return this.#subscriptions.add(listener, topic);
+  }
+
+  /** The events from before its list that the history lacks for a watch from `revision`. Undefined if there are none, or too many. */
+  gapFor(revision: number): Gap | undefined {
+    if (revision >= this.#compactRevision || revision <= this.#unreachable) return undefined;
+    return {
+      prefix: this.prefix,
+      after: revision,
+      until: this.#compactRevision,
+      mostEvents: this.#historySize - this.#history.length,
+    };
+  }
+
+  /** Without events, the gap is not offered again. */
+  fill({ after, until }: Gap, events: readonly CacheEvent[] | undefined): void {
+    if (until !== this.#compactRevision) return;
+    if (!events) {
+      this.#unreachable = after;
+      return;
+    }
+    this.#history = [...events, ...this.#history];
+    this.#historyBytes += events.reduce((sum, { stored }) => sum + stored.raw.length, 0);
+    this.#compactRevision = after;
   }
 
   endWatches(): void {
@@ -172,6 +198,7 @@ export class WritableResourceCache implements ResourceCache {
     if (length >= 2 * kept) {
       const dropped = length >> 1;
       this.#compactRevision = (this.#history[dropped - 1] as CacheEvent).revision;
+      this.#unreachable = this.#compactRevision;
       this.#history = this.#history.slice(dropped);
       this.#historyBytes = this.#history.reduce((sum, { stored }) => sum + stored.raw.length, 0);
     }

@@ -1,4 +1,4 @@
-import { semanticEqual, selectorOfLabels, splitObjectKey } from '@trireme/api-machinery';
+import { selectorOfLabels, semanticEqual, splitObjectKey } from '@trireme/api-machinery';
 import { isPodActive, isPodReady } from '@trireme/rules/pods';
 import { endpointslices, nodes, services } from '@trireme/schema/resources';
 import type { EndpointSlice } from '@trireme/schema/types/discovery/v1';

@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest';
 import type { Plan } from '../controller.ts';
 import { reconcileEndpoints } from '../endpoints/reconcile.ts';
 import { createView, describePlan } from '../testing/index.ts';
-import { reconcileEndpointSlices } from './reconcile.ts';
+import { createEndpointSliceController, reconcileEndpointSlices } from './reconcile.ts';
 
 const service = (spec: Partial<ServiceSpec> = {}): Service => ({
   apiVersion: 'v1',
@@ -252,4 +252,29 @@ it('the annotation topology-mode overrides trafficDistribution, and its hints go
   const disabled = plan(...objects, ...zoned.slice(0, 1), ...written(enabled));
   expect(zonesIn(disabled)).toEqual([undefined, undefined]);
   expect(describePlan(disabled).at(-1)).toContain('Nodes only ready in one zone');
+});
+
+describe('in a large cluster', () => {
+  const fleet = Array.from({ length: 200 }, (_, i) => ({
+    apiVersion: 'v1',
+    kind: 'Node',
+    metadata: { name: `n${i}` },
+  }));
+  const [a, b, starting] = [pod('a', { ip: '10.0.0.1' }), pod('b', { ip: '10.0.0.2' }), pod('c', { ready: false })];
+  const writesAt = (before: readonly Pod[], now: readonly Pod[], timesMs: readonly number[]): number[] => {
+    const [created] = reconcileEndpointSlices('ns/web', createView([service(), ...before])).actions;
+    const view = createView([...fleet, service(), (created as unknown as { object: EndpointSlice }).object, ...now]);
+    const { reconcile } = createEndpointSliceController();
+    return timesMs.map((ms) => reconcile('ns/web', view, ms).actions.length);
+  };
+
+  it('lets a new endpoint wait for starting pods, for a limited time', () => {
+    expect(writesAt([a], [a, b, starting], [0, 199, 200])).toEqual([0, 0, 1]);
+  });
+
+  it('writes the first endpoint, the last one and a removal at once', () => {
+    expect(writesAt([], [a, starting], [0])).toEqual([1]);
+    expect(writesAt([a], [a, b], [0])).toEqual([1]);
+    expect(writesAt([a], [b, starting], [0])).toEqual([1]);
+  });
 });

@@ -1,4 +1,3 @@
-import { gatherStarts } from './gather-starts.ts';
 import { joinObjectKey, newControllerRef, objectKey, semanticEqual, splitObjectKey } from '@trireme/api-machinery';
 import type { IpFamily } from '@trireme/base';
 import { endpointslices, nodes, pods, services } from '@trireme/schema/resources';
@@ -18,6 +17,7 @@ import {
 } from '../controller.ts';
 import { backendsOf, isHeadless, isSelecting, podToServices } from '../service/backend.ts';
 import { addressTypesOf, lastChangeTime, type PortGroup, portGroups, portsKey } from './desired.ts';
+import { gatherStarts } from './gather-starts.ts';
 import { packEndpoints } from './pack.ts';
 import { assignZones, capacityOf, wantsZoneHints, zoneLabel } from './zone-hints.ts';
 

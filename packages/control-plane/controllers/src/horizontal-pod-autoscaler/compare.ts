@@ -90,8 +90,7 @@ function selectPods({ pods, memory, namespace }: Sync, selector: string): readon
     };
   }
   try {
-    const { matches } = parseLabelSelector(selector);
-    const selected = pods.filter(({ metadata }) => matches(metadata.labels));
+    const selected = pods(parseLabelSelector(selector));
     const autoscalers = memory.selecting(selector, selected);
     if (autoscalers.length < 2) return selected;
     const names = autoscalers.map((name) => `${namespace}/${name}`).join(' ');

@@ -4,6 +4,7 @@ import { horizontalpodautoscalers, pods } from '@trireme/schema/resources';
 import type { Scale } from '@trireme/schema/types/autoscaling/v1';
 import type { CrossVersionObjectReference } from '@trireme/schema/types/autoscaling/v2';
 import { type Action, type ApiAnswer, type Controller, nothing, type Plan, watchOf } from '../controller.ts';
+import { selectedPods } from '../lookups.ts';
 import {
   discoveryRequest,
   type KindReference,
@@ -52,7 +53,7 @@ export function createHorizontalPodAutoscalerController(): Controller {
         autoscaler,
         namespace,
         nowMs,
-        pods: view.list(pods, namespace),
+        pods: (selector) => selectedPods(view, namespace, selector),
         report: createReport(autoscaler, nowMs),
         memory: memory.of(key, nowMs),
       };

@@ -1,3 +1,4 @@
+import type { LabelSelector } from '@trireme/api-machinery';
 import type { Scale } from '@trireme/schema/types/autoscaling/v1';
 import type { HorizontalPodAutoscaler } from '@trireme/schema/types/autoscaling/v2';
 import type { Pod } from '@trireme/schema/types/core/v1';
@@ -12,8 +13,8 @@ export interface Sync {
   readonly namespace: string;
   readonly nowMs: number;
   readonly report: Report;
-  /** The pods of the namespace. */
-  readonly pods: readonly Pod[];
+  /** The pods of the namespace that match. */
+  readonly pods: (selector: LabelSelector) => readonly Pod[];
   readonly memory: Memory;
 }
 

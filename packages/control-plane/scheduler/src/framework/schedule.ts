@@ -1,4 +1,4 @@
-import { invariant } from '@trireme/base';
+import { invariant, remember } from '@trireme/base';
 import type { Pod } from '@trireme/schema/types/core/v1';
 import type { ExtenderConfiguration } from '../config/configuration.ts';
 import type { Action } from './action.ts';
@@ -9,7 +9,7 @@ import type { NodeInfo } from './node-info.ts';
 import type { NodeRefusal, Plugin, Trial } from './plugin.ts';
 import type { Profile } from './profile.ts';
 import type { ReservedObject } from './reserved-objects.ts';
-import { bestNode, type NodeScore, rankNodes, scoreNodes } from './score-nodes.ts';
+import { bestNode, type NodeScore, rankNodes, type ScoreTable, scoreNodes } from './score-nodes.ts';
 import { type Search, searchPlan } from './search-plan.ts';
 import { findNode, type Snapshot } from './snapshot.ts';
 
@@ -80,19 +80,22 @@ export function* decide(pod: Pod, snapshot: Snapshot, rules: Rules, random: numb
   invariant(chosen !== undefined, 'the scores of all plugins are numbers');
   const reserved = reserve(pod, chosen, snapshot, plugins);
   if ('reasons' in reserved) return unschedulable(refusalMessage(1, [reserved]), [reserved]);
-  let scores: readonly NodeScore[] | undefined;
-  return {
-    type: 'placed',
-    node: chosen.name,
-    refusals,
-    reserved,
-    // The ranking costs more than the decision, and a binding does not need it.
-    get scores() {
-      scores ??= rankNodes(table);
-      return scores;
-    },
-  };
+  const placed = { type: 'placed', node: chosen.name, refusals, reserved };
+  return Object.defineProperties(placed, { [scoreTable]: { value: table }, scores: lazyScores }) as Placed;
 }
+
+const scoreTable = Symbol('score table');
+const rankOnce = remember(rankNodes);
+/**
+ * The ranking costs more than the decision, and a binding does not need it. All decisions share the getter: V8 would keep one of
+ * their own, with the table, until a collection of the whole heap.
+ */
+const lazyScores = {
+  enumerable: true,
+  get(this: { readonly [scoreTable]: ScoreTable }) {
+    return rankOnce(this[scoreTable]);
+  },
+};
 
 /** The node where room was made for the pod, if it suits, else other suitable nodes. */
 function findSuitable(pod: Pod, snapshot: Snapshot, prepared: Prepared, search: Search): Filtered {

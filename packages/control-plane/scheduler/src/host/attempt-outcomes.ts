@@ -51,7 +51,7 @@ function evictionsFor(preemptor: Pod, { victims, bound, nodeName }: Preemption, 
 
 /** Acts on the result of an attempt to place a pod. Each method calls `end` once. */
 export interface AttemptOutcomes {
-  bind(taken: TakenPod, decision: Placed, end: End): Promise<void>;
+  bind(taken: TakenPod, decision: Pick<Placed, 'node' | 'reserved'>, end: End): Promise<void>;
   /** Reports that no node fits, and evicts the victims of a preemption. */
   refuse(pod: Pod, decision: Refused, end: End): void;
   fail(pod: Pod, message: string, end: End): void;
@@ -120,7 +120,11 @@ export function createAttemptOutcomes(
   };
 
   const whenShown = (writes: readonly OwnWrite[]) => whenInView(deps.view, writes);
-  const bind = async ({ pod, attempts }: TakenPod, decision: Placed, end: End): Promise<void> => {
+  const bind = async (
+    { pod, attempts }: TakenPod,
+    decision: Pick<Placed, 'node' | 'reserved'>,
+    end: End,
+  ): Promise<void> => {
     const { node, reserved } = decision;
     const placed: Pod = { ...pod, spec: { ...pod.spec, nodeName: node } };
     const progress: BindingProgress = { state: 'preparing' };

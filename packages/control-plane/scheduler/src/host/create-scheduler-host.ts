@@ -89,7 +89,8 @@ export function createSchedulerHost(deps: SchedulerHostDeps, options: SchedulerH
       for (const [at, taken] of members.entries()) {
         const decision = decisions[at];
         if (!decision) queue.failed(taken.pod, time.monotonic());
-        else if (decision.type === 'placed') void bind(taken, decision, endOf(taken.pod, startedMs));
+        else if (decision.type === 'placed')
+          void bind(taken, { node: decision.node, reserved: decision.reserved }, endOf(taken.pod, startedMs));
         else refuse(taken.pod, decision, endOf(taken.pod, startedMs));
       }
     };

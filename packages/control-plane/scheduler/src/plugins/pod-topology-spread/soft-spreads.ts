@@ -1,7 +1,7 @@
-import { defineNodeSum } from '../../framework/node-sum.ts';
 import { getOwn } from '@trireme/base';
 import type { Pod, TopologySpreadConstraint } from '@trireme/schema/types/core/v1';
 import type { NodeInfo } from '../../framework/node-info.ts';
+import { defineNodeSum } from '../../framework/node-sum.ts';
 import type { Snapshot } from '../../framework/snapshot.ts';
 import {
   type Constraint,
