@@ -8,9 +8,9 @@ set -eu
 node=$1
 shift
 # A request of the Kubernetes API makes much more garbage than one of the store. With halves of 16 MiB a create takes a
-# sixth less CPU, and the peak of memory is the same.
+# sixth less CPU, and the peak of memory is the same. A server takes more only with a large heap: see young-generation.ts.
 case " $* " in
-  *" server "*) half=16 ;;
+  *" server "*) half=64 ;;
   *) half=4 ;;
 esac
 MALLOC_ARENA_MAX="${MALLOC_ARENA_MAX:-2}"

@@ -10,7 +10,7 @@ import type { HttpHandler, Logger } from '@trireme/ports';
 import type { ExchangeDeps } from './exchange.ts';
 import { exchangeHttp1 } from './h1-exchange.ts';
 import { type Http2Connection, serveHttp2 } from './h2-connection.ts';
-import { paceHandshakes } from './pace-handshakes.ts';
+import { handshakeTimeoutMs, paceHandshakes } from './pace-handshakes.ts';
 import { recognizeProxy } from './peer-of-socket.ts';
 import { exchangeUpgrade } from './upgrade-exchange.ts';
 
@@ -146,7 +146,7 @@ async function startListener(address: ListenAddress, options: HttpsServerOptions
     headersTimeout: limits.headersTimeoutMs,
     requestTimeout: limits.requestTimeoutMs,
     keepAliveTimeout: limits.keepAliveTimeoutMs,
-    handshakeTimeout: 10_000,
+    handshakeTimeout: handshakeTimeoutMs,
   });
   keepCurrent(server, options.tls, secureContext);
   server.maxConnections = limits.maxConnections;

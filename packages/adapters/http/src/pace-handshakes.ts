@@ -6,6 +6,8 @@ import type { Socket } from 'node:net';
  * answer arrives.
  */
 const perTurn = { most: 8, holdMs: 5 };
+/** The time limit for the first bytes of a client, and again for the rest of its handshake. */
+export const handshakeTimeoutMs = 10_000;
 /** The most handshakes in progress, because many clients can answer in the same turn. */
 const mostAtOnce = 16;
 /** A handshake that takes longer no longer counts, so that silent clients do not keep others waiting. */
@@ -53,8 +55,14 @@ export function paceHandshakes(server: Server): void {
   server.on('connection', (socket: Socket) => {
     // A client can leave before its turn.
     socket.on('error', () => undefined);
-    waiting.push(socket);
-    schedule();
+    const silence = setTimeout(() => socket.destroy(), handshakeTimeoutMs).unref();
+    // Node sizes the read buffer of a TLS connection by the bytes that have arrived. Without any, it takes 64 kB.
+    socket.once('readable', () => {
+      clearTimeout(silence);
+      if (socket.readableLength === 0) socket.destroy();
+      else waiting.push(socket);
+      schedule();
+    });
   });
   server.on('secureConnection', () => end(2));
   server.on('tlsClientError', () => end(1));

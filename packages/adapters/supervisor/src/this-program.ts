@@ -12,7 +12,7 @@ export interface ProgramCommand {
 /** The arguments that start a server. It needs a larger young generation than other processes: see tools/launch.sh. */
 export function serverArgs({ args }: ProgramCommand): readonly string[] {
   const young = '--max-semi-space-size=';
-  return [...args.map((arg) => (arg.startsWith(young) ? `${young}16` : arg)), 'server'];
+  return [...args.map((arg) => (arg.startsWith(young) ? `${young}64` : arg)), 'server'];
 }
 
 /** Changes with the options, and with each build or installation of the program. */

@@ -1,6 +1,7 @@
 import { getHeapStatistics, setFlagsFromString } from 'node:v8';
 import { onMajorCollection } from './major-collections.ts';
 import { trimMalloc } from './trim-malloc.ts';
+import { growYoungWithHeap } from './young-generation.ts';
 
 const checkMs = 5000;
 /** A process is at rest when it has used less than this share of a core in each of the last `quietChecks` intervals. */
@@ -29,6 +30,7 @@ export function saveMemoryAtRest(): void {
   setFlagsFromString('--external-memory-accounted-in-global-limit');
   // Each connection keeps a few bytes of this pool, and with them all of it.
   Buffer.poolSize = 8 * 1024;
+  growYoungWithHeap();
   let last = process.cpuUsage();
   let quiet = 0;
   let isSaving = false;

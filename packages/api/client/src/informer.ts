@@ -35,8 +35,8 @@ export interface Lister<T extends ApiObject> {
   controlledBy(ownerUid: string): readonly T[];
   /** Objects with an owner reference to this uid. An index makes this cheap. */
   dependentsOf(ownerUid: string): readonly T[];
-  /** Objects that have all of these keys, of which there must be one. An index is built at its first use, and then kept up to date. */
-  indexed(index: ObjectIndex<T>, keys: readonly string[]): readonly T[];
+  /** Objects that have all of these keys; give at least one. An index is built at its first use, and then kept up to date. */
+  indexed?(index: ObjectIndex<T>, keys: readonly string[]): readonly T[];
 }
 
 /** Returns the keys under which an object is found. Define it once: the function identifies the index. */

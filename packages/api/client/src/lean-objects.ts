@@ -9,7 +9,7 @@ export interface ObjectDecoder {
   event(line: string): unknown;
 }
 
-/** The events that two watches of pods may be apart, and still share their objects. */
+/** Two watches of pods share their objects while one is less than this many events behind the other. */
 const recentLines = 512;
 /** Has the resourceVersion, which our server sends first. */
 const headLength = 128;

@@ -11,15 +11,12 @@ import {
 } from './frames.ts';
 import { emptyTable, type HeaderBlock } from './hpack/header-encoder.ts';
 
-/** Fits an answer of usual size. */
-const smallBytes = 16 * 1024;
-/** Fits the largest regular write: see `maxPieceBytes` of the outbox. */
-const largeBytes = 288 * 1024;
-
-const small: Buffer[] = [];
-const large: Buffer[] = [];
-const mostSmall = 128;
-const mostLarge = 8;
+/** Buffers for an answer of usual size, for the events that a watch has collected, and for `maxPieceBytes`. */
+const pools = [
+  { sizeBytes: 16 * 1024, most: 128 },
+  { sizeBytes: 96 * 1024, most: 64 },
+  { sizeBytes: 288 * 1024, most: 32 },
+].map((pool) => ({ ...pool, free: [] as Buffer[] }));
 
 /** The destination of sent bytes. */
 export interface Wire {
@@ -215,18 +212,14 @@ export function grownWindow(window: number, bytes: number): number {
   return window + bytes;
 }
 
-/**
- * Returns a buffer of at least `sizeBytes`. Buffers are used again, because V8 collects the whole heap each time when new ones
- * have taken 64 MB. Large answers would cause that several times a second.
- */
+/** Returns a buffer of at least `sizeBytes`. Buffers are used again, because many new ones make V8 collect the whole heap. */
 function takeBuffer(sizeBytes: number): Buffer {
-  if (sizeBytes <= smallBytes) return small.pop() ?? Buffer.allocUnsafeSlow(smallBytes);
-  if (sizeBytes <= largeBytes) return large.pop() ?? Buffer.allocUnsafeSlow(largeBytes);
-  return Buffer.allocUnsafeSlow(sizeBytes * 2);
+  const pool = pools.find((each) => sizeBytes <= each.sizeBytes);
+  return pool?.free.pop() ?? Buffer.allocUnsafeSlow(pool?.sizeBytes ?? sizeBytes * 2);
 }
 
 /** Must be called at most once, and only when nothing refers to the buffer. */
 function returnBuffer(buffer: Buffer): void {
-  if (buffer.length === smallBytes && small.length < mostSmall) small.push(buffer);
-  else if (buffer.length === largeBytes && large.length < mostLarge) large.push(buffer);
+  const pool = pools.find((each) => buffer.length === each.sizeBytes);
+  if (pool && pool.free.length < pool.most) pool.free.push(buffer);
 }

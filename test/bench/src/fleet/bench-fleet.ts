@@ -1,3 +1,4 @@
+import { setFlagsFromString } from 'node:v8';
 import { describeEnvironment } from '../report/environment.ts';
 import { judgeRegressions } from '../report/judge-regressions.ts';
 import type { Report } from '../report/report.ts';
@@ -21,6 +22,10 @@ export interface FleetOptions extends FleetPlan {
 /** Measures one server under many nodes, and then the peer, for each size. */
 export async function benchFleet(options: FleetOptions, say: (line: string) => void): Promise<Report> {
   const { against } = options;
+  // Otherwise the generator collects its whole heap for each 64 MB of events, and its pauses count as the server's.
+  setFlagsFromString('--external-memory-accounted-in-global-limit');
+  setFlagsFromString('--heap-growing-percent=400');
+  setFlagsFromString('--no-parallel-scavenge');
   const ours = ourControlPlane('trireme', { env: profileEnvironment(options.profile) });
   const peer = against
     ? ourControlPlane(against.title, { program: against.command })

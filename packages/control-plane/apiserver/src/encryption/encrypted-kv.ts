@@ -33,8 +33,8 @@ export interface EncryptedKvDeps {
 
 /**
  * Encrypts values before they reach the store, and decrypts them in all answers. A value that cannot be decrypted is
- * replaced by a placeholder whose `originOf` gives the reason, so only that object is unreadable. The API server does
- * not request previous values (`prevKv`), and they would stay encrypted.
+ * replaced by a placeholder whose `originOf` gives the reason, so only that object is unreadable. Previous values
+ * (`prevKv`) are decrypted only in watches.
  */
 export function createEncryptedKv(kv: Kv, deps: EncryptedKvDeps): EncryptedKv {
   const { encryption } = deps;
@@ -52,8 +52,11 @@ export function createEncryptedKv(kv: Kv, deps: EncryptedKvDeps): EncryptedKv {
   };
   const decryptEvents = async (events: readonly KvEvent[]): Promise<readonly KvEvent[]> => {
     const kvs = events.map((event) => event.kv);
+    for (const { prevKv } of events) if (prevKv) kvs.push(prevKv);
     const decrypted = await decryptAll(kvs);
-    return decrypted === kvs ? events : events.map((event, at) => ({ ...event, kv: decrypted[at] as KeyValue }));
+    if (decrypted === kvs) return events;
+    const previous = decrypted.slice(events.length);
+    return events.map((event, at) => ({ ...event, kv: decrypted[at] as KeyValue, ...(event.prevKv && { prevKv: previous.shift() as KeyValue }) }));
   };
 
   return {

@@ -8,7 +8,8 @@ export type JoinCohort = (info: RequestInfo, bodyBytes: number) => Promise<void>
 /** The time for new requests in one turn of the event loop. Raft's messages and health checks wait that long. */
 const holdMs = 10;
 const writes = new Set(['create', 'update', 'patch', 'delete']);
-const largest = { requests: 32, bodyBytes: 256 * 1024 };
+/** A cohort cannot be interrupted, so it is small. */
+const largest = { requests: 8, bodyBytes: 64 * 1024 };
 /** When more nodes renew their Leases within a period, the others wait for its end. */
 const heartbeats = { atOnce: 2, periodMs: 100 };
 
@@ -21,7 +22,7 @@ interface Cohort {
 /**
  * Starts waiting writes of the same kind together. The code of one request is larger than a processor's caches. Those of a cohort
  * take turns at each `await`, so they load it once, and they share a write to the disk and to each watcher. Health checks and Leases
- * never wait for other requests.
+ * pass the queue.
  */
 export function createCohorts(time: Time): JoinCohort {
   const { soon } = time;

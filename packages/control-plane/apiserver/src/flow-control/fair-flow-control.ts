@@ -15,7 +15,7 @@ import type { ResourceCache } from '../store/resource-cache.ts';
 import type { Entry, FlowControl, FlowControlOptions, SeatDecision, SeatGrant, SeatRefusal } from './flow-control.ts';
 import { createFlowMetrics, type FlowSeries } from './flow-metrics.ts';
 import { createUseSampler } from './sample-use.ts';
-import { WatchCounts } from './watch-counts.ts';
+import { isOfOneNode, WatchCounts } from './watch-counts.ts';
 
 interface SizeDeps {
   readonly catalogue: ApiCatalogue;
@@ -38,6 +38,7 @@ export interface ActiveRequest {
   readonly series: FlowSeries;
 }
 
+const usualPodsOfNode = 30;
 const adjustEveryMs = 10_000;
 /** The longest time in a queue, as a part of the time limit of the request. */
 const waitPart = 1 / 4;
@@ -215,7 +216,7 @@ function createRequestSizes({ catalogue, feed, watches }: SizeDeps): (entry: Ent
     const cache = feed.cache(ref);
     if (cache.size === 0) return 0;
     const found = info.name === '' ? cache.count(resourcePrefix(ref) + (info.namespace && `${info.namespace}/`)) : 1;
-    const limit = Number(query.get('limit') ?? 0);
+    const limit = isOfOneNode(info) ? usualPodsOfNode : Number(query.get('limit') ?? 0);
     return (cache.sizeBytes / cache.size) * (limit > 0 ? Math.min(limit, found) : found);
   };
   return ({ info, query, request }) => ({

@@ -9,7 +9,7 @@ export class WatchCounts {
   /** Returns a function that ends the watch. Safe to repeat. */
   begin(info: RequestInfo): () => void {
     // Each node watches its own pods, so only one of these watches receives a change.
-    if (info.resource === 'pods' && info.fieldSelector.includes('spec.nodeName=')) return () => undefined;
+    if (isOfOneNode(info)) return () => undefined;
     const key = keyOf(info, info.namespace, info.name);
     this.#add(key, 1);
     let hasEnded = false;
@@ -37,6 +37,10 @@ export class WatchCounts {
     if (count === 0) this.#counts.delete(key);
     else this.#counts.set(key, count);
   }
+}
+
+export function isOfOneNode({ resource, fieldSelector }: RequestInfo): boolean {
+  return resource === 'pods' && /(^|,)spec\.nodeName==?\w/.test(fieldSelector);
 }
 
 function keyOf({ group, resource }: Watched, namespace: string, name: string): string {

@@ -40,7 +40,7 @@ export function loadEvents(
   };
   return {
     listener: {
-      event: (event) => add(objectsOf(event), () => target.event(event)),
+      event: (event, audience) => add(objectsOf(event), () => target.event(event, audience)),
       lost: (why) => add([], () => target.lost(why)),
     },
     get isBehind() {

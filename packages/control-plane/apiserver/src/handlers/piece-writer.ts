@@ -48,8 +48,8 @@ export class PieceWriter {
   }
 
   /**
-   * Writes the next piece over the last one, if its reader has returned it. Call it right after `take`. V8 collects the whole heap
-   * each time when new buffers have taken 64 MB.
+   * Writes the next piece over the last one, if its reader has returned it. Call it right after `take`. Many new buffers
+   * make V8 collect the whole heap.
    */
   reuse(returned: Bytes | undefined): void {
     if (returned) this.#piece = new Uint8Array(returned.buffer);

@@ -62,8 +62,8 @@ export function candidatesOf(
   from = prefix,
   limit?: number,
 ): readonly StoredObject[] {
-  if (topic?.read !== nodeOfPod) return cache.list(prefix, from, limit);
-  return cache.listBy(nodeOfPod, topic.value).filter(({ key }) => key >= from && key.startsWith(prefix));
+  if (topic?.read !== nodeOfPod || prefix !== cache.prefix) return cache.list(prefix, from, limit);
+  return cache.listBy(nodeOfPod, topic.value).filter(({ key }) => key >= from);
 }
 
 function prefixOf(kind: Kind, namespace: string, name: string | undefined): string {

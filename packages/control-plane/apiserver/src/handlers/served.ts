@@ -38,11 +38,12 @@ export function rendererOf(core: RenderDeps, kind: Kind, context: RequestContext
   const includeObject = parseIncludeObject(context.query.get('includeObject') ?? undefined);
   if (!includeObject)
     throw statusErrors.badRequest(`unrecognized includeObject value: "${context.query.get('includeObject')}"`);
+  const { atMs } = context;
   return createRenderer({
     kind,
     types: core.types,
     output: context.output,
-    table: { now: () => context.atMs ?? core.time.now(), includeObject },
+    table: { now: () => atMs ?? core.time.now(), includeObject },
     pause: createPause(core.time),
   });
 }

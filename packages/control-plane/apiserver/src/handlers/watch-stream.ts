@@ -152,7 +152,7 @@ function createWatchState(options: Lasting): WatchState {
   const deliver = (): void => {
     isDue = false;
     if (!reader || (waiting.length === 0 && !ended)) return;
-    const value = waiting.length > 1 ? concatBytes(waiting) : waiting[0];
+    const value = waiting.length > 1 ? join(waiting) : waiting[0];
     reader(value ? { done: false, value } : { done: true, value });
     reader = undefined;
     waiting.length = 0;
@@ -192,15 +192,15 @@ function createWatchState(options: Lasting): WatchState {
     if (error instanceof StatusError) push(renderer.error(error.status));
     end();
   };
-  const loaded = loadEvents(listener, (stored) => load(options, stored), fail);
+  const loaded = options.needsLoading ? loadEvents(listener, (stored) => load(options, stored), fail) : undefined;
   const bookmark = (): void => {
     const revision = options.currentRevision();
-    if (revision <= lastSent || loaded.isBehind) return;
+    if (revision <= lastSent || loaded?.isBehind) return;
     lastSent = revision;
     push(renderer.bookmark(revision, false));
   };
   let leave = (): void => undefined;
-  leave = cache.subscribe(options.needsLoading ? loaded.listener : listener, options.fromRevision, selection.topic);
+  leave = cache.subscribe(loaded?.listener ?? listener, options.fromRevision, selection.topic);
   if (options.bookmarks) bookmarks = scheduleBookmarks(time, options.timeoutMs, bookmark);
   deadline = time.after(options.timeoutMs, end);
   options.signal?.addEventListener('abort', end);
@@ -216,6 +216,16 @@ function createWatchState(options: Lasting): WatchState {
 }
 
 const resolved = Promise.resolve();
+
+let lastJoined: { readonly frames: readonly Bytes[]; readonly bytes: Bytes } | undefined;
+
+/** Neighbours in the broadcast queue have usually collected the same frames. */
+function join(frames: readonly Bytes[]): Bytes {
+  const last = lastJoined;
+  if (last?.frames.length === frames.length && frames.every((frame, at) => frame === last.frames[at])) return last.bytes;
+  lastJoined = { frames: [...frames], bytes: concatBytes(frames) };
+  return lastJoined.bytes;
+}
 
 function scheduleBookmarks(time: Time, timeoutMs: number, send: () => void): Timer {
   const lastMs = time.monotonic() + timeoutMs - lastBookmarkBeforeMs;

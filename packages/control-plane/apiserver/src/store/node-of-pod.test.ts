@@ -6,6 +6,8 @@ import { StoredObject } from './stored-object.ts';
 it('reads the node of the spec, wherever else a pod has such a field or text', () => {
   const decoys = [
     {},
+    { a: { nodeName: 'other' }, status: {} },
+    { a: 'ü' },
     { nodeName: 'other' },
     { nodeName: 'other', status: '{' },
     { a: '"nodeName":"other"},"status":{' },

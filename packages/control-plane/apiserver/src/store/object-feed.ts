@@ -189,7 +189,7 @@ export class ObjectFeed {
   }
 
   #objectOf(key: string, revision: number, value: Bytes): StoredObject {
-    // Decrypted bytes tell their key by their identity.
+    // A copy of decrypted bytes would lose their origin.
     if (originOf(value)) return new StoredObject(key, revision, value);
     const written = this.#written.get(revision);
     if (written?.key === key) return written;

@@ -218,7 +218,7 @@ const orderedHead = /^\{"kind":"[^"]*","apiVersion":"[^"]*","metadata":\{(?=")/;
 const [openBrace, closeBrace, quote, backslash] = utf8('{}"\\') as unknown as readonly [number, number, number, number];
 
 /** The position after the JSON object that `at` is in. `at` must be at the beginning of a field. */
-function endOfObject(json: Bytes, at: number): number {
+export function endOfObject(json: Bytes, at: number): number {
   let depth = 1;
   for (let i = at; i < json.length; i++) {
     const byte = json[i];

@@ -8,10 +8,12 @@ import { selectedPods } from '../lookups.ts';
 /** Smaller clusters never wait. */
 const leastNodes = 100;
 const waitPerNodeMs = 1;
+/** An older pod that is not ready may never be. */
+const startingMs = 120_000;
 
 /**
  * Each write of a slice goes to every node. So in a large cluster, a new endpoint waits for the other pods of its Service that are still
- * starting, at most a second for each thousand nodes. The first ready endpoint does not wait, nor does any other change.
+ * starting, at most a second for each thousand nodes. The first ready endpoint does not wait, nor does a change of a serving one.
  */
 export function gatherStarts(reconcile: Controller['reconcile']): Controller['reconcile'] {
   const waitingSinceMs = new Map<string, number>();
@@ -22,7 +24,7 @@ export function gatherStarts(reconcile: Controller['reconcile']): Controller['re
     const count = view.list(nodes).length;
     const leftMs = sinceMs + count * waitPerNodeMs - monotonicMs;
     if (count < leastNodes || leftMs <= 0 || plan.actions.length === 0) return plan;
-    if (!plan.actions.every((action) => onlyAdds(action, view)) || !hasStartingPods(key, view)) return plan;
+    if (!plan.actions.every((action) => onlyAdds(action, view)) || !hasStartingPods(key, view, nowMs)) return plan;
     waitingSinceMs.set(key, sinceMs);
     return { actions: [], requeueAfterMs: leftMs };
   };
@@ -41,8 +43,8 @@ function onlyAdds(action: Action, view: View): boolean {
   );
 }
 
-function hasStartingPods(key: string, view: View): boolean {
+function hasStartingPods(key: string, view: View, nowMs: number): boolean {
   const { name, namespace } = splitObjectKey(key);
   const selector = selectorOfLabels(view.get(services, name, namespace)?.spec.selector);
-  return selectedPods(view, namespace, selector).some((pod) => isPodActive(pod) && !isPodReady(pod));
+  return selectedPods(view, namespace, selector).some((pod) => isPodActive(pod) && !isPodReady(pod) && nowMs - Date.parse(pod.metadata.creationTimestamp ?? '') < startingMs);
 }

@@ -87,8 +87,8 @@ export function* decide(pod: Pod, snapshot: Snapshot, rules: Rules, random: numb
 const scoreTable = Symbol('score table');
 const rankOnce = remember(rankNodes);
 /**
- * The ranking costs more than the decision, and a binding does not need it. All decisions share the getter: V8 would keep one of
- * their own, with the table, until a collection of the whole heap.
+ * The ranking costs more than the decision, and a binding does not need it. All decisions share one getter, because V8
+ * keeps each getter, and all that it refers to, until a collection of the whole heap.
  */
 const lazyScores = {
   enumerable: true,
