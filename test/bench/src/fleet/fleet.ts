@@ -45,7 +45,7 @@ export class Fleet {
     this.#administrator = this.#connect(administrator);
   }
 
-  /** True if all watches are open, with the one that notices NotReady. */
+  /** True if the watches of all nodes and the administrator's watch of Node objects are open. */
   get isWatching(): boolean {
     return this.counts.openWatches === this.counts.nodes * watchesOfNode && this.#seesNodes;
   }

@@ -129,7 +129,7 @@ function fieldOf([key, json]: readonly [string, unknown]): Field {
   return [labelOf(key), general(json, key)];
 }
 
-/** Draws any JSON, and leaves out only what is empty. `key` is the name of its field. */
+/** Converts the JSON value of the field `key` for display. Empty values are omitted. */
 export function general(json: unknown, key = ''): Value {
   if (json === undefined || json === null) return undefined;
   if (Array.isArray(json)) return ofArray(json, key);

@@ -44,7 +44,7 @@ export function revive(
   return { ...revival, ...(isCustom && reviveStatus(former)), object: object as unknown as ApiObject };
 }
 
-/** A status can name things outside the cluster. Its conditions would claim a health that nobody has measured on the new object. */
+/** Keeps the status, which may identify external resources, but drops its conditions, which are outdated. */
 function reviveStatus(former: ApiObject): Revival {
   const { status: whole } = former as { readonly status?: unknown };
   if (!isJsonObject(whole) || Object.keys(whole).length === 0) return {};

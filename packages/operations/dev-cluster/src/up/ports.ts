@@ -37,7 +37,7 @@ export async function keepPorts(spec: ClusterSpec): Promise<ClusterPorts> {
 /** macOS has a server of its own at 5000. */
 const firstRegistryPort = 5001;
 
-/** The wanted port, or the first free one that no other cluster has for its registry. */
+/** Without `wanted`, returns the first free port that is not the registry port of another cluster. */
 export async function chooseRegistryPort(wanted: number | undefined): Promise<number> {
   const known = clusterNames().map((name) => readSpec(name)?.registryPort);
   const usual = Array.from({ length: 100 }, (_, at) => firstRegistryPort + at).filter((port) => !known.includes(port));
