@@ -14,11 +14,11 @@ it('reports a shortage before the heap is full, and ignores garbage', () => {
     while (!gauge.shortage && kept.length < 1000) { kept.push(fill()); await turn(); }
     console.log(JSON.stringify({ before: before ?? null, then: gauge.shortage }));
   `;
-  // Servers start with these flags. The young generation is small and counts towards the limit.
   const flags = ['--max-old-space-size=60', '--max-semi-space-size=4', '--input-type=module'];
   const args = [...flags, '-e', script, join(import.meta.dirname, 'heap-gauge.ts')];
   const said = JSON.parse(execFileSync(process.execPath, args, { encoding: 'utf8', timeout: 60_000, stdio: 'pipe' }));
   expect(said.before).toBeNull();
+  expect(said.then.limitMb).toBe(60);
   expect(said.then.usedMb).toBeGreaterThan(0.6 * said.then.limitMb);
   expect(said.then.usedMb).toBeLessThan(0.95 * said.then.limitMb);
 });

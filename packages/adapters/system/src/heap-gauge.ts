@@ -12,8 +12,11 @@ export interface HeapGauge {
 
 export function createHeapGauge(): HeapGauge {
   let shortage: HeapGauge['shortage'];
+  // V8's limit includes the young generation, which holds nothing for long.
+  const oldMb = process.execArgv.findLast((flag) => flag.startsWith('--max-old-space-size='))?.split('=')[1];
+  const limit = oldMb ? Number(oldMb) * 2 ** 20 : getHeapStatistics().heap_size_limit;
   onMajorCollection(() => {
-    const { used_heap_size: used, heap_size_limit: limit } = getHeapStatistics();
+    const { used_heap_size: used } = getHeapStatistics();
     const inMb = (bytes: number): number => Math.round(bytes / 2 ** 20);
     shortage = used > fullShare * limit ? { usedMb: inMb(used), limitMb: inMb(limit) } : undefined;
   });

@@ -5,7 +5,7 @@ import { getHeapSpaceStatistics, setFlagsFromString } from 'node:v8';
 const usualBytes = 32 * 2 ** 20;
 
 /** `youngBytes` counts both halves. V8 reports a little less than their capacity. */
-export function mayDouble(youngBytes: number, oldBytes: number): boolean {
+function mayDouble(youngBytes: number, oldBytes: number): boolean {
   return 1.5 * youngBytes < Math.max(usualBytes, oldBytes / 4);
 }
 

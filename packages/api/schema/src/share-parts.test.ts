@@ -1,4 +1,5 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
+import { builtinTypes, decodeProtobuf, encodeProtobuf } from './index.ts';
 import { formatJson, parseExactJson } from './json/exact-json.ts';
 import type { ApiObject } from './object.ts';
 import { formatSharingParts, parseSharingParts } from './share-parts.ts';
@@ -31,5 +32,33 @@ it('gives the results of plain JSON, wherever an object has texts that look like
           expect(formatSharingParts(parsed)).toBe(text);
           const reordered = formatJson({ spec: ownSpec, status, metadata });
           expect(parseSharingParts(reordered)).toEqual(parseExactJson(reordered));
+        }
+});
+
+it('gives the results of plain JSON and protobuf for the bound pods of a template', () => {
+  const sent = (pod: object) => decodeProtobuf(builtinTypes, encodeProtobuf(builtinTypes, pod as never)).value;
+  const templates = [
+    {},
+    spec,
+    { ...spec, priority: 1, nodeSelector: { a: 'b', nodeName: 'x' } },
+    { ...spec, hostname: ',"nodeName":"x' },
+  ];
+  for (const template of templates)
+    for (const nodeName of [undefined, 'n1', 'n2', '', 'a,"b', 'ü'])
+      for (const own of [
+        { ...template, nodeName },
+        { nodeName, ...template },
+      ])
+        for (const status of [undefined, { phase: 'Running' }]) {
+          const text = formatJson({
+            kind: 'Pod',
+            apiVersion: 'v1',
+            metadata: { name: 'a', managedFields: [entry] },
+            spec: own,
+            status,
+          });
+          const parsed = parseSharingParts(text);
+          expect([formatJson(parsed), formatSharingParts(parsed)]).toEqual([text, text]);
+          expect(sent(parsed)).toEqual(sent(JSON.parse(text)));
         }
 });

@@ -175,7 +175,8 @@ async function leadScheduler(
   signal: CancelSignal,
 ): Promise<void> {
   const { client, time, random, logger } = deps;
-  const informers = createInformerFactory({ ...deps, client: deps.reader });
+  // Extenders and other people's plugins may read any field.
+  const informers = createInformerFactory({ ...deps, client: options ? client : deps.reader });
   const events = createEventRecorder(deps, schedulerEvents);
   const host = createSchedulerHost({ client, time, random, logger, callExtender, informers, events, metrics }, options);
   try {

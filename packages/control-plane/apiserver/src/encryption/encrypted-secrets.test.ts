@@ -69,6 +69,24 @@ describe('Secrets', () => {
     );
   });
 
+  it('are decrypted for a watch that resumes after a restart', async () => {
+    const store = createStore();
+    const before = await start(store, {});
+    const { json } = await before.ask('POST', secretsPath, secret('a', 'first'));
+    await before.ask('PUT', `${secretsPath}/a`, secret('a'));
+    await before.ask('DELETE', `${secretsPath}/a`);
+    await before.server.stop();
+    const server = await start(store, {});
+    const watch = await server.watch(
+      `${secretsPath}?watch=true&labelSelector=!a&resourceVersion=${json.metadata?.resourceVersion}`,
+    );
+    const object = { data: { token: markerText } };
+    expect(await watch.take()).toMatchObject([
+      { type: 'MODIFIED', object },
+      { type: 'DELETED', object },
+    ]);
+  });
+
   it('from before the encryption are readable, and encrypted without a command', async () => {
     const store = createStore();
     const before = await start(store);

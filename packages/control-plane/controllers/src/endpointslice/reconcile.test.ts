@@ -38,6 +38,7 @@ const pod = (
     name,
     namespace: 'ns',
     uid: `uid-${name}`,
+    creationTimestamp: '1970-01-01T00:00:00Z',
     labels: { app: 'web' },
     ...(deleting ? { deletionTimestamp: '2026-01-01T00:00:00Z' } : {}),
   },
@@ -270,6 +271,7 @@ describe('in a large cluster', () => {
 
   it('lets a new endpoint wait for starting pods, for a limited time', () => {
     expect(writesAt([a], [a, b, starting], [0, 199, 200])).toEqual([0, 0, 1]);
+    expect(writesAt([a], [a, b, starting], [600_000])).toEqual([1]);
   });
 
   it('writes the first endpoint, the last one and a removal at once', () => {

@@ -30,7 +30,7 @@ it('servers get the young generation that the launcher gives a server', () => {
   const credentials = { tokenFiles: { server: '', agent: '' }, pullProxyPassword: '' };
   const [server] = processSpecs(self, homeOf(spec.name), spec, credentials);
   expect(server?.args.slice(0, 4)).toEqual([
-    ...['--max-semi-space-size=16', '--max-old-space-size=2000', 'trireme.mjs', 'server'],
+    ...['--max-semi-space-size=64', '--max-old-space-size=2000', 'trireme.mjs', 'server'],
   ]);
 });
 
