@@ -28,6 +28,8 @@ export function saveMemoryAtRest(): void {
   setFlagsFromString('--no-parallel-scavenge');
   // Otherwise V8 collects the whole heap, however large, each time when new buffers have taken 64 MB.
   setFlagsFromString('--external-memory-accounted-in-global-limit');
+  // Otherwise, after one slow moment, V8 makes the objects of all later requests in the old generation.
+  setFlagsFromString('--no-allocation-site-pretenuring');
   // Each connection keeps a few bytes of this pool, and with them all of it.
   Buffer.poolSize = 8 * 1024;
   growYoungWithHeap();

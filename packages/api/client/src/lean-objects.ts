@@ -1,3 +1,4 @@
+import { PendingMap } from '@trireme/base';
 import { sharedValueOf, shareValue } from '@trireme/base';
 import { type ApiObject, parseExactJson } from '@trireme/schema';
 import type { Pod } from '@trireme/schema/types/core/v1';
@@ -11,8 +12,6 @@ export interface ObjectDecoder {
 
 /** Two watches of pods share their objects while one is less than this many events behind the other. */
 const recentLines = 512;
-/** Has the resourceVersion, which our server sends first. */
-const headLength = 128;
 
 /**
  * Decodes objects for informers that hold all pods of a cluster. They lose their managed fields, which an update without them leaves
@@ -20,7 +19,7 @@ const headLength = 128;
  * clients with the same decoder share the pods of their events. So no reader may change an object.
  */
 export function createLeanDecoder(withManagers: readonly string[]): ObjectDecoder {
-  const unclaimed = new Map<string, { readonly line: string; readonly event: unknown }>();
+  const unclaimed = new PendingMap<number, { readonly line: string; readonly event: unknown }>();
   const item = <T extends ApiObject>(object: T): T => {
     if (!object.metadata || withManagers.includes(object.kind)) return object;
     const { managedFields: _managers, ...metadata } = object.metadata;
@@ -35,19 +34,19 @@ export function createLeanDecoder(withManagers: readonly string[]): ObjectDecode
   return {
     item,
     event(line) {
-      if (!podEvent.test(line)) return parse(line);
-      const head = line.slice(0, headLength);
-      const known = unclaimed.get(head);
-      if (known?.line === line && unclaimed.delete(head)) return known.event;
+      const revision = Number(podEvent.exec(line)?.[1]);
+      if (!revision) return parse(line);
+      const known = unclaimed.get(revision);
+      if (known?.line === line && unclaimed.delete(revision)) return known.event;
       const event = parseKnownPod(line) ?? parse(line);
-      if (unclaimed.size >= recentLines) unclaimed.clear();
-      unclaimed.set(head, { line, event });
+      if (unclaimed.size >= recentLines) for (const key of unclaimed.keys()) unclaimed.delete(key);
+      unclaimed.set(revision, { line, event });
       return event;
     },
   };
 }
 
-const podEvent = /^\{"type":"[A-Z]+","object":\{"kind":"Pod","apiVersion":"v1",/;
+const podEvent = /^\{"type":"[A-Z]+","object":\{"kind":"Pod","apiVersion":"v1","metadata":\{"resourceVersion":"(\d+)"/;
 
 /** Changes a pod that was just decoded. */
 function shareTemplate(pod: { spec: Pod['spec']; readonly metadata: object }, template?: object): void {

@@ -83,6 +83,7 @@ export { nearNames } from './near-names.ts';
 export { parseDurationMs, parseDurationNanos } from './parse-duration.ts';
 export { type Pausable, runAtOnce, runWithPauses } from './pausable.ts';
 export { type PemBlock, pemBlocks, pemText } from './pem.ts';
+export { PendingMap } from './pending-map.ts';
 export { raceWith } from './race-with.ts';
 export { isRepeatedAt, remember } from './remember.ts';
 export {

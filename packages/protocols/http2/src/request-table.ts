@@ -1,3 +1,4 @@
+import { PendingMap } from '@trireme/base';
 import { type ErrorCode, errorCodes, needs, sizeError } from './errors.ts';
 import type { Frame } from './frame-reader.ts';
 import {
@@ -41,7 +42,7 @@ export class RequestTable implements StreamOwner {
   readonly outbox: Outbox;
   readonly #deps: RequestTableDeps;
   readonly #window: ReceiveWindow;
-  readonly #open = new Map<number, ServerStream>();
+  readonly #open = new PendingMap<number, ServerStream>();
   /** Answered streams whose requests go on, with the time until which their data is discarded. Oldest first. */
   readonly #dismissed = new Map<
     number,

@@ -13,6 +13,10 @@ const largest = { requests: 8, bodyBytes: 64 * 1024 };
 /** When more nodes renew their Leases within a period, the others wait for its end. */
 const heartbeats = { atOnce: 2, periodMs: 100 };
 
+export function isHeartbeat({ verb, resource, namespace }: RequestInfo): boolean {
+  return verb === 'update' && resource === 'leases' && namespace === nodeLeaseNamespace;
+}
+
 interface Cohort {
   readonly started: PromiseWithResolvers<void>;
   requests: number;
@@ -48,11 +52,12 @@ export function createCohorts(time: Time): JoinCohort {
   const inTurn = (start: () => void): void => soon(() => void (pace()?.then(start) ?? start()));
   const afterPeriod = (start: () => void): void => void time.after(period.endMs - time.monotonic(), start);
 
-  return ({ isResource, verb, resource, subresource, namespace }, bodyBytes) => {
+  return (info, bodyBytes) => {
+    const { isResource, verb, resource, subresource } = info;
     if (!isResource) return undefined;
     if (resource !== 'leases')
       return writes.has(verb) ? join(`${verb} ${resource} ${subresource}`, bodyBytes, inTurn) : pace();
-    if (namespace !== nodeLeaseNamespace || verb !== 'update') return undefined;
+    if (!isHeartbeat(info)) return undefined;
     const nowMs = time.monotonic();
     if (nowMs >= period.endMs) period = { endMs: nowMs + heartbeats.periodMs, renewals: 0 };
     return ++period.renewals > heartbeats.atOnce ? join('heartbeat', bodyBytes, afterPeriod) : undefined;

@@ -22,7 +22,7 @@ export function createFlowControlDumps(
         case 'dump_requests': {
           const hasDetails = (query.get('includeRequestDetails') ?? '') !== '';
           const wallOffsetMs = clock.now() - clock.monotonic();
-          const rows = [...control.active].map((request) => [
+          const rows = [...control.active.values()].map((request) => [
             ...requestRow(request, wallOffsetMs),
             ...(hasDetails ? detailsOf(request) : []),
           ]);

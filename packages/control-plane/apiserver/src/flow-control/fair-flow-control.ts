@@ -1,3 +1,5 @@
+import { isHeartbeat } from './cohorts.ts';
+import { PendingMap } from '@trireme/base';
 import type { Metrics } from '@trireme/base/metrics';
 import { sleep, type Time } from '@trireme/ports';
 import type { FlowSchema, PriorityLevelConfiguration } from '@trireme/schema/types/flowcontrol/v1';
@@ -38,6 +40,7 @@ export interface ActiveRequest {
   readonly series: FlowSeries;
 }
 
+const largestHeartbeatBytes = 4096;
 const usualPodsOfNode = 30;
 const adjustEveryMs = 10_000;
 /** The longest time in a queue, as a part of the time limit of the request. */
@@ -49,7 +52,7 @@ const levelsRef = { group, resource: 'prioritylevelconfigurations' };
 /** Priority and fairness by the FlowSchemas and PriorityLevelConfigurations in the caches. */
 export class FairFlowControl implements FlowControl {
   readonly levels: PriorityLevels;
-  readonly active = new Set<ActiveRequest>();
+  readonly active = new PendingMap<Ticket, ActiveRequest>();
   readonly #time: Time;
   readonly #schemas: ResourceCache;
   readonly #configs: ResourceCache;
@@ -58,7 +61,9 @@ export class FairFlowControl implements FlowControl {
   readonly #sizeOf: (entry: Entry) => RequestSize;
   readonly #watches = new WatchCounts();
   /** Continues a request that waits. */
-  readonly #waiting = new Map<Ticket, () => void>();
+  readonly #waiting = new PendingMap<Ticket, () => void>();
+  /** The nodes whose heartbeat runs without a seat. */
+  readonly #renewing = new Set<string>();
   #seenSchemas = -1;
   #seenConfigs = -1;
 
@@ -95,7 +100,7 @@ export class FairFlowControl implements FlowControl {
     series.estimatedSeats.observe(seatsOf(ticket.work));
     const outcome = level.queues.arrive(ticket, `${schema.metadata.name}\n${distinguisher}`, nowMs);
     if (typeof outcome === 'string') return this.#refuse(request, outcome);
-    this.active.add(request);
+    this.active.set(ticket, request);
     this.#start(outcome);
     return ticket.startedMs === undefined ? this.#wait(request) : this.#grant(request);
   }
@@ -128,6 +133,7 @@ export class FairFlowControl implements FlowControl {
     if (flow.level.excess.type !== 'exempt') {
       series.waitSeconds.observe(((ticket.startedMs ?? ticket.arrivedMs) - ticket.arrivedMs) / 1000);
     }
+    if (this.#isOnlyHeartbeat(entry)) return this.#grantHeartbeat(request);
     return {
       type: 'granted',
       headers: headersOf(flow),
@@ -136,8 +142,25 @@ export class FairFlowControl implements FlowControl {
     };
   }
 
+  #isOnlyHeartbeat({ info, user, request }: Entry): boolean {
+    const isOwn = isHeartbeat(info) && user.name === `system:node:${info.name}`;
+    return isOwn && Number(request.headers['content-length']) <= largestHeartbeatBytes && !this.#renewing.has(info.name);
+  }
+
+  /**
+   * One heartbeat of each node returns its seat at once. It mostly waits for the store, and the seats of nodes would allow a busy
+   * server fewer heartbeats than thousands of nodes send.
+   */
+  #grantHeartbeat(request: ActiveRequest): SeatGrant {
+    const { name } = request.entry.info;
+    this.#renewing.add(name);
+    // Not in this call, which would nest once for each waiting heartbeat.
+    void Promise.resolve().then(() => this.#end(request));
+    return { type: 'granted', headers: headersOf(request.flow), end: () => void this.#renewing.delete(name) };
+  }
+
   #end(request: ActiveRequest): void {
-    if (!this.active.delete(request)) return;
+    if (!this.active.delete(request.ticket)) return;
     const { flow, ticket, series } = request;
     const { queues } = flow.level;
     const nowMs = this.#time.monotonic();
@@ -181,7 +204,7 @@ export class FairFlowControl implements FlowControl {
       };
       const giveUp = (): void => {
         leave();
-        this.active.delete(request);
+        this.active.delete(ticket);
         const started = queues.abandon(ticket, this.#time.monotonic());
         resolve(this.#refuse(request, 'time-out'));
         this.#start(started);

@@ -12,13 +12,15 @@ export type BroadcastQueue = (send: () => void) => void;
  */
 export function createBroadcastQueue({ soon }: Pick<Time, 'soon'>): BroadcastQueue {
   if (!soon) return (send) => send();
-  const waiting: (() => void)[] = [];
+  const turns: (() => void)[][] = [];
   const sendSome = (): void => {
-    const due = waiting.splice(0, watchesPerTurn);
-    if (waiting.length > 0) soon(sendSome);
+    const due = turns.shift() ?? [];
+    if (turns.length > 0) soon(sendSome);
     for (const send of due) send();
   };
   return (send) => {
-    if (waiting.push(send) === 1) soon(sendSome);
+    const last = turns.at(-1);
+    if (last && last.length < watchesPerTurn) last.push(send);
+    else if (turns.push([send]) === 1) soon(sendSome);
   };
 }

@@ -1,3 +1,4 @@
+import { TupleMap } from '@trireme/base';
 import { type Bytes, type JsonObject, utf8 } from '@trireme/base';
 import { type ApiObject, apiVersionOf, encodeProtobuf, formatJson } from '@trireme/schema';
 import { fromStored, isAsStored } from '../registry/stored-form.ts';
@@ -27,8 +28,11 @@ export function encodedObject(options: RenderOptions, stored: StoredObject): Byt
 const sizeOf = ({ length }: Bytes): number => length;
 
 export function formOf({ kind, output }: Pick<RenderOptions, 'kind' | 'output'>): string {
-  return `${apiVersionOf(kind.ref)}:${output.form}:${output.as}:${output.metaVersion}`;
+  return formNames.at([kind.ref.group, kind.ref.version, output.form, output.as, output.metaVersion ?? '']);
 }
+
+/** Each stored object keeps the names of its forms, so they are shared. */
+const formNames = new TupleMap((parts) => parts.join(':'));
 
 export function partialOf(output: Output, object: Pick<ApiObject, 'metadata'>): JsonObject {
   return {

@@ -53,9 +53,10 @@ export function createNodeLifecycleController(): Controller {
       watchSelf(nodes),
       watchOf(leases, ({ metadata }) => (metadata.namespace === nodeLeaseNamespace ? [metadata.name] : [])),
       // A pod can appear on a node that is already lost. It must be marked too.
-      watchOf(pods, ({ spec }, _, old) =>
-        spec.nodeName && spec.nodeName !== old?.spec.nodeName ? [spec.nodeName] : [],
-      ),
+      watchOf(pods, ({ spec: { nodeName } }, view, old) => {
+        const node = nodeName && nodeName !== old?.spec.nodeName && view.get(nodes, nodeName);
+        return node && !isNodeReady(node) ? [nodeName] : [];
+      }),
     ],
     reconcile(name, view, nowMs) {
       const node = view.get(nodes, name);

@@ -1,3 +1,4 @@
+import { PendingMap } from '@trireme/base';
 import { createDeferred, type Deferred } from '@trireme/base';
 import { type CancelSignal, KvError, type KvErrorCode } from '@trireme/ports';
 import type { CommandOutcome } from '../../mvcc/index.ts';
@@ -34,7 +35,7 @@ export class Proposals {
   readonly #core: Core;
   readonly #forwarding: RequestForwarding;
   /** In the order of their sequences. */
-  readonly #waiting = new Map<number, Waiting>();
+  readonly #waiting = new PendingMap<number, Waiting>();
   #lastSequence = 0;
   #unsent = 0;
   #batches = 0;
