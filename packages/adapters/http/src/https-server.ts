@@ -82,7 +82,7 @@ const defaultLimits: HttpsLimits = {
 export interface HttpsServer {
   /** The addresses with their actual ports, in the order of `listen`. */
   readonly addresses: readonly { readonly host: string; readonly port: number }[];
-  /** Stops listening, and closes all connections after `graceMs` (default 1000). */
+  /** Stops listening, and closes all connections after `graceMs` (default 1000) and a millisecond for each. 0: at once. */
   close(graceMs?: number): Promise<void>;
 }
 
@@ -219,6 +219,9 @@ function trackSockets(server: Server): Set<Socket> {
   return sockets;
 }
 
+/** All nodes connect at once after a restart. Node's default is 511. */
+const backlog = 4096;
+
 function listen(server: Server, address: ListenAddress): Promise<void> {
   return new Promise((resolve, reject) => {
     const failed = (error: Error): void => {
@@ -233,7 +236,7 @@ function listen(server: Server, address: ListenAddress): Promise<void> {
       );
     };
     server.once('error', failed);
-    server.listen({ host: address.host, port: address.port, reusePort: address.reusePort ?? false }, () => {
+    server.listen({ host: address.host, port: address.port, reusePort: address.reusePort ?? false, backlog }, () => {
       server.off('error', failed);
       resolve();
     });
@@ -250,7 +253,7 @@ async function closeListener(
   for (const connection of connections) connection.drain();
   const cut = setTimeout(() => {
     for (const socket of sockets) socket.destroy();
-  }, graceMs);
+  }, graceMs && graceMs + sockets.size);
   await closed;
   clearTimeout(cut);
 }

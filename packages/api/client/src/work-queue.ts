@@ -56,6 +56,8 @@ export function createWorkQueue(options: WorkQueueOptions = {}): WorkQueue {
   const { baseDelayMs = 5, maxDelayMs = 1_000_000, observer } = options;
   /** Keys that wait for a worker, in the order of arrival. */
   const ready = new Set<string>();
+  /** A new iterator would first skip the places of all keys that were taken. */
+  const arrivals = ready.values();
   /** Keys that were added while a worker had them. */
   const again = new Set<string>();
   const processing = new Set<string>();
@@ -106,7 +108,7 @@ export function createWorkQueue(options: WorkQueueOptions = {}): WorkQueue {
     failures: (key) => failures.get(key) ?? 0,
     take(nowMs) {
       release(nowMs);
-      const [key] = ready;
+      const key = ready.size > 0 ? arrivals.next().value : undefined;
       if (key === undefined) return undefined;
       ready.delete(key);
       processing.add(key);

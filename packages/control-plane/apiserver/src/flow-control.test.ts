@@ -118,6 +118,18 @@ describe('a client with more requests than its level has seats', () => {
   });
 });
 
+it('one heartbeat of each node needs no seat while it waits for the store', async () => {
+  store.hold();
+  const renew = (name: string) =>
+    test.ask('PUT', lease.replace('node-1', name), { metadata: { name } }, { user: { ...node, name: `system:node:${name}` }, headers: { 'content-length': '100' } });
+  const answers = [...Array.from({ length: 50 }, (_, i) => renew(`slow-${i}`)), renew('slow-0'), renew('slow-0')];
+  await test.time.settle();
+  const [, , , , waiting, executing] = await levelRow('node-high');
+  store.open();
+  expect((await Promise.all(answers)).filter(({ status }) => status === 201)).toHaveLength(50);
+  expect([waiting, executing]).toEqual(['0', '2']);
+});
+
 it('a request that waits for too long is refused', async () => {
   store.hold();
   const first = Array.from({ length: 10 }, (_, i) => write(`slow-late-${i}`));

@@ -65,6 +65,7 @@ export class Connection {
   #block: Buffer[] = [];
   #blockEndsStream = false;
   #nowMs = 0;
+  #isDraining = false;
   #closed: string | undefined;
   /** The server's limit of concurrent calls. */
   maxStreams = largestWindowBytes;
@@ -89,7 +90,7 @@ export class Connection {
   }
 
   get isOpen(): boolean {
-    return this.#closed === undefined;
+    return this.#closed === undefined && !this.#isDraining;
   }
 
   get openCalls(): number {
@@ -173,9 +174,14 @@ export class Connection {
     } else if (type === frameTypes.reset) {
       this.#endCall(stream, unavailable, `the server reset the call with code ${bytes.readUInt32BE(start)}`);
     } else if (type === frameTypes.goAway) {
-      const said = bytes.toString('latin1', start + 8, end);
-      this.#end(`the server ended the connection with code ${bytes.readUInt32BE(start + 4)} ${said}`);
+      this.#goAway(bytes.readUInt32BE(start + 4), bytes.toString('latin1', start + 8, end));
     }
+  }
+
+  /** Without an error, the server finishes the open calls and then closes the connection. */
+  #goAway(code: number, said: string): void {
+    if (code === 0) this.#isDraining = true;
+    else this.#end(`the server ended the connection with code ${code} ${said}`);
   }
 
   #settings(bytes: Buffer, start: number, end: number): void {

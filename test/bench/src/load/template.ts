@@ -43,7 +43,9 @@ export function createRequestTemplate(
     readonly body?: Uint8Array | undefined;
   },
 ): Template {
-  return join(request, request.method, request.headers, request.body ?? new Uint8Array(), false);
+  const { method, headers, body } = request;
+  const length = body && { 'content-length': String(body.length) };
+  return join(request, method, { ...headers, ...length }, body ?? new Uint8Array(), false);
 }
 
 function join(

@@ -183,8 +183,9 @@ function createWatchState(options: Lasting): WatchState {
       push(frame, audience);
     },
     lost(why) {
-      // Otherwise nothing was missed: the client resumes from its last revision, perhaps on another server.
       if (why === 'gap') push(renderer.error(statusErrors.watchExpired().status));
+      // Nothing was missed. The bookmark lets the client resume without a list, perhaps on another server.
+      else if (options.bookmarks) bookmark();
       end();
     },
   };

@@ -1,3 +1,4 @@
+import { configMap, startTestServer } from '../testing/harness.ts';
 import { utf8 } from '@trireme/base';
 import { silentLogger } from '@trireme/ports';
 import { configmaps } from '@trireme/schema/resources';
@@ -42,6 +43,14 @@ it('gives a watch the same events after a restart', async () => {
   const { first, second } = await restart(100);
   for (const revision of [5, 3, 1, 2]) expect(await second(revision)).toEqual(await first(revision));
   expect(await second(1)).toHaveLength(4);
+});
+
+it('ends a watch with a bookmark when its server stops', async () => {
+  const test = await startTestServer();
+  const watch = await test.watch('/api/v1/pods?watch=true&allowWatchBookmarks=true');
+  const { json } = await test.ask('POST', '/api/v1/namespaces/default/configmaps', configMap('a'));
+  await test.server.stop();
+  expect(await watch.take()).toMatchObject([{ type: 'BOOKMARK', object: { metadata: { resourceVersion: json.metadata?.resourceVersion } } }]);
 });
 
 it('lets a watch expire if its events are too many, or compacted', async () => {

@@ -39,7 +39,7 @@ async function setup(
     { ...world, tasks: new TaskGroup(() => undefined) },
     { follow: false, shared: [] },
   );
-  const deps = { ...world, served, series: createReconcileMetrics(time).of('test') };
+  const deps = { ...world, served, pace: () => undefined, series: createReconcileMetrics(time).of('test') };
   const runner = createControllerRunner(deps, controller, { concurrency: 2, maxWaitMs: 30_000, ...options });
   await runner.start();
   await time.settle();

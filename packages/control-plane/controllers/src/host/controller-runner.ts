@@ -47,6 +47,8 @@ export interface ControllerRunnerDeps extends ClientDeps {
   readonly served: ServedResources;
   readonly cloud?: CloudCaller | undefined;
   readonly series: ControllerSeries;
+  /** Shared by the controllers of a host. See `createPace`. */
+  readonly pace: () => Promise<void> | undefined;
 }
 
 export interface ControllerRunnerOptions {
@@ -86,8 +88,8 @@ export function createControllerRunner(
     });
   };
   const dispatch = async (signal: AbortSignal, isDue: boolean): Promise<NextRun> => {
-    // Waits for one microtask, so that all events of a burst are queued first.
-    await Promise.resolve();
+    // Waits at least one microtask, so that all events of a burst are queued first.
+    await deps.pace();
     // Rounding can make the timer fire a fraction of a millisecond early.
     const nowMs = Math.max(time.monotonic(), isDue ? (dueMs ?? 0) : 0);
     while (!signal.aborted && active < options.concurrency) {
@@ -142,6 +144,8 @@ export function createControllerRunner(
       const needed = controller.watches.filter(({ ref }) => !absent.has(ref));
       const watched = needed.map(({ ref }) => deps.informers.informer(ref).whenSynced());
       const [optional] = await Promise.all([includeServed(), view.whenSynced(), ...watched]);
+      const turn = deps.pace();
+      if (turn) await turn;
       if (workers.signal.aborted) return;
       listenTo([...needed, ...optional]);
       if (absent.size > 0) {

@@ -1,3 +1,4 @@
+import { createPace } from '@trireme/ports';
 import { TaskGroup, unlessAborted } from '@trireme/async';
 import { messageOf } from '@trireme/base';
 import type { ApiClient, InformerFactory, WorkQueueOptions } from '@trireme/client';
@@ -52,6 +53,8 @@ export function createReconcileHost(deps: ReconcileHostDeps, options: ReconcileH
     { follow: controllers.some(({ watchServed }) => watchServed), shared: controllers.flatMap(resourcesOf) },
   );
   const cloud = deps.cloud && createCloudCaller(deps.cloud, time);
+  // A start with 100,000 pods takes longer than the leader's Lease lasts, so its renewals must come in between.
+  const pace = createPace(time, 100);
   const started = new Map<string, ControllerRunner>();
 
   const startServed = async (): Promise<void> => {
@@ -60,7 +63,7 @@ export function createReconcileHost(deps: ReconcileHostDeps, options: ReconcileH
     const runners = ready.map((controller) => {
       const series = metrics.of(controller.name);
       const client = deps.clientOf?.(controller) ?? deps.client;
-      const runnerDeps = { client, informers, served, cloud, series, time, random, logger };
+      const runnerDeps = { client, informers, served, cloud, series, pace, time, random, logger };
       const runner = createControllerRunner(runnerDeps, controller, { concurrency, maxWaitMs, backoff });
       started.set(controller.name, runner);
       return runner;

@@ -60,7 +60,7 @@ export function countByNode(pod: Pod, constraint: Constraint, snapshot: Snapshot
   });
 }
 
-function keyOf({ metadata }: Pod, { selector }: Constraint, domainKey: readonly unknown[]): string {
+export function keyOf({ metadata }: Pod, { selector }: Constraint, domainKey: readonly unknown[]): string {
   return JSON.stringify([metadata.namespace, selectorKey(selector), domainKey]);
 }
 

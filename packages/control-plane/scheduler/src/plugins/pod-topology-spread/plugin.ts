@@ -9,7 +9,7 @@ import { maxScore } from '../../framework/scores.ts';
 import { constraintsOf } from './constraints.ts';
 import { selectorSources } from './default-selector.ts';
 import { type HardSpread, hardSpreadsOf, withPodChange } from './hard-spreads.ts';
-import { crowdingOf, type SoftSpreads, softSpreadsOf } from './soft-spreads.ts';
+import { crowdingKey, crowdingOf, type SoftSpreads, softSpreadsOf } from './soft-spreads.ts';
 
 interface SpreadArgs {
   readonly defaultingType?: 'System' | 'List';
@@ -93,7 +93,7 @@ export const podTopologySpread = definePluginFactory<SpreadArgs>({
         ...state,
         soft: softSpreadsOf(pod, nodes, snapshot, defaultConstraints),
       }),
-      scoreKey: (_, { soft }) => (soft?.spreads.length === 0 ? '' : undefined),
+      scoreKey: (pod, { soft }) => soft && crowdingKey(pod, soft),
       score: (_, node, { soft }) => (soft && crowdingOf(node, soft)) ?? missingLabel,
       normalizeScore: (scores, { soft }) => {
         if (!soft || soft.spreads.length === 0) return scores.map(() => 0);

@@ -12,7 +12,7 @@ import {
   systemDefaults,
   withDefaultSelector,
 } from './constraints.ts';
-import { countByDomain, countByNode } from './count-pods.ts';
+import { countByDomain, countByNode, keyOf } from './count-pods.ts';
 
 /** A soft constraint with the number of matching pods in each domain. */
 interface SoftSpread {
@@ -65,6 +65,12 @@ export function softSpreadsOf(
 }
 
 const sumLabelled = defineNodeSum(() => ({ nodes: 0 }));
+
+/** Undefined if the crowding of a node depends on other nodes, as it does in a zone. */
+export function crowdingKey(pod: Pod, { spreads, needsAllKeys }: SoftSpreads): string | undefined {
+  if (spreads.some(({ constraint, weight }) => weight > 0 && constraint.topologyKey !== hostnameLabel)) return undefined;
+  return spreads.map(({ constraint, weight }) => keyOf(pod, constraint, [weight, constraint.maxSkew, needsAllKeys])).join();
+}
 
 /** Lower is better; undefined for a node that lacks a label. */
 export function crowdingOf(info: NodeInfo, { spreads, needsAllKeys }: SoftSpreads): number | undefined {

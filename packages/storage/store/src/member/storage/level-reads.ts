@@ -14,13 +14,18 @@ export async function* readRange(
   snapshot?: StateLevelSnapshot,
 ): AsyncGenerator<LevelEntries> {
   const iterator = level.iterator({ ...range, ...(snapshot && { snapshot }), highWaterMarkBytes: batchBytes });
+  let reading: Promise<unknown> | undefined;
   try {
-    for (;;) {
-      const entries = await iterator.nextv(batchEntries);
+    for (let next = iterator.nextv(batchEntries); ; ) {
+      const entries = await next;
       if (entries.length === 0) return;
+      // Another thread reads the next batch while the caller handles this one.
+      next = iterator.nextv(batchEntries);
+      reading = next.catch(() => undefined);
       yield entries;
     }
   } finally {
+    await reading;
     await iterator.close();
   }
 }
