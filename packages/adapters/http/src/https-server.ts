@@ -251,9 +251,12 @@ async function closeListener(
 ): Promise<void> {
   const closed = new Promise<void>((resolve) => server.close(() => resolve()));
   for (const connection of connections) connection.drain();
-  const cut = setTimeout(() => {
-    for (const socket of sockets) socket.destroy();
-  }, graceMs && graceMs + sockets.size);
+  const cut = setTimeout(
+    () => {
+      for (const socket of sockets) socket.destroy();
+    },
+    graceMs && graceMs + sockets.size,
+  );
   await closed;
   clearTimeout(cut);
 }

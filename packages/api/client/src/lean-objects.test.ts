@@ -3,7 +3,10 @@ import { createLeanDecoder } from './lean-objects.ts';
 
 const template = { containers: [{ name: 'web', image: 'web:1' }] };
 const lineOf = (metadata: object, spec: object | undefined, status: object | undefined, kind = 'Pod') =>
-  JSON.stringify({ type: 'ADDED', object: { kind, apiVersion: 'v1', metadata: { resourceVersion: '1', ...metadata }, spec, status } });
+  JSON.stringify({
+    type: 'ADDED',
+    object: { kind, apiVersion: 'v1', metadata: { resourceVersion: '1', ...metadata }, spec, status },
+  });
 
 it('gives the pods of plain JSON without managed fields, whatever looks like a mark', () => {
   const decoder = createLeanDecoder([]);

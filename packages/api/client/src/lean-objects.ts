@@ -1,5 +1,4 @@
-import { PendingMap } from '@trireme/base';
-import { sharedValueOf, shareValue } from '@trireme/base';
+import { PendingMap, sharedValueOf, shareValue } from '@trireme/base';
 import { type ApiObject, parseExactJson } from '@trireme/schema';
 import type { Pod } from '@trireme/schema/types/core/v1';
 

@@ -121,7 +121,12 @@ describe('a client with more requests than its level has seats', () => {
 it('one heartbeat of each node needs no seat while it waits for the store', async () => {
   store.hold();
   const renew = (name: string) =>
-    test.ask('PUT', lease.replace('node-1', name), { metadata: { name } }, { user: { ...node, name: `system:node:${name}` }, headers: { 'content-length': '100' } });
+    test.ask(
+      'PUT',
+      lease.replace('node-1', name),
+      { metadata: { name } },
+      { user: { ...node, name: `system:node:${name}` }, headers: { 'content-length': '100' } },
+    );
   const answers = [...Array.from({ length: 50 }, (_, i) => renew(`slow-${i}`)), renew('slow-0'), renew('slow-0')];
   await test.time.settle();
   const [, , , , waiting, executing] = await levelRow('node-high');

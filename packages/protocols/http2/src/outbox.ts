@@ -11,8 +11,9 @@ import {
 } from './frames.ts';
 import { emptyTable, type HeaderBlock } from './hpack/header-encoder.ts';
 
-/** Buffers for an answer of usual size, for the events that a watch has collected, and for `maxPieceBytes`. */
+/** Buffers for a Lease, for a usual object, for the events that a watch has collected, and for `maxPieceBytes`. */
 const pools = [
+  { sizeBytes: 2 * 1024, most: 1024 },
   { sizeBytes: 16 * 1024, most: 128 },
   { sizeBytes: 96 * 1024, most: 64 },
   { sizeBytes: 288 * 1024, most: 32 },

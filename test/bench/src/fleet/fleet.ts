@@ -22,6 +22,8 @@ import { reflect } from './reflect.ts';
 
 const leases = '/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases';
 const renewMs = 10_000;
+/** As a kubelet has. */
+const renewJitter = 0.04;
 const watchesOfNode = 3;
 
 /** Nodes without containers, and their administrator. */
@@ -87,7 +89,11 @@ export class Fleet {
     const { name } = first.metadata;
     const path = `${leases}/${name}`;
     let lease = first;
-    for (await pause(Math.random() * renewMs); !client.isClosed; await pause(renewMs)) {
+    for (
+      await pause(Math.random() * renewMs);
+      !client.isClosed;
+      await pause(renewMs * (1 + renewJitter * Math.random()))
+    ) {
       const startMs = now();
       for (let failures = 0; !client.isClosed; failures++) {
         const body = { ...lease, spec: { ...lease.spec, renewTime: microTime() } };

@@ -56,7 +56,11 @@ export function createEncryptedKv(kv: Kv, deps: EncryptedKvDeps): EncryptedKv {
     const decrypted = await decryptAll(kvs);
     if (decrypted === kvs) return events;
     const previous = decrypted.slice(events.length);
-    return events.map((event, at) => ({ ...event, kv: decrypted[at] as KeyValue, ...(event.prevKv && { prevKv: previous.shift() as KeyValue }) }));
+    return events.map((event, at) => ({
+      ...event,
+      kv: decrypted[at] as KeyValue,
+      ...(event.prevKv && { prevKv: previous.shift() as KeyValue }),
+    }));
   };
 
   return {

@@ -10,8 +10,8 @@ const holdMs = 10;
 const writes = new Set(['create', 'update', 'patch', 'delete']);
 /** A cohort cannot be interrupted, so it is small. */
 const largest = { requests: 8, bodyBytes: 64 * 1024 };
-/** When more nodes renew their Leases within a period, the others wait for its end. */
-const heartbeats = { atOnce: 2, periodMs: 100 };
+/** When more nodes renew their Leases within a period, the others wait for its end. Above `mostDue` late cohorts, other writes wait. */
+const heartbeats = { atOnce: 2, periodMs: 100, holdMs: 50, mostDue: 12 };
 
 export function isHeartbeat({ verb, resource, namespace }: RequestInfo): boolean {
   return verb === 'update' && resource === 'leases' && namespace === nodeLeaseNamespace;
@@ -33,6 +33,9 @@ export function createCohorts(time: Time): JoinCohort {
   // Virtual time stands still while the process works.
   if (!soon) return () => undefined;
   const pace = createPace(time, holdMs);
+  const heartbeatPace = createPace(time, heartbeats.holdMs);
+  /** The cohorts of heartbeats whose period has ended, and that have not started. */
+  const due = new Set<Promise<void>>();
   const open = new Map<string, Cohort>();
   let period = { endMs: 0, renewals: 0 };
 
@@ -50,13 +53,21 @@ export function createCohorts(time: Time): JoinCohort {
     return cohort.started.promise;
   };
   const inTurn = (start: () => void): void => soon(() => void (pace()?.then(start) ?? start()));
-  const afterPeriod = (start: () => void): void => void time.after(period.endMs - time.monotonic(), start);
-
+  /** Waits once, so that a flood of heartbeats cannot stop all writes. */
+  const afterHeartbeats = (start: () => void): void =>
+    inTurn(() => (due.size > heartbeats.mostDue ? void Promise.all(due).then(() => inTurn(start)) : start()));
+  const afterPeriod = (start: () => void): void =>
+    void time.after(period.endMs - time.monotonic(), () => {
+      const turn = heartbeatPace();
+      if (!turn) return start();
+      due.add(turn);
+      void turn.then(() => due.delete(turn)).then(start);
+    });
   return (info, bodyBytes) => {
     const { isResource, verb, resource, subresource } = info;
     if (!isResource) return undefined;
     if (resource !== 'leases')
-      return writes.has(verb) ? join(`${verb} ${resource} ${subresource}`, bodyBytes, inTurn) : pace();
+      return writes.has(verb) ? join(`${verb} ${resource} ${subresource}`, bodyBytes, afterHeartbeats) : pace();
     if (!isHeartbeat(info)) return undefined;
     const nowMs = time.monotonic();
     if (nowMs >= period.endMs) period = { endMs: nowMs + heartbeats.periodMs, renewals: 0 };

@@ -1,4 +1,3 @@
-import { isHeartbeat } from './cohorts.ts';
 import { PendingMap } from '@trireme/base';
 import type { Metrics } from '@trireme/base/metrics';
 import { sleep, type Time } from '@trireme/ports';
@@ -14,6 +13,7 @@ import type { RequestInfo } from '../request/request-info.ts';
 import { resourcePrefix } from '../store/keys.ts';
 import type { ObjectFeed } from '../store/object-feed.ts';
 import type { ResourceCache } from '../store/resource-cache.ts';
+import { isHeartbeat } from './cohorts.ts';
 import type { Entry, FlowControl, FlowControlOptions, SeatDecision, SeatGrant, SeatRefusal } from './flow-control.ts';
 import { createFlowMetrics, type FlowSeries } from './flow-metrics.ts';
 import { createUseSampler } from './sample-use.ts';
@@ -144,7 +144,9 @@ export class FairFlowControl implements FlowControl {
 
   #isOnlyHeartbeat({ info, user, request }: Entry): boolean {
     const isOwn = isHeartbeat(info) && user.name === `system:node:${info.name}`;
-    return isOwn && Number(request.headers['content-length']) <= largestHeartbeatBytes && !this.#renewing.has(info.name);
+    return (
+      isOwn && Number(request.headers['content-length']) <= largestHeartbeatBytes && !this.#renewing.has(info.name)
+    );
   }
 
   /**

@@ -1,6 +1,5 @@
-import { TupleMap } from '@trireme/base';
-import { type Bytes, type JsonObject, utf8 } from '@trireme/base';
-import { type ApiObject, apiVersionOf, encodeProtobuf, formatJson } from '@trireme/schema';
+import { type Bytes, type JsonObject, TupleMap, utf8 } from '@trireme/base';
+import { type ApiObject, encodeProtobuf, formatJson } from '@trireme/schema';
 import { fromStored, isAsStored } from '../registry/stored-form.ts';
 import { metaApiVersion, type Output } from '../request/negotiate.ts';
 import type { StoredObject } from '../store/stored-object.ts';
@@ -28,11 +27,11 @@ export function encodedObject(options: RenderOptions, stored: StoredObject): Byt
 const sizeOf = ({ length }: Bytes): number => length;
 
 export function formOf({ kind, output }: Pick<RenderOptions, 'kind' | 'output'>): string {
-  return formNames.at([kind.ref.group, kind.ref.version, output.form, output.as, output.metaVersion ?? '']);
+  return formNames.at([kind.ref.group, kind.ref.version, output.form, output.as, output.metaVersion ?? '']).name;
 }
 
 /** Each stored object keeps the names of its forms, so they are shared. */
-const formNames = new TupleMap((parts) => parts.join(':'));
+const formNames = new TupleMap((parts) => ({ name: parts.join(':') }));
 
 export function partialOf(output: Output, object: Pick<ApiObject, 'metadata'>): JsonObject {
   return {

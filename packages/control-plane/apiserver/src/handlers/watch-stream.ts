@@ -47,7 +47,7 @@ const lastBookmarkBeforeMs = 2000;
 const cork = 128 * 1024;
 
 /**
- * The body of a watch. Each piece contains all frames that are waiting. If a client is too slow for its buffer, the
+ * The body of a watch. Each piece consists of whole frames. If a client is too slow for its buffer, the
  * watch ends, and the client resumes from the last revision that it received.
  */
 export function createWatchStream({ initial, ...options }: WatchStreamOptions): AsyncIterable<Bytes> {
@@ -91,7 +91,7 @@ async function load({ selection, renderer }: Lasting, stored: readonly StoredObj
 }
 
 interface WatchState {
-  /** Returns all waiting frames. Waits if there are none. */
+  /** Returns waiting frames. Waits if there are none. */
   take(): Promise<IteratorResult<Bytes>>;
   /** Ends the watch without the waiting frames. */
   abandon(): void;
@@ -136,6 +136,7 @@ function createWatchState(options: Lasting): WatchState {
   let ended = false;
   let reader: ((next: IteratorResult<Bytes>) => void) | undefined;
   let isDue = false;
+  let isBroadcast = false;
   let lastSent = options.fromRevision;
   let bookmarks: Timer | undefined;
   let deadline: Timer | undefined;
@@ -152,11 +153,11 @@ function createWatchState(options: Lasting): WatchState {
   const deliver = (): void => {
     isDue = false;
     if (!reader || (waiting.length === 0 && !ended)) return;
-    const value = waiting.length > 1 ? join(waiting) : waiting[0];
+    // Joined frames would be a copy for each watch of a broadcast. The connection still sends them in one write.
+    const value = waiting.length > 1 && !isBroadcast ? concatBytes(waiting.splice(0)) : waiting.shift();
     reader(value ? { done: false, value } : { done: true, value });
     reader = undefined;
-    waiting.length = 0;
-    waitingBytes = 0;
+    waitingBytes -= value?.length ?? 0;
   };
   const read = (resolve: typeof reader): void => {
     reader = resolve;
@@ -169,8 +170,9 @@ function createWatchState(options: Lasting): WatchState {
     if (waitingBytes > options.bufferBytes) end();
     if (!reader || isDue) return;
     isDue = true;
-    // Later, so that the events of one commit make one piece.
-    if (audience > watchesPerTurn) options.broadcast(deliver);
+    isBroadcast = audience > watchesPerTurn;
+    // Later, so that the events of one commit make one write.
+    if (isBroadcast) options.broadcast(deliver);
     else void resolved.then(deliver);
   };
   const listener: CacheListener = {
@@ -217,16 +219,6 @@ function createWatchState(options: Lasting): WatchState {
 }
 
 const resolved = Promise.resolve();
-
-let lastJoined: { readonly frames: readonly Bytes[]; readonly bytes: Bytes } | undefined;
-
-/** Neighbours in the broadcast queue have usually collected the same frames. */
-function join(frames: readonly Bytes[]): Bytes {
-  const last = lastJoined;
-  if (last?.frames.length === frames.length && frames.every((frame, at) => frame === last.frames[at])) return last.bytes;
-  lastJoined = { frames: [...frames], bytes: concatBytes(frames) };
-  return lastJoined.bytes;
-}
 
 function scheduleBookmarks(time: Time, timeoutMs: number, send: () => void): Timer {
   const lastMs = time.monotonic() + timeoutMs - lastBookmarkBeforeMs;

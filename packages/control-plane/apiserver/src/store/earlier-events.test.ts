@@ -1,9 +1,9 @@
-import { configMap, startTestServer } from '../testing/harness.ts';
 import { utf8 } from '@trireme/base';
 import { silentLogger } from '@trireme/ports';
 import { configmaps } from '@trireme/schema/resources';
 import { createMemoryKv, createVirtualTime } from '@trireme/testkit';
 import { expect, it, onTestFinished } from 'vitest';
+import { configMap, startTestServer } from '../testing/harness.ts';
 import { objectKey } from './keys.ts';
 import { ObjectFeed } from './object-feed.ts';
 
@@ -18,15 +18,13 @@ async function restart(historySize: number) {
     return async (revision: number) => {
       await Promise.all([feed.recall(configmaps, revision), feed.recall(configmaps, revision), time.settle()]);
       const seen: unknown[] = [];
-      feed
-        .cache(configmaps)
-        .subscribe(
-          {
-            event: ({ type, stored, before }) => seen.push([type, stored.key, stored.revision, before?.revision]),
-            lost: () => undefined,
-          },
-          revision,
-        )();
+      feed.cache(configmaps).subscribe(
+        {
+          event: ({ type, stored, before }) => seen.push([type, stored.key, stored.revision, before?.revision]),
+          lost: () => undefined,
+        },
+        revision,
+      )();
       return seen;
     };
   };
@@ -50,7 +48,9 @@ it('ends a watch with a bookmark when its server stops', async () => {
   const watch = await test.watch('/api/v1/pods?watch=true&allowWatchBookmarks=true');
   const { json } = await test.ask('POST', '/api/v1/namespaces/default/configmaps', configMap('a'));
   await test.server.stop();
-  expect(await watch.take()).toMatchObject([{ type: 'BOOKMARK', object: { metadata: { resourceVersion: json.metadata?.resourceVersion } } }]);
+  expect(await watch.take()).toMatchObject([
+    { type: 'BOOKMARK', object: { metadata: { resourceVersion: json.metadata?.resourceVersion } } },
+  ]);
 });
 
 it('lets a watch expire if its events are too many, or compacted', async () => {

@@ -15,7 +15,8 @@ export function nodeOfPod(stored: StoredObject): string {
     appended.lastIndex = at;
     const name = appended.exec(text)?.[1];
     // Managed fields can contain any JSON, so the status must be the last field of the pod itself.
-    const isOfSpec = name && text.length === stored.raw.length && endOfObject(stored.raw, appended.lastIndex) === text.length - 1;
+    const isOfSpec =
+      name && text.length === stored.raw.length && endOfObject(stored.raw, appended.lastIndex) === text.length - 1;
     // A slice would keep the whole text in memory.
     return isOfSpec ? (JSON.parse(`"${name}"`) as string) : ((stored.object as Pod).spec?.nodeName ?? '');
   });

@@ -46,5 +46,8 @@ function onlyAdds(action: Action, view: View): boolean {
 function hasStartingPods(key: string, view: View, nowMs: number): boolean {
   const { name, namespace } = splitObjectKey(key);
   const selector = selectorOfLabels(view.get(services, name, namespace)?.spec.selector);
-  return selectedPods(view, namespace, selector).some((pod) => isPodActive(pod) && !isPodReady(pod) && nowMs - Date.parse(pod.metadata.creationTimestamp ?? '') < startingMs);
+  return selectedPods(view, namespace, selector).some(
+    (pod) =>
+      isPodActive(pod) && !isPodReady(pod) && nowMs - Date.parse(pod.metadata.creationTimestamp ?? '') < startingMs,
+  );
 }

@@ -1,8 +1,8 @@
-import { createPace } from '@trireme/ports';
 import { TaskGroup, unlessAborted } from '@trireme/async';
 import { messageOf } from '@trireme/base';
 import type { ApiClient, InformerFactory, WorkQueueOptions } from '@trireme/client';
 import type { World } from '@trireme/ports';
+import { createPace } from '@trireme/ports';
 import type { Cloud } from '../cloud/cloud.ts';
 import type { Controller } from '../controller.ts';
 import { createCloudCaller } from './cloud-caller.ts';

@@ -68,8 +68,11 @@ const sumLabelled = defineNodeSum(() => ({ nodes: 0 }));
 
 /** Undefined if the crowding of a node depends on other nodes, as it does in a zone. */
 export function crowdingKey(pod: Pod, { spreads, needsAllKeys }: SoftSpreads): string | undefined {
-  if (spreads.some(({ constraint, weight }) => weight > 0 && constraint.topologyKey !== hostnameLabel)) return undefined;
-  return spreads.map(({ constraint, weight }) => keyOf(pod, constraint, [weight, constraint.maxSkew, needsAllKeys])).join();
+  if (spreads.some(({ constraint, weight }) => weight > 0 && constraint.topologyKey !== hostnameLabel))
+    return undefined;
+  return spreads
+    .map(({ constraint, weight }) => keyOf(pod, constraint, [weight, constraint.maxSkew, needsAllKeys]))
+    .join();
 }
 
 /** Lower is better; undefined for a node that lacks a label. */

@@ -1,6 +1,6 @@
 import { ByteArena, type Bytes } from '@trireme/base';
 import type { AuthChange, Compare, KeyRange, LeaseId, Op, RangeRequest, TxnRequest } from '@trireme/ports';
-import { Packr } from 'msgpackr';
+import { Packr, RESET_BUFFER_MODE } from 'msgpackr';
 import type { Command } from '../../mvcc/index.ts';
 import type { AlarmCommand, LogCommand, RaisedAlarm } from './log-command.ts';
 
@@ -58,7 +58,7 @@ export function encodeRequests(requests: readonly Request[]): Bytes {
       packCommand(command),
     ],
   );
-  return arena.copy(packr.pack(packed));
+  return arena.copy(packr.pack(packed, RESET_BUFFER_MODE));
 }
 
 export function decodeRequests(data: Bytes): readonly Request[] {

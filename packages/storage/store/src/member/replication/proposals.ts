@@ -1,5 +1,4 @@
-import { PendingMap } from '@trireme/base';
-import { createDeferred, type Deferred } from '@trireme/base';
+import { createDeferred, type Deferred, PendingMap } from '@trireme/base';
 import { type CancelSignal, KvError, type KvErrorCode } from '@trireme/ports';
 import type { CommandOutcome } from '../../mvcc/index.ts';
 import type { Core } from '../core.ts';
