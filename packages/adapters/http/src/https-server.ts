@@ -82,7 +82,7 @@ const defaultLimits: HttpsLimits = {
 export interface HttpsServer {
   /** The addresses with their actual ports, in the order of `listen`. */
   readonly addresses: readonly { readonly host: string; readonly port: number }[];
-  /** Stops listening, and closes all connections after `graceMs` (default 1000) and a millisecond for each. 0: at once. */
+  /** Stops listening, and closes all connections after `graceMs` (default 1000) plus 1 ms per connection. 0: at once. */
   close(graceMs?: number): Promise<void>;
 }
 

@@ -53,9 +53,9 @@ export function paceHandshakes(server: Server): void {
   };
   server.removeAllListeners('connection');
   server.on('connection', (socket: Socket) => {
-    // A client can leave before its turn.
-    socket.on('error', () => undefined);
     const silence = setTimeout(() => socket.destroy(), handshakeTimeoutMs).unref();
+    // A client can leave before its turn.
+    socket.on('error', () => clearTimeout(silence));
     // Node sizes the read buffer of a TLS connection by the bytes that have arrived. Without any, it takes 64 kB.
     socket.once('readable', () => {
       clearTimeout(silence);

@@ -14,7 +14,7 @@ export function createHeapGauge(): HeapGauge {
   let shortage: HeapGauge['shortage'];
   // V8's limit includes the young generation, which holds nothing for long.
   const oldMb = process.execArgv.findLast((flag) => flag.startsWith('--max-old-space-size='))?.split('=')[1];
-  const limit = oldMb ? Number(oldMb) * 2 ** 20 : getHeapStatistics().heap_size_limit;
+  const limit = Number(oldMb) * 2 ** 20 || getHeapStatistics().heap_size_limit;
   onMajorCollection(() => {
     const { used_heap_size: used } = getHeapStatistics();
     const inMb = (bytes: number): number => Math.round(bytes / 2 ** 20);

@@ -24,7 +24,7 @@ export function busyGrowthPercent(heapBytes: number): number {
  * during it. A busy process gets more room for garbage instead.
  */
 export function saveMemoryAtRest(): void {
-  // The young generation is small, so waking other threads costs more than their help saves.
+  // Few young objects survive, so waking other threads costs more than their help saves.
   setFlagsFromString('--no-parallel-scavenge');
   // Otherwise V8 collects the whole heap, however large, each time when new buffers have taken 64 MB.
   setFlagsFromString('--external-memory-accounted-in-global-limit');

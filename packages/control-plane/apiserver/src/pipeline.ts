@@ -75,7 +75,7 @@ export function createPipeline(deps: PipelineDeps): HttpHandler {
     const passage = new Passage(deps, { request, info, query: url.query });
     const isConnecting = connectingSubresources.has(info.subresource);
     const work = async (timeoutMs: number): Promise<HttpResponse> => {
-      await joinCohort(info, facts.bodyBytes);
+      await joinCohort(info, facts.bodyBytes, peer.certificate !== undefined);
       const user = await identify(deps, info, request, peer, audit);
       const queuedMs = deps.time.monotonic();
       // Connections to containers may last for days, and cost this server little.

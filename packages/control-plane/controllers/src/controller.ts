@@ -76,12 +76,12 @@ export interface View {
   controlledBy<T extends ApiObject>(ref: ResourceRef<T>, ownerUid: string): readonly T[];
   /** Objects with an owner reference to this uid. */
   dependentsOf<T extends ApiObject>(ref: ResourceRef<T>, ownerUid: string): readonly T[];
-  /** Objects for which `index` returns all of these keys. Define the function once: it identifies the index. */
+  /** Objects for which `index` returns all of these keys. Define the function once: it identifies the index. Undefined without indexes. */
   indexed?<T extends ApiObject>(
     ref: ResourceRef<T>,
     index: (object: T) => readonly string[],
     keys: readonly string[],
-  ): readonly T[];
+  ): readonly T[] | undefined;
 }
 
 export interface Plan {

@@ -1,3 +1,4 @@
+import { defaultProfile } from '@trireme/scheduler';
 import { untilAborted } from '@trireme/async';
 import { splitRanges } from '@trireme/base';
 import { createMetrics, type Metrics } from '@trireme/base/metrics';
@@ -176,7 +177,9 @@ async function leadScheduler(
 ): Promise<void> {
   const { client, time, random, logger } = deps;
   // Extenders and other people's plugins may read any field.
-  const informers = createInformerFactory({ ...deps, client: options ? client : deps.reader });
+  const isOwn = ({ name }: { readonly name: string }): boolean => defaultProfile.plugins.some((own) => own.name === name);
+  const needsWhole = options?.extenders?.length || options?.profiles?.some(({ plugins }) => !plugins.every(isOwn));
+  const informers = createInformerFactory({ ...deps, client: needsWhole ? client : deps.reader });
   const events = createEventRecorder(deps, schedulerEvents);
   const host = createSchedulerHost({ client, time, random, logger, callExtender, informers, events, metrics }, options);
   try {

@@ -16,7 +16,7 @@ const pools = [
   { sizeBytes: 2 * 1024, most: 1024 },
   { sizeBytes: 16 * 1024, most: 128 },
   { sizeBytes: 96 * 1024, most: 64 },
-  { sizeBytes: 288 * 1024, most: 32 },
+  { sizeBytes: 288 * 1024, most: 16 },
 ].map((pool) => ({ ...pool, free: [] as Buffer[] }));
 
 /** The destination of sent bytes. */

@@ -22,7 +22,7 @@ import { reflect } from './reflect.ts';
 
 const leases = '/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases';
 const renewMs = 10_000;
-/** As a kubelet has. */
+/** The jitter of a kubelet's renewals. */
 const renewJitter = 0.04;
 const watchesOfNode = 3;
 

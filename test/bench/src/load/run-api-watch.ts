@@ -39,6 +39,7 @@ class Watcher implements Call {
   readonly isPlain = true;
   readonly template: Template;
   readonly #run: FanRun;
+  readonly #seen = new Set<number>();
   #last: number;
   #rest = Buffer.alloc(0);
 
@@ -80,6 +81,8 @@ class Watcher implements Call {
     }
     const expected = this.#last + watchNamespaces.length;
     if (run.isOrdered && sequence !== expected) run.fail(`a watcher saw change ${sequence} instead of ${expected}`);
+    if (this.#seen.has(sequence)) run.fail(`a watcher saw change ${sequence} twice`);
+    this.#seen.add(sequence);
     this.#last = sequence;
     run.delivered += 1;
     if (run.counting) run.latency.record(nowMs - (run.sentMs[sequence] ?? nowMs));

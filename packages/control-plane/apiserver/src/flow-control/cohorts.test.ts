@@ -10,7 +10,7 @@ function start() {
   const time = createVirtualTime();
   const join = createCohorts({ ...time, soon: (callback) => void time.after(1, callback) });
   const send = (method: string, path: string, bodyBytes = 100) =>
-    join(parseRequestInfo(method, path, new URLSearchParams()), bodyBytes);
+    join(parseRequestInfo(method, path, new URLSearchParams()), bodyBytes, true);
   return { time, send };
 }
 
@@ -39,4 +39,24 @@ it('lets only the heartbeats of a large cluster wait, for a tenth of a second', 
   await time.advance(200);
   expect(new Set(await Promise.all(waits))).toEqual(new Set([101]));
   expect(renew()).toBeUndefined();
+});
+
+it('lets other writes wait while many heartbeats are late', async () => {
+  const virtual = createVirtualTime();
+  let workedMs = 0;
+  const join = createCohorts({
+    ...virtual,
+    monotonic: () => virtual.monotonic() + workedMs,
+    soon: (callback) => void virtual.after(1, callback),
+  });
+  const started: string[] = [];
+  const send = (method: string, path: string) =>
+    join(parseRequestInfo(method, path, new URLSearchParams()), 100, true)?.then(() => {
+      workedMs += 1;
+      started.push(method);
+    });
+  const renewals = Array.from({ length: 402 }, () => send('PUT', leaseIn('kube-node-lease')));
+  await virtual.advance(100);
+  await Promise.all([...renewals, send('POST', pods), virtual.advance(100)]);
+  expect(started.indexOf('POST')).toBe(400);
 });

@@ -3,7 +3,7 @@ import { nodeLeaseNamespace } from '@trireme/rules/nodes';
 import type { RequestInfo } from '../request/request-info.ts';
 
 /** Returns a promise if the request must wait for its turn. */
-export type JoinCohort = (info: RequestInfo, bodyBytes: number) => Promise<void> | undefined;
+export type JoinCohort = (info: RequestInfo, bodyBytes: number, hasCertificate: boolean) => Promise<void> | undefined;
 
 /** The time for new requests in one turn of the event loop. Raft's messages and health checks wait that long. */
 const holdMs = 10;
@@ -11,10 +11,10 @@ const writes = new Set(['create', 'update', 'patch', 'delete']);
 /** A cohort cannot be interrupted, so it is small. */
 const largest = { requests: 8, bodyBytes: 64 * 1024 };
 /** When more nodes renew their Leases within a period, the others wait for its end. Above `mostDue` late cohorts, other writes wait. */
-const heartbeats = { atOnce: 2, periodMs: 100, holdMs: 50, mostDue: 12 };
+const heartbeats = { atOnce: 2, periodMs: 100, holdMs: 30, mostDue: 12, bodyBytes: 4096 };
 
-export function isHeartbeat({ verb, resource, namespace }: RequestInfo): boolean {
-  return verb === 'update' && resource === 'leases' && namespace === nodeLeaseNamespace;
+export function isHeartbeat({ verb, resource, namespace }: RequestInfo, bodyBytes: number): boolean {
+  return verb === 'update' && resource === 'leases' && namespace === nodeLeaseNamespace && bodyBytes <= heartbeats.bodyBytes;
 }
 
 interface Cohort {
@@ -63,12 +63,12 @@ export function createCohorts(time: Time): JoinCohort {
       due.add(turn);
       void turn.then(() => due.delete(turn)).then(start);
     });
-  return (info, bodyBytes) => {
+  return (info, bodyBytes, hasCertificate) => {
     const { isResource, verb, resource, subresource } = info;
     if (!isResource) return undefined;
     if (resource !== 'leases')
       return writes.has(verb) ? join(`${verb} ${resource} ${subresource}`, bodyBytes, afterHeartbeats) : pace();
-    if (!isHeartbeat(info)) return undefined;
+    if (!hasCertificate || !isHeartbeat(info, bodyBytes)) return undefined;
     const nowMs = time.monotonic();
     if (nowMs >= period.endMs) period = { endMs: nowMs + heartbeats.periodMs, renewals: 0 };
     return ++period.renewals > heartbeats.atOnce ? join('heartbeat', bodyBytes, afterPeriod) : undefined;

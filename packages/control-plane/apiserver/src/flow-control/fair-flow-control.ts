@@ -40,7 +40,6 @@ export interface ActiveRequest {
   readonly series: FlowSeries;
 }
 
-const largestHeartbeatBytes = 4096;
 const usualPodsOfNode = 30;
 const adjustEveryMs = 10_000;
 /** The longest time in a queue, as a part of the time limit of the request. */
@@ -143,10 +142,8 @@ export class FairFlowControl implements FlowControl {
   }
 
   #isOnlyHeartbeat({ info, user, request }: Entry): boolean {
-    const isOwn = isHeartbeat(info) && user.name === `system:node:${info.name}`;
-    return (
-      isOwn && Number(request.headers['content-length']) <= largestHeartbeatBytes && !this.#renewing.has(info.name)
-    );
+    const bodyBytes = Number(request.headers['content-length']);
+    return isHeartbeat(info, bodyBytes) && user.name === `system:node:${info.name}` && !this.#renewing.has(info.name);
   }
 
   /**
@@ -241,7 +238,8 @@ function createRequestSizes({ catalogue, feed, watches }: SizeDeps): (entry: Ent
     const cache = feed.cache(ref);
     if (cache.size === 0) return 0;
     const found = info.name === '' ? cache.count(resourcePrefix(ref) + (info.namespace && `${info.namespace}/`)) : 1;
-    const limit = isOfOneNode(info) ? usualPodsOfNode : Number(query.get('limit') ?? 0);
+    const isIndexed = isOfOneNode(info) && !info.namespace && !query.has('continue') && query.get('resourceVersionMatch') !== 'Exact';
+    const limit = isIndexed ? usualPodsOfNode : Number(query.get('limit') ?? 0);
     return (cache.sizeBytes / cache.size) * (limit > 0 ? Math.min(limit, found) : found);
   };
   return ({ info, query, request }) => ({

@@ -187,6 +187,7 @@ function createWatchState(options: Lasting): WatchState {
     lost(why) {
       if (why === 'gap') push(renderer.error(statusErrors.watchExpired().status));
       // Nothing was missed. The bookmark lets the client resume without a list, perhaps on another server.
+      // A watch with conversion is always behind here, and gets none.
       else if (options.bookmarks) bookmark();
       end();
     },

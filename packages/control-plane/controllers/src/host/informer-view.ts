@@ -52,7 +52,7 @@ export function createInformerView(
     list: (ref, namespace) => listerOf(ref)?.list(namespace) ?? [],
     controlledBy: (ref, ownerUid) => listerOf(ref)?.controlledBy(ownerUid) ?? [],
     dependentsOf: (ref, ownerUid) => listerOf(ref)?.dependentsOf(ownerUid) ?? [],
-    indexed: (ref, index, keys) => listerOf(ref)?.indexed?.(index, keys) ?? [],
+    indexed: (ref, index, keys) => listerOf(ref)?.indexed?.(index, keys),
     async whenSynced() {
       await Promise.all([...declared.values()].map((informer) => informer.whenSynced()));
     },
