@@ -39,6 +39,11 @@ export function cidrContains(cidr: Cidr, address: IpAddress): boolean {
   return cidr.bits === address.bits && cidr.base >> hostBits === address.value >> hostBits;
 }
 
+/** False without an address. Throws for a range that is no CIDR. */
+export function someCidrContains(ranges: readonly string[], address: IpAddress | undefined): boolean {
+  return address !== undefined && ranges.some((range) => cidrContains(parseCidr(range), address));
+}
+
 export function cidrsOverlap(a: Cidr, b: Cidr): boolean {
   const [larger, smaller] = a.prefix < b.prefix ? [a, b] : [b, a];
   return cidrContains(larger, { value: smaller.base, bits: smaller.bits });

@@ -45,6 +45,7 @@ export {
   formatCidr,
   isCidr,
   parseCidr,
+  someCidrContains,
 } from './cidr.ts';
 export { CodedError, hasCode, messageOf, stackOf } from './coded-error.ts';
 export { decodeText } from './decode-text.ts';

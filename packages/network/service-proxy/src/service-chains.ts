@@ -1,4 +1,4 @@
-import { cidrContains, parseCidr, parseIp } from '@trireme/base';
+import { parseIp, someCidrContains } from '@trireme/base';
 import { endpointText, type Target } from './endpoints.ts';
 import { addressType, type Lookup } from './lookups.ts';
 import { nftName } from './names.ts';
@@ -118,16 +118,11 @@ function affinitySet(plan: ServicePortPlan, target: Target, { family }: ChainCon
 function firewallChains(plan: ServicePortPlan, { family, nodeAddresses }: ChainContext): readonly NftChain[] {
   if (!isFirewalled(plan)) return [];
   const { sourceRanges, loadBalancerIps } = plan;
-  const nodeMayConnect = nodeAddresses.some((address) => isInRanges(address, sourceRanges));
+  const nodeMayConnect = nodeAddresses.some((address) => someCidrContains(sourceRanges, parseIp(address)));
   // A node that has the load balancer's address itself connects to it from that very address.
   const sources = [...sourceRanges, ...(nodeMayConnect ? loadBalancerIps : [])];
   const rule = `${family} saddr != { ${sources.join(', ')} } drop`;
   return [{ name: nftName('firewall', ...plan.nameParts), rules: [rule] }];
-}
-
-export function isInRanges(address: string, ranges: readonly string[]): boolean {
-  const ip = parseIp(address);
-  return ip !== undefined && ranges.some((range) => cidrContains(parseCidr(range), ip));
 }
 
 function isFirewalled({ sourceRanges, loadBalancerIps }: ServicePortPlan): boolean {

@@ -1,6 +1,7 @@
+import { parseIp, someCidrContains } from '@trireme/base';
 import { addressType, type Lookup } from './lookups.ts';
 import { anyOf, type NftChain } from './rule-set.ts';
-import { type ChainContext, isExternal, isInRanges, type ServiceChains } from './service-chains.ts';
+import { type ChainContext, isExternal, type ServiceChains } from './service-chains.ts';
 import type { ServicePortPlan } from './service-ports.ts';
 
 /** Limits the number of shared chains and maps. */
@@ -20,7 +21,7 @@ export function sharedChains(plan: ServicePortPlan, context: ChainContext): Serv
   const type = `${addressType(family)} . inet_proto . inet_service : ${addressType(family)} . inet_service`;
   const choice = choiceChain(targets.length, context);
   // An EndpointSlice that a user wrote may name no node.
-  const onNode = targets.filter(({ local, address }) => local || (podCidr && isInRanges(address, [podCidr])));
+  const onNode = targets.filter(({ local, address }) => local || (podCidr && someCidrContains([podCidr], parseIp(address))));
   return {
     chains: [choice, ...targets.map((_, slot) => slotChain(slot, context))],
     sets: targets.map((_, slot) => ({ name: `endpoints/${slot}`, type })),

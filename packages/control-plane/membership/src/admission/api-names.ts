@@ -1,4 +1,4 @@
-import { cidrAddressAt, cidrContains, type IpAddress, parseCidr, parseIp, splitRanges } from '@trireme/base';
+import { cidrAddressAt, someCidrContains, type IpAddress, parseCidr, parseIp, splitRanges } from '@trireme/base';
 import type { ClusterNetwork } from '../messages.ts';
 
 /** The names and addresses under which clients reach members. */
@@ -29,7 +29,7 @@ export function apiNames(
 
 /** True for the addresses of Services, and for the qualified names of the API's Service. No node has one of them. */
 export function isOfServices(network: ClusterNetwork, host: string): boolean {
-  return isInRanges(host, splitRanges(network.serviceCidr)) || /^kubernetes\.default(\.svc(\.|$)|$)/.test(host);
+  return someCidrContains(splitRanges(network.serviceCidr), addressOf(host)) || /^kubernetes\.default(\.svc(\.|$)|$)/.test(host);
 }
 
 /**
@@ -38,15 +38,10 @@ export function isOfServices(network: ClusterNetwork, host: string): boolean {
  */
 export function reservedForApi(network: ClusterNetwork, hosts: ApiHosts, sender: string): (host: string) => boolean {
   // Not `further`: all requests through a load balancer come from its address.
-  const isOnMember = isOneOf(sender, [...hosts.own, '::1']) || isInRanges(sender, ['127.0.0.0/8']);
+  const isOnMember = isOneOf(sender, [...hosts.own, '::1']) || someCidrContains(['127.0.0.0/8'], addressOf(sender));
   const { dns, ips } = apiNames(network, [...hosts.own, ...hosts.further]);
   const isOfApi = (host: string): boolean => dns.some((name) => name.toLowerCase() === host) || isOneOf(host, ips);
   return (host) => isOfServices(network, host) || (!isOnMember && isOfApi(host));
-}
-
-function isInRanges(host: string, ranges: readonly string[]): boolean {
-  const address = addressOf(host);
-  return address !== undefined && ranges.some((range) => cidrContains(parseCidr(range), address));
 }
 
 function isOneOf(host: string, hosts: readonly string[]): boolean {

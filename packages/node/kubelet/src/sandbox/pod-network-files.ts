@@ -1,4 +1,4 @@
-import { cidrContains, parseCidr, parseIp } from '@trireme/base';
+import { parseIp, someCidrContains } from '@trireme/base';
 import type { Pod } from '@trireme/schema/types/core/v1';
 
 export interface DnsSettings {
@@ -129,7 +129,7 @@ export function hostsFile(pod: Pod, podIps: readonly string[], clusterDomain: st
 export function rangeWarnings(podIps: readonly string[], ranges: readonly string[]): readonly string[] {
   return podIps.flatMap((text) => {
     const address = parseIp(text);
-    if (!address || ranges.some((range) => cidrContains(parseCidr(range), address))) return [];
+    if (!address || someCidrContains(ranges, address)) return [];
     return `The network plugin chose the address ${text}. Cluster DNS refuses it, and --egress off does not restrict it. Give the plugin the cluster's range, ${ranges.join()}`;
   });
 }
