@@ -24,6 +24,8 @@ export function revisionOf({ args }: ProgramCommand, options: readonly string[])
 
 /** Starts the same bundle on the same Node.js, with the memory limits of this process. The children of a server get a smaller young generation. */
 export function thisProgram(): ProgramCommand {
-  const limits = process.execArgv.filter((flag) => flag.startsWith('--max-')).map((flag) => (flag === youngOfServer ? `${young}16` : flag));
+  const limits = process.execArgv
+    .filter((flag) => flag.startsWith('--max-'))
+    .map((flag) => (flag === youngOfServer ? `${young}16` : flag));
   return { node: process.execPath, args: [...limits, process.argv[1] ?? join(programRoot(), 'dist/trireme.mjs')] };
 }

@@ -25,6 +25,6 @@ it('gives back the garbage of a burst', async () => {
   await expect.poll(() => (residentMb[0] ?? 0) - (residentMb.at(-1) ?? 0)).toBeGreaterThan(30);
 });
 
-it('lets a busy heap grow by at most 100 MiB, and leaves a large one to V8', () => {
-  expect([10, 50, 100, 200, 400].map((mib) => busyGrowthPercent(mib * 2 ** 20))).toEqual([200, 200, 100, 50, 0]);
+it('lets a busy heap grow by about 100 MiB, and a large one by 60 %', () => {
+  expect([10, 50, 100, 200, 400].map((mib) => busyGrowthPercent(mib * 2 ** 20))).toEqual([200, 200, 100, 60, 60]);
 });

@@ -11,10 +11,9 @@ const busyShare = 0.15;
 /** V8 collects a heap of 40 MB after a few MB of growth, which costs a busy member a tenth of its CPU time. */
 const busyGrowthBytes = 100 * 2 ** 20;
 
-/** 0 leaves the choice to V8, which gives large heaps enough room. */
+/** V8 would let a large heap double, and five thousand nodes would not fit into 4 GB. */
 export function busyGrowthPercent(heapBytes: number): number {
-  const percent = Math.min(200, Math.round((100 * busyGrowthBytes) / heapBytes));
-  return percent < 50 ? 0 : percent;
+  return Math.max(60, Math.min(200, Math.round((100 * busyGrowthBytes) / heapBytes)));
 }
 
 /**

@@ -1,4 +1,3 @@
-import { defaultProfile } from '@trireme/scheduler';
 import { untilAborted } from '@trireme/async';
 import { splitRanges } from '@trireme/base';
 import { createMetrics, type Metrics } from '@trireme/base/metrics';
@@ -22,6 +21,7 @@ import {
 } from '@trireme/controllers';
 import { createReconcileHost, createReconcileMetrics, type ReconcileMetrics } from '@trireme/controllers/host';
 import type { AcmeClient, CancelSignal, Logger, Random, Time } from '@trireme/ports';
+import { defaultPlugins } from '@trireme/scheduler';
 import {
   type CallExtender,
   createSchedulerHost,
@@ -177,7 +177,7 @@ async function leadScheduler(
 ): Promise<void> {
   const { client, time, random, logger } = deps;
   // Extenders and other people's plugins may read any field.
-  const isOwn = ({ name }: { readonly name: string }): boolean => defaultProfile.plugins.some((own) => own.name === name);
+  const isOwn = ({ name }: { readonly name: string }): boolean => defaultPlugins.some((own) => own.name === name);
   const needsWhole = options?.extenders?.length || options?.profiles?.some(({ plugins }) => !plugins.every(isOwn));
   const informers = createInformerFactory({ ...deps, client: needsWhole ? client : deps.reader });
   const events = createEventRecorder(deps, schedulerEvents);

@@ -21,7 +21,9 @@ export function sharedChains(plan: ServicePortPlan, context: ChainContext): Serv
   const type = `${addressType(family)} . inet_proto . inet_service : ${addressType(family)} . inet_service`;
   const choice = choiceChain(targets.length, context);
   // An EndpointSlice that a user wrote may name no node.
-  const onNode = targets.filter(({ local, address }) => local || (podCidr && someCidrContains([podCidr], parseIp(address))));
+  const onNode = targets.filter(
+    ({ local, address }) => local || (podCidr && someCidrContains([podCidr], parseIp(address))),
+  );
   return {
     chains: [choice, ...targets.map((_, slot) => slotChain(slot, context))],
     sets: targets.map((_, slot) => ({ name: `endpoints/${slot}`, type })),

@@ -14,7 +14,9 @@ const largest = { requests: 8, bodyBytes: 64 * 1024 };
 const heartbeats = { atOnce: 2, periodMs: 100, holdMs: 30, mostDue: 12, bodyBytes: 4096 };
 
 export function isHeartbeat({ verb, resource, namespace }: RequestInfo, bodyBytes: number): boolean {
-  return verb === 'update' && resource === 'leases' && namespace === nodeLeaseNamespace && bodyBytes <= heartbeats.bodyBytes;
+  return (
+    verb === 'update' && resource === 'leases' && namespace === nodeLeaseNamespace && bodyBytes <= heartbeats.bodyBytes
+  );
 }
 
 interface Cohort {

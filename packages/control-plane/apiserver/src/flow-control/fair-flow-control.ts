@@ -238,7 +238,8 @@ function createRequestSizes({ catalogue, feed, watches }: SizeDeps): (entry: Ent
     const cache = feed.cache(ref);
     if (cache.size === 0) return 0;
     const found = info.name === '' ? cache.count(resourcePrefix(ref) + (info.namespace && `${info.namespace}/`)) : 1;
-    const isIndexed = isOfOneNode(info) && !info.namespace && !query.has('continue') && query.get('resourceVersionMatch') !== 'Exact';
+    const isIndexed =
+      isOfOneNode(info) && !info.namespace && !query.has('continue') && query.get('resourceVersionMatch') !== 'Exact';
     const limit = isIndexed ? usualPodsOfNode : Number(query.get('limit') ?? 0);
     return (cache.sizeBytes / cache.size) * (limit > 0 ? Math.min(limit, found) : found);
   };

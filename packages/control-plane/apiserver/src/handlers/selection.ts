@@ -101,9 +101,7 @@ function topicOf(
   readers: ReadonlyMap<string, ReadField>,
 ): Topic | undefined {
   if (!prefix.endsWith('/')) return { by: 'key', read: ({ key }) => key, value: prefix };
-  const exact = fields.requirements.filter(
-    ({ field, operator }) => operator === '=' && !field.startsWith('metadata.'),
-  );
+  const exact = fields.requirements.filter(({ field, operator }) => operator === '=' && !field.startsWith('metadata.'));
   const required = exact.find(({ field }) => readers.get(field) === nodeOfPod) ?? exact[0];
   const read = required && readers.get(required.field);
   if (read && !kind.isCustom) return { by: `${apiVersionOf(kind.ref)} ${required.field}`, read, value: required.value };

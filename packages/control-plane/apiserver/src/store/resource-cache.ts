@@ -62,7 +62,7 @@ export class WritableResourceCache implements ResourceCache {
   /** The history can be extended back to revisions above this one. */
   #unreachable = 0;
 
-  /** `historySize`: the number of past events that are kept for new subscriptions. */
+  /** `historySize`: the number of past events that are kept for new subscriptions; more with thousands of objects. */
   constructor(prefix: string, historySize: number) {
     this.prefix = prefix;
     this.#historySize = historySize;
@@ -194,7 +194,9 @@ export class WritableResourceCache implements ResourceCache {
     this.changeRevision = event.revision;
     const length = this.#history.push(event);
     this.#historyBytes += event.stored.raw.length;
-    const kept = this.#historyBytes > historyLimitBytes ? Math.min(fewestEvents, this.#historySize) : this.#historySize;
+    // A list of 5,000 Leases can take seconds, in which thousands are renewed. Its watch must still find them.
+    const wanted = this.#historySize * Math.min(5, 1 + Math.floor(this.size / 1250));
+    const kept = this.#historyBytes > historyLimitBytes ? Math.min(fewestEvents, wanted) : wanted;
     if (length >= 2 * kept) {
       const dropped = length >> 1;
       this.#compactRevision = (this.#history[dropped - 1] as CacheEvent).revision;

@@ -1,4 +1,4 @@
-import { cidrAddressAt, someCidrContains, type IpAddress, parseCidr, parseIp, splitRanges } from '@trireme/base';
+import { cidrAddressAt, type IpAddress, parseCidr, parseIp, someCidrContains, splitRanges } from '@trireme/base';
 import type { ClusterNetwork } from '../messages.ts';
 
 /** The names and addresses under which clients reach members. */
@@ -29,7 +29,10 @@ export function apiNames(
 
 /** True for the addresses of Services, and for the qualified names of the API's Service. No node has one of them. */
 export function isOfServices(network: ClusterNetwork, host: string): boolean {
-  return someCidrContains(splitRanges(network.serviceCidr), addressOf(host)) || /^kubernetes\.default(\.svc(\.|$)|$)/.test(host);
+  return (
+    someCidrContains(splitRanges(network.serviceCidr), addressOf(host)) ||
+    /^kubernetes\.default(\.svc(\.|$)|$)/.test(host)
+  );
 }
 
 /**
