@@ -30,6 +30,5 @@ it('finds by an index what a search of all objects finds', () => {
     expect(new Set(lister.controlledBy(a))).toEqual(
       search((each) => each.metadata.ownerReferences?.some(({ uid, controller }) => controller && uid === a)),
     );
-    expect(lister.controlledBy('')).toEqual([]);
   }
 });

@@ -34,10 +34,10 @@ interface Bucket<T> {
 const none: readonly never[] = [];
 const byNamespace: ObjectIndex<ApiObject> = ({ metadata }) => [metadata.namespace ?? ''];
 const byOwner: ObjectIndex<ApiObject> = ({ metadata }) => metadata.ownerReferences?.map(({ uid }) => uid) ?? none;
-const byController: ObjectIndex<ApiObject> = ({ metadata }) => {
-  const owner = metadata.ownerReferences?.find(({ controller }) => controller);
-  return owner ? [owner.uid] : none;
-};
+/** Controllers find the orphans that they may adopt under ''. */
+const byController: ObjectIndex<ApiObject> = ({ metadata }) => [
+  metadata.ownerReferences?.find((owner) => owner.controller)?.uid ?? '',
+];
 
 export function createObjectStore<T extends ApiObject>(): ObjectStore<T> {
   const slots = new Map<string, Slot<T>>();
