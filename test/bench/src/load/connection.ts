@@ -174,14 +174,16 @@ export class Connection {
     } else if (type === frameTypes.reset) {
       this.#endCall(stream, unavailable, `the server reset the call with code ${bytes.readUInt32BE(start)}`);
     } else if (type === frameTypes.goAway) {
-      this.#goAway(bytes.readUInt32BE(start + 4), bytes.toString('latin1', start + 8, end));
+      this.#goAway(bytes.readUInt32BE(start), bytes.readUInt32BE(start + 4), bytes.toString('latin1', start + 8, end));
     }
   }
 
-  /** Without an error, the server finishes the open calls and then closes the connection. */
-  #goAway(code: number, said: string): void {
-    if (code === 0) this.#isDraining = true;
-    else this.#end(`the server ended the connection with code ${code} ${said}`);
+  /** Without an error, the server finishes the calls up to `last` and then closes the connection. */
+  #goAway(last: number, code: number, said: string): void {
+    const reason = `the server ended the connection with code ${code} ${said}`;
+    this.#isDraining = true;
+    if (code !== 0) this.#end(reason);
+    for (const stream of [...this.#calls.keys()]) if (stream > last) this.#endCall(stream, unavailable, reason);
   }
 
   #settings(bytes: Buffer, start: number, end: number): void {
