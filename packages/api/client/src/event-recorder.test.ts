@@ -112,6 +112,20 @@ describe('event recorder', () => {
     expect(await all()).toMatchObject([{ count: 1 }]);
   });
 
+  it('drops events when its queue is full, and warns once a minute', async () => {
+    const { time, api, all } = setup();
+    const warnings: unknown[] = [];
+    const logger = { ...silentLogger, log: (...[, , fields]: unknown[]) => void warnings.push(fields) };
+    const deps = { client: api, time, random: createSeededRandom(1), logger };
+    const recorder = createEventRecorder(deps, { component: 'kubelet', maxQueued: 2 });
+    for (const names of ['abcde', 'fghij']) {
+      for (const name of names) recorder.event({ kind: 'Pod', namespace: 'ns', name }, 'Normal', 'Scheduled', 'done');
+      await time.advance(60_000);
+    }
+    expect((await all()).map(({ involvedObject }) => involvedObject.name).join('')).toBe('abfg');
+    expect(warnings).toMatchObject([{ dropped: 1 }, { dropped: 4 }]);
+  });
+
   it('drops an event that the server refuses', async () => {
     const { api, recorder } = setup();
     api.intercept = ({ ref }) => {

@@ -35,6 +35,7 @@ interface Recorded {
 
 const maxTries = 12;
 const retryMs = 10_000;
+const warnEveryMs = 60_000;
 
 export function createEventRecorder(deps: ClientDeps, options: EventRecorderOptions): EventRecorder {
   const { time, random, logger } = deps;
@@ -43,6 +44,8 @@ export function createEventRecorder(deps: ClientDeps, options: EventRecorderOpti
   const resource = deps.client.resource(events);
   let lastNanos = 0n;
   let queued = 0;
+  let dropped = 0;
+  let warnedMs = Number.NEGATIVE_INFINITY;
   const tails = Array.from({ length: writers }, () => Promise.resolve());
 
   const create = async (recorded: Recorded, key: string, message: string): Promise<void> => {
@@ -92,7 +95,10 @@ export function createEventRecorder(deps: ClientDeps, options: EventRecorderOpti
   return {
     event(regarding, type, reason, message) {
       if (queued >= maxQueued) {
-        logger.log('warn', 'dropping an event because too many wait to be written', { reason });
+        dropped++;
+        if (time.monotonic() - warnedMs < warnEveryMs) return;
+        warnedMs = time.monotonic();
+        logger.log('warn', 'dropping events because too many wait to be written', { reason, dropped });
         return;
       }
       queued++;
