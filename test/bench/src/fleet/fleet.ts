@@ -65,6 +65,16 @@ export class Fleet {
     await this.#administrator.create('/apis/apps/v1/namespaces/default/deployments', deployment);
   }
 
+  /** The stored Events of the workloads. A side that drops some saves CPU. */
+  async countEvents(): Promise<number> {
+    const answer = await this.#administrator.send({ method: 'GET', path: '/api/v1/namespaces/default/events?limit=1' });
+    if (answer.status !== 200) throw new Error(`count the Events: ${describeAnswer(answer)}`);
+    const { items = [], metadata } = objectOf<{ items?: unknown[]; metadata: { remainingItemCount?: number } }>(
+      answer.body,
+    );
+    return items.length + (metadata.remainingItemCount ?? 0);
+  }
+
   close(): void {
     for (const client of this.#clients) client.close();
   }

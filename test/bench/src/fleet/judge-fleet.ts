@@ -20,6 +20,7 @@ const measures = {
   serverCpu: ['  of API server and store', 'ms', ({ deploy }, pods) => cpuOf(deploy, pods, /server|etcd/)],
   loopsCpu: ['  of scheduler and controllers', 'ms', ({ deploy }, pods) => cpuOf(deploy, pods, /controller|scheduler/)],
   lateCpu: ['deploy: further CPU for each pod, to settle', 'ms', ({ settle }, pods) => cpuOf(settle, pods)],
+  events: ['deploy: stored Events, after settling', 'events', ({ storedEvents }) => storedEvents],
   ownCpu: [
     "deploy: the generator's CPU for each pod",
     'ms',

@@ -23,7 +23,9 @@ export interface FleetPlan {
 }
 
 /** A phase is absent if it was not asked for, or did not finish. */
-export type FleetRun = { [Name in 'join' | 'deploy' | 'settle' | 'rest' | 'restart' | 'afterwards']?: Phase };
+export type FleetRun = { [Name in 'join' | 'deploy' | 'settle' | 'rest' | 'restart' | 'afterwards']?: Phase } & {
+  storedEvents?: number;
+};
 
 /** So that a slow control plane is not judged by its queue. */
 const mostWaitingPods = 1000;
@@ -59,6 +61,7 @@ export async function measureFleet(
       await withSameProcesses(stage, async () => {
         run.deploy = await runPhase(stage, 'deploy', () => deploy(fleet, plan.pods));
         run.settle = await runPhase(stage, 'settle', () => sleep(20_000 * plan.scale));
+        run.storedEvents = await fleet.countEvents();
         if (plan.only.includes('rest')) run.rest = await runPhase(stage, 'rest', () => sleep(30_000 * plan.scale));
       });
       if (!plan.only.includes('restart')) return;
