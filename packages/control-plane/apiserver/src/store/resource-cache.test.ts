@@ -78,6 +78,17 @@ describe('a resource cache', () => {
     expect(from(700)).toThrow('too old resource version');
   });
 
+  it('keeps enough history for a watch after a slow list of 5,000 Leases', () => {
+    const watchAfterRenewals = (objects: number) => () => {
+      const cache = new WritableResourceCache(prefix, 1000);
+      for (let revision = 1; revision <= 20_000; revision++)
+        cache.put(new StoredObject(`${prefix}a/${revision % objects}`, revision, utf8('{}')));
+      cache.subscribe({ event: () => undefined, lost: () => undefined }, 15_000);
+    };
+    expect(watchAfterRenewals(5000)).not.toThrow();
+    expect(watchAfterRenewals(1000)).toThrow('too old resource version');
+  });
+
   it('ends all subscriptions with a gap when it is reset', () => {
     const cache = new WritableResourceCache(prefix, historySize);
     const heard: string[] = [];

@@ -23,7 +23,7 @@ export interface ScanScope {
   readonly namespace?: string | undefined;
   /** Only objects of this kind, by any of its names in kubectl. */
   readonly kind?: string | undefined;
-  /** True: do a shorter scan, for an overview. The report says what was skipped. */
+  /** Limits the scan, for an overview. The report lists what was skipped. */
   readonly isBrief?: boolean | undefined;
 }
 
