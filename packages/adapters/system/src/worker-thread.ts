@@ -45,7 +45,11 @@ export function askWorker<Question, Answer>({
       if ('answer' in answered) answer?.resolve(answered.answer);
       else answer?.reject(new CodedError('failed', `${purpose}: ${answered.failure}`));
       if (waiting.size > 0) return;
-      idle = setTimeout(() => void started.terminate(), idleMs);
+      idle = setTimeout(() => {
+        // A thread takes a moment to end, and would lose the next question.
+        worker = undefined;
+        void started.terminate();
+      }, idleMs);
       idle.unref();
     });
     started.on('error', (error: unknown) => end(`the thread has failed: ${messageOf(error)}`));
