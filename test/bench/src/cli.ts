@@ -162,7 +162,7 @@ async function main(benchmark: string | undefined): Promise<number> {
   }
   if (benchmark === 'rest') {
     const { benchRest } = await import('./rest/bench-rest.ts');
-    const lines = await benchRest({ seconds: number('seconds') ?? 60, directory: values.dir ?? tmpdir() }, say);
+    const lines = await benchRest({ seconds: number('seconds') ?? 100, directory: values.dir ?? tmpdir() }, say);
     console.log(lines.join('\n'));
     return 0;
   }

@@ -93,10 +93,15 @@ function endKeeper(): void {
 }
 
 async function measureProcesses(node: string, seconds: number): Promise<readonly Measured[]> {
-  const usedUs = (pid: number): number => preciseCpuUs(pid) + childrenCpuUs(pid);
-  const before = processesOf(node).map((each) => ({ ...each, ...memoryMb(each.pid), startUs: usedUs(each.pid) }));
+  const usedUs = (pid: number) => ({ precise: preciseCpuUs(pid), coarse: cpuUs(pid), children: childrenCpuUs(pid) });
+  const before = processesOf(node).map((each) => ({ ...each, ...memoryMb(each.pid), start: usedUs(each.pid) }));
   await delay(seconds * 1000);
-  return before.map((each) => ({ ...each, cpuPercent: (usedUs(each.pid) - each.startUs) / seconds / 10_000 }));
+  return before.map(({ start, ...each }) => {
+    const end = usedUs(each.pid);
+    // The precise time drops when a thread ends.
+    const ownUs = Math.max(end.precise - start.precise, end.coarse - start.coarse);
+    return { ...each, cpuPercent: (ownUs + end.children - start.children) / seconds / 10_000 };
+  });
 }
 
 /** The processes that run this copy of Node.js, and the node's containerd. */
