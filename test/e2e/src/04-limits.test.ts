@@ -1,4 +1,4 @@
-import { execFileSync } from 'node:child_process';
+import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { eventually, waitLimit } from '@trireme/programs';
@@ -28,7 +28,8 @@ const succeeded = 'jsonpath={.status.phase}=Succeeded';
 /** The pod's control group. All nodes run on this machine. */
 function groupOf(uid: string, controller: string): string {
   const args = ['/sys/fs/cgroup', '-type', 'd', '-path', `*/trireme/${clusterName}/*/pod${uid}`];
-  const found = execFileSync('find', args, { encoding: 'utf8' }).trim().split('\n');
+  // find exits with 1 if the group of another pod is removed meanwhile.
+  const found = spawnSync('find', args, { encoding: 'utf8' }).stdout.trim().split('\n');
   const group = found.find((path) => path.includes(`/${controller}`)) ?? found[0];
   if (!group) throw new Error(`find the control group of pod ${uid}: there is none`);
   return group;
